@@ -66,18 +66,18 @@ struct AnySink {
 /// See the top of this file. `describe` gives one line of text for a state or an action;
 /// `action_kinds` names the kinds that are counted apart; `kind` maps an action to one of them.
 template <class Model>
-concept TransitionSystem = std::copyable<typename Model::State> &&
-    std::totally_ordered<typename Model::State> && std::copyable<typename Model::Action> &&
-    std::totally_ordered<typename Model::Action> &&
+concept TransitionSystem =
+    std::copyable<typename Model::State> && std::totally_ordered<typename Model::State> &&
+    std::copyable<typename Model::Action> && std::totally_ordered<typename Model::Action> &&
     requires(const Model& model, const typename Model::State& state,
              const typename Model::Action& action, AnySink<Model> sink) {
-  { model.initial_states() } -> std::same_as<std::vector<typename Model::State>>;
-  model.for_each_successor(state, sink);
-  { model.action_kinds() } -> std::same_as<std::vector<std::string_view>>;
-  { model.kind(action) } -> std::convertible_to<std::size_t>;
-  { model.describe(state) } -> std::convertible_to<std::string>;
-  { model.describe(action) } -> std::convertible_to<std::string>;
-};
+      { model.initial_states() } -> std::same_as<std::vector<typename Model::State>>;
+      model.for_each_successor(state, sink);
+      { model.action_kinds() } -> std::same_as<std::vector<std::string_view>>;
+      { model.kind(action) } -> std::convertible_to<std::size_t>;
+      { model.describe(state) } -> std::convertible_to<std::string>;
+      { model.describe(action) } -> std::convertible_to<std::string>;
+    };
 
 /// A model that is searched up to an equivalence: only representatives are stored. Step invariants
 /// are evaluated on steps from a representative to a successor as it is, before it is represented.
@@ -106,11 +106,11 @@ struct AnyAwakeSink {
 /// is found another way (R8). What searches make of it: explorer/search/sleep_sets.h.
 template <class Model>
 concept HasSleepSets = IsWords<typename Model::State>::value &&
-    requires(const Model& model, const typename Model::State& words, AnyAwakeSink<Model> sink,
-             std::span<std::uint64_t> counts) {
-  { model.sleep_bits() } -> std::same_as<typename Model::State>;
-  model.for_each_awake(words, words, counts, sink);
-};
+                       requires(const Model& model, const typename Model::State& words,
+                                AnyAwakeSink<Model> sink, std::span<std::uint64_t> counts) {
+                         { model.sleep_bits() } -> std::same_as<typename Model::State>;
+                         model.for_each_awake(words, words, counts, sink);
+                       };
 
 /// The sink of every caller that is not the search. `for_each_successor` is a template over its
 /// sink, so that the search has it inlined. A packed model's enumeration is long, and every other

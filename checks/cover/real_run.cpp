@@ -44,8 +44,9 @@ class Tracker {
  private:
   [[nodiscard]] bool is_on_trail(const kit::World& world, std::size_t place) const {
     return place < trail_.size() &&
-           std::ranges::count(trail_[place], hash_without_messages(world),
-                              [](const auto& one) { return hash_without_messages(one); }) > 0;
+           std::ranges::count(
+               trail_[place], hash_without_messages(world),
+               [](const auto& one) { return hash_without_messages(one); }) > 0;
   }
 
   // Appends the steps that only add messages, and returns the steps that change the core then.

@@ -94,10 +94,10 @@ std::optional<ShortestGraph<typename Model::State>> graph_to(
 
 // A teller that knows the tidiest path.
 template <class Teller, class State>
-concept TellsTidiest = requires(const Teller& teller, const ShortestGraph<State>& graph,
-                                const WalkLimits& limits) {
-  teller.tidiest(std::size_t{0}, graph, limits);
-};
+concept TellsTidiest =
+    requires(const Teller& teller, const ShortestGraph<State>& graph, const WalkLimits& limits) {
+      teller.tidiest(std::size_t{0}, graph, limits);
+    };
 
 // The tidiest trace of the property at position `p`, where that can be told.
 template <class Told, class Searched, class Teller>

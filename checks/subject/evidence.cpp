@@ -8,7 +8,7 @@ Verdict earned_verdict(const CheckOutcome& outcome) {
   const auto any_property = [&](const auto& is_so) {
     return std::ranges::any_of(outcome.properties, is_so);
   };
-  const auto any_remark = [&](bool Remark::*is_so) {
+  const auto any_remark = [&](bool Remark::* is_so) {
     return std::ranges::any_of(outcome.remarks,
                                [&](const Remark& one) { return one.*is_so && !one.is_allowed; });
   };

@@ -146,7 +146,7 @@ struct RunResult {
   std::vector<Bug> bugs;
   bool is_cached = false;
   bool is_of_schedule = false;  // the run's own steps have shown the bug, so nothing was searched
-  std::string error;               // what ended it before its end
+  std::string error;            // what ended it before its end
   bool is_fault_of_rules = false;  // of the protocol's description, not of the program
 };
 

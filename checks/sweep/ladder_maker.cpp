@@ -120,12 +120,12 @@ void LadderMaker::add_column(Axis axis, const Setting& row, Column column) {
   push(std::move(axis), column);
 }
 
-void LadderMaker::add(const Check& check, std::string_view key, int Bounds::*column, int first) {
+void LadderMaker::add(const Check& check, std::string_view key, int Bounds::* column, int first) {
   const Setting* const row = find_setting(check.settings.table(), key);
   if (row != nullptr && !is_fixed(key)) add_column({{std::string(key)}, {}}, *row, {column, first});
 }
 
-void LadderMaker::add(const Check& check, const Fault& fault, int Bounds::*column) {
+void LadderMaker::add(const Check& check, const Fault& fault, int Bounds::* column) {
   const Setting* const row = fault.row_in(check.settings);
   if (row == nullptr || is_fixed(row->key)) return;
   add_column({{std::string(row->key)}, {}, &fault}, *row, {column});

@@ -42,8 +42,8 @@ class LadderMaker {
   // ---- each adds an axis, unless the subject lacks the bound, or it is fixed
 
   /// With the values of one column of the table. They count from `first`.
-  void add(const Check& check, std::string_view key, int Bounds::*column, int first = 0);
-  void add(const Check& check, const Fault& fault, int Bounds::*column);
+  void add(const Check& check, std::string_view key, int Bounds::* column, int first = 0);
+  void add(const Check& check, const Fault& fault, int Bounds::* column);
   /// One axis for the budgets of all inputs that have no end under these settings.
   void add_budgets(Assignments probe);
   /// With values of its own. It rises on no rung of the table.
@@ -63,7 +63,7 @@ class LadderMaker {
 
  private:
   struct Column {
-    int Bounds::*member = nullptr;  // null for an axis with values of its own
+    int Bounds::* member = nullptr;  // null for an axis with values of its own
     int first = 0;
   };
   /// Whether the user has set or varied it.

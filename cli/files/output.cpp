@@ -65,7 +65,7 @@ void write_to(const std::string& path, const std::string& name, int flags,
 }  // namespace
 
 bool is_special(const std::string& path) {
-  struct stat status {};
+  struct stat status{};
   return stat(path.c_str(), &status) == 0 && !S_ISREG(status.st_mode);
 }
 

@@ -23,8 +23,8 @@ namespace scrutineer::cli {
 namespace {
 
 const std::vector<std::string_view> keys_of_any = {
-    "protocol",   "properties",  "continue", "reductions", "budget",    "allow",
-    "guards",     "mitigations", "within",   "show",       "search",    "node",
+    "protocol",   "properties",  "continue", "reductions", "budget",     "allow",
+    "guards",     "mitigations", "within",   "show",       "search",     "node",
     "max_inputs", "leave_out",   "go",       "seed",       "situations", "python"};
 const std::vector<std::string_view> keys_of_run = {"name", "about", "variant",
                                                    "file", "trace", "expect"};

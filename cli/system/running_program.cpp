@@ -67,7 +67,7 @@ std::optional<std::uint64_t> default_memory_limit(unsigned threads, unsigned pro
 std::string default_level_folder() {
   const char* const preferred = std::getenv("TMPDIR");
   if (preferred != nullptr && *preferred != '\0') return preferred;
-  struct statfs system {};
+  struct statfs system{};
   return statfs("/tmp", &system) == 0 && system.f_type == TMPFS_MAGIC ? "/var/tmp" : "/tmp";
 }
 

@@ -58,7 +58,7 @@ extern "C" void on_long_wait(int /*number*/) {
 
 void restart_reads(bool are_restarted) {
   for (const int number : {SIGINT, SIGTERM}) {
-    struct sigaction action {};
+    struct sigaction action{};
     sigaction(number, nullptr, &action);
     action.sa_flags = are_restarted ? action.sa_flags | SA_RESTART : action.sa_flags & ~SA_RESTART;
     sigaction(number, &action, nullptr);

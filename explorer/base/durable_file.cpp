@@ -20,7 +20,7 @@ namespace {
 [[noreturn]] void fail(int error) { throw std::system_error(error, std::generic_category()); }
 
 struct stat status_of(int file) {
-  struct stat status {};
+  struct stat status{};
   if (fstat(file, &status) != 0) fail(errno);
   return status;
 }
@@ -46,7 +46,7 @@ DurableFile::DurableFile(const std::string& path, Mode mode, std::optional<int> 
                    (mode == Mode::write ? O_RDWR | O_CREAT : O_RDONLY) | O_CLOEXEC | O_NONBLOCK,
                    0666)) {
   if (file_ < 0) fail(errno);
-  struct stat status {};
+  struct stat status{};
   const int error = fstat(file_, &status) == 0 ? 0 : errno;
   if (error == 0 && S_ISREG(status.st_mode)) return;
   close(file_);  // no destructor is called
@@ -102,7 +102,7 @@ bool DurableFile::lock() {
 }
 
 bool DurableFile::is_named(const std::string& name, int folder) const {
-  struct stat named {};
+  struct stat named{};
   if (fstatat(folder, name.c_str(), &named, 0) != 0) return is_passing(errno);
   return is_same(named, status_of(file_));
 }
@@ -150,7 +150,7 @@ HeldFolder::~HeldFolder() {
 
 std::string HeldFolder::path() const {
   const auto leads_here = [&](const std::string& path) {
-    struct stat status {};
+    struct stat status{};
     return stat(path.c_str(), &status) == 0 && is_same(status, status_of(folder_));
   };
   if (leads_here(path_)) return path_;

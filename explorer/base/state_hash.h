@@ -42,9 +42,7 @@ inline constexpr std::uint64_t hash_factor = 0x9e3779b97f4a7c15;
 inline constexpr std::uint64_t hash_final = 0xa0761d6478bd642f;
 
 template <class State>
-concept HasOwnHash = requires(const State& state) {
-  hash_value(state);
-};
+concept HasOwnHash = requires(const State& state) { hash_value(state); };
 
 /// The bytes of a state as words, the last one filled up with zeros.
 template <class State>

@@ -25,9 +25,7 @@ template <class T>
 struct Record;
 
 template <class T>
-concept HasRecord = requires {
-  sizeof(Record<T>);
-};
+concept HasRecord = requires { sizeof(Record<T>); };
 
 template <class T>
 concept RecordList = HasRecord<typename T::value_type>;

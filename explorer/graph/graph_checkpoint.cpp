@@ -51,9 +51,8 @@ void GraphCheckpoint::write_if_due(bool is_last) {
   position.graph_states = 0;
   for (const Graph& graph : graphs_) *position.graph_states += graph.found->size();
   folder->write(position, [&](const Checkpoint::Sink& sink) {
-    write_new([&](std::uint64_t word) {
-      sink({reinterpret_cast<const char*>(&word), sizeof(word)});
-    });
+    write_new(
+        [&](std::uint64_t word) { sink({reinterpret_cast<const char*>(&word), sizeof(word)}); });
   });
   // (A write that fails at its very end is there all the same.)
   if (folder->position() == position) {

@@ -125,9 +125,8 @@ class PropertyWatch {
 /// these variables, `for_each_change(state, changes, sink)` calls sink(action, next) for at least
 /// every step that does.
 template <class Model>
-concept KnowsChanges = requires(const Model& model, std::vector<std::string_view> names) {
-  model.changes_of(names);
-};
+concept KnowsChanges =
+    requires(const Model& model, std::vector<std::string_view> names) { model.changes_of(names); };
 
 /// For the step invariants among some properties. Immutable; any thread.
 template <class Model>

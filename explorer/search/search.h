@@ -65,8 +65,8 @@ namespace scrutineer {
 /// Only packed states, and actions that are their bytes, can be sent to other ranks.
 template <class Model>
 inline constexpr bool can_be_shared =
-    can_be_saved<Model>&& std::is_trivially_copyable_v<typename Model::Action>&&
-        std::is_default_constructible_v<typename Model::Action>;
+    can_be_saved<Model> && std::is_trivially_copyable_v<typename Model::Action> &&
+    std::is_default_constructible_v<typename Model::Action>;
 
 template <TransitionSystem Model>
 class Search {

@@ -96,8 +96,8 @@ DurableFile nameless_file(const std::string& folder) {
 }
 
 bool share_a_disk(int one, int other) {
-  struct stat first {};
-  struct stat second {};
+  struct stat first{};
+  struct stat second{};
   return fstat(one, &first) == 0 && fstat(other, &second) == 0 && first.st_dev == second.st_dev;
 }
 
@@ -106,7 +106,7 @@ bool share_a_disk(int one, int other) {
 void LevelFile::grow(std::uint64_t bytes) {
   if (!file_) file_ = nameless_file(folder_);
   const int file = file_->descriptor();
-  struct statfs disk {};
+  struct statfs disk{};
   if (fstatfs(file, &disk) != 0) fail_with(errno);
   if (disk.f_type == TMPFS_MAGIC || disk.f_type == RAMFS_MAGIC) {
     throw UnfitFile("its file system is in memory itself");

@@ -241,9 +241,9 @@ struct FieldText {
 
 template <class Owner, class T>
 struct Field : FieldText {
-  T Owner::*member;
+  T Owner::* member;
 
-  constexpr Field(std::string_view its_name, T Owner::*its_member, FieldKind its_kind,
+  constexpr Field(std::string_view its_name, T Owner::* its_member, FieldKind its_kind,
                   std::span<const std::string_view> its_words = {})
       : FieldText{its_name, its_kind, its_words}, member(its_member) {}
 
@@ -277,7 +277,7 @@ struct Field : FieldText {
 
  private:
   template <class Value>
-  constexpr Field with(Value FieldText::*what, Value value) const {
+  constexpr Field with(Value FieldText::* what, Value value) const {
     Field field = *this;
     field.*what = value;
     return field;
@@ -285,52 +285,53 @@ struct Field : FieldText {
 };
 
 template <class Owner>
-constexpr Field<Owner, bool> flag(std::string_view name, bool Owner::*member,
+constexpr Field<Owner, bool> flag(std::string_view name, bool Owner::* member,
                                   std::span<const std::string_view> words = {}) {
   return {name, member, FieldKind::flag, words};
 }
 /// `words`: the names of the enumerators, by number.
 template <class Owner, class Enum>
-constexpr Field<Owner, Enum> choice(std::string_view name, Enum Owner::*member,
+constexpr Field<Owner, Enum> choice(std::string_view name, Enum Owner::* member,
                                     std::span<const std::string_view> words) {
   return {name, member, FieldKind::choice, words};
 }
 template <class Owner>
-constexpr Field<Owner, std::uint8_t> term(std::string_view name, std::uint8_t Owner::*member) {
+constexpr Field<Owner, std::uint8_t> term(std::string_view name, std::uint8_t Owner::* member) {
   return {name, member, FieldKind::term};
 }
 template <class Owner>
-constexpr Field<Owner, std::uint8_t> server(std::string_view name, std::uint8_t Owner::*member) {
+constexpr Field<Owner, std::uint8_t> server(std::string_view name, std::uint8_t Owner::* member) {
   return {name, member, FieldKind::server};
 }
 template <class Owner>
-constexpr Field<Owner, std::uint8_t> peer(std::string_view name, std::uint8_t Owner::*member) {
+constexpr Field<Owner, std::uint8_t> peer(std::string_view name, std::uint8_t Owner::* member) {
   return {name, member, FieldKind::peer};
 }
 /// A count of any kind, from 0 to `most`.
 template <class Owner>
-constexpr Field<Owner, std::uint8_t> number(std::string_view name, std::uint8_t Owner::*member,
+constexpr Field<Owner, std::uint8_t> number(std::string_view name, std::uint8_t Owner::* member,
                                             std::uint8_t most) {
   Field<Owner, std::uint8_t> field{name, member, FieldKind::number};
   field.most = most;
   return field;
 }
 template <class Owner>
-constexpr Field<Owner, ServerSet> servers(std::string_view name, ServerSet Owner::*member) {
+constexpr Field<Owner, ServerSet> servers(std::string_view name, ServerSet Owner::* member) {
   return {name, member, FieldKind::servers};
 }
 
 /// The room of a log in the extent bounds these three kinds.
 template <class Owner>
-constexpr Field<Owner, Entries> entries(std::string_view name, Entries Owner::*member) {
+constexpr Field<Owner, Entries> entries(std::string_view name, Entries Owner::* member) {
   return Field<Owner, Entries>{name, member, FieldKind::entries}.following_log();
 }
 template <class Owner>
-constexpr Field<Owner, Counts> counts(std::string_view name, Counts Owner::*member) {
+constexpr Field<Owner, Counts> counts(std::string_view name, Counts Owner::* member) {
   return Field<Owner, Counts>{name, member, FieldKind::counts}.following_log();
 }
 template <class Owner>
-constexpr Field<Owner, std::uint8_t> log_index(std::string_view name, std::uint8_t Owner::*member) {
+constexpr Field<Owner, std::uint8_t> log_index(std::string_view name,
+                                               std::uint8_t Owner::* member) {
   return number(name, member, 0).following_log();
 }
 
@@ -338,10 +339,10 @@ constexpr Field<Owner, std::uint8_t> log_index(std::string_view name, std::uint8
 template <class Owner, class T>
 struct Part {
   using Type = T;
-  T Owner::*member;
+  T Owner::* member;
 };
 template <class Owner, class T>
-constexpr Part<Owner, T> part(T Owner::*member) {
+constexpr Part<Owner, T> part(T Owner::* member) {
   return {member};
 }
 

@@ -22,7 +22,7 @@ struct ServicesOf {
   using Type = std::tuple<>;
 };
 template <class P>
-requires requires { typename P::Services; }
+  requires requires { typename P::Services; }
 struct ServicesOf<P> {
   using Type = typename P::Services;
 };

@@ -144,9 +144,8 @@ Declarations declarations_of(const Interpreter& interpreter) {
                               said.flag("has_message"), said.texts("reads"),
                               said.flag("has_services"), said.text("premise_of")});
   });
-  said.each("questions", [&] {
-    all.questions.push_back({said.named(), printable(said.text("asks"))});
-  });
+  said.each("questions",
+            [&] { all.questions.push_back({said.named(), printable(said.text("asks"))}); });
   said.each("variants", [&] {
     all.variants.push_back({said.named(), said.texts("keys"), said.texts("values"),
                             said.text("violated"), said.number("length"), said.text("kept")});

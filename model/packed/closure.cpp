@@ -232,12 +232,10 @@ class Tables::Survey {
     });
   }
   std::uint32_t mark(Value value) {
-    return number(
-        marks_, value, [] {}, [&] { require_room(marks_, "events of history"); });
+    return number(marks_, value, [] {}, [&] { require_room(marks_, "events of history"); });
   }
   std::uint32_t service_state(std::size_t k, Value value) {
-    return number(
-        tables_.services_[k], value, [] {}, [] {});
+    return number(tables_.services_[k], value, [] {}, [] {});
   }
 
   // A closure comes to the later terms by itself.

@@ -12,7 +12,7 @@
 namespace scrutineer::raft {
 namespace {
 
-Setting integer(std::string_view key, int Settings::*member, int min, int max,
+Setting integer(std::string_view key, int Settings::* member, int min, int max,
                 std::string_view sentence) {
   return {{key, SettingType::integer, min, max, {}, sentence},
           [member](const Settings& s) { return s.*member; },
@@ -20,7 +20,7 @@ Setting integer(std::string_view key, int Settings::*member, int min, int max,
 }
 
 template <class Enum>
-Setting choice(std::string_view key, Enum Settings::*member, std::vector<std::string_view> choices,
+Setting choice(std::string_view key, Enum Settings::* member, std::vector<std::string_view> choices,
                std::string_view sentence) {
   const int last = static_cast<int>(choices.size()) - 1;
   return {{key, SettingType::choice, 0, last, std::move(choices), sentence},
@@ -47,7 +47,7 @@ void add_guards(std::span<const GuardRow> rows, std::vector<Setting>& table) {
 // A setting of the environment. `choices` are the names of an enumeration's values; booleans and
 // integers have none.
 template <class Value>
-Setting mitigation(std::string_view key, Value mitigations::Settings::*member, int min, int max,
+Setting mitigation(std::string_view key, Value mitigations::Settings::* member, int min, int max,
                    std::string_view sentence, std::vector<std::string_view> choices = {}) {
   SettingType type = SettingType::integer;
   if (!choices.empty()) type = SettingType::choice;
@@ -90,7 +90,7 @@ std::vector<Setting> mitigation_table() {
 
 // ---- what Raft.tla has beside the election
 
-Setting part(std::string_view key, bool Settings::*member, std::string_view sentence) {
+Setting part(std::string_view key, bool Settings::* member, std::string_view sentence) {
   return {{key, SettingType::boolean, 0, 1, {}, sentence},
           [member](const Settings& s) { return static_cast<int>(s.*member); },
           [member](Settings& s, int value) { s.*member = value != 0; }};

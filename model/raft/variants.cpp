@@ -23,7 +23,7 @@ struct Bounds {
   int max_crashes = 0;
 };
 
-Settings broken(bool Guards::*guard, Bounds bounds = {}) {
+Settings broken(bool Guards::* guard, Bounds bounds = {}) {
   Settings settings;
   settings.guards.*guard = false;
   settings.servers = bounds.servers;
@@ -106,7 +106,7 @@ std::vector<Entry> make_variants() {
 // Bugs of real programs that an election alone does not have. docs/case-studies.md tells each
 // story.
 
-Settings with(bool Settings::*part, bool Guards::*guard, int max_term = 2) {
+Settings with(bool Settings::* part, bool Guards::* guard, int max_term = 2) {
   Settings settings;
   settings.*part = true;
   settings.guards.*guard = false;

@@ -483,13 +483,13 @@ Words<Count> Symmetry::applied(const Renaming& renaming, const Words<Count>& fro
   to.keep(nameless_);
   std::uint64_t first_word = 0;  // most fields are there
   const auto write = [&](const BitField& field, std::uint64_t value)
-      __attribute__((always_inline)) {
-    if (Count > 2 && field.word == 0) {
-      first_word |= value << field.shift;
-    } else {
-      to.flip_in(field.word, value << field.shift);
-    }
-  };
+                         __attribute__((always_inline)) {
+                           if (Count > 2 && field.word == 0) {
+                             first_word |= value << field.shift;
+                           } else {
+                             to.flip_in(field.word, value << field.shift);
+                           }
+                         };
   Facts::Rows rows{};
   for (std::size_t i = 1; i <= servers_; ++i) {
     const std::size_t was = renaming.at[i];

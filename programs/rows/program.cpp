@@ -446,8 +446,7 @@ void Program::confirm(std::span<Exchange> run) {
     require_same_effect(*known, history, *one.answer);
     return true;
   };
-  play(
-      run, [](Exchange&) {}, is_as_known);
+  play(run, [](Exchange&) {}, is_as_known);
   // A crash inside a step keeps nothing of its answer; the start after it shows what is left.
   std::array<nlohmann::json, servers_max + 1> before;
   for (Exchange& one : run) {

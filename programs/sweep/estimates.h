@@ -47,9 +47,9 @@ class Estimates {
     int clean_runs = 0;
     bool is_telling = false;  // see DirectedHunt
     bool is_refused = false;
-    std::string fallen = {};           // the name of a property
+    std::string fallen = {};                // the name of a property
     std::optional<sweep::Rung> least = {};  // that the fallen run needs
-    sweep::Assignments settings = {};  // under which it has fallen
+    sweep::Assignments settings = {};       // under which it has fallen
     std::optional<Check> clean_check = {};  // that has taken the clean runs
   };
   enum class Result : std::uint8_t { clean, fallen, refused, late };

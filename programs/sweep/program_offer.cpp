@@ -151,7 +151,7 @@ class ProgramOffer : public sweep::Offer {
     }
     maker.leave_out_counters(room);
     const Check roomy = maker.check_with(room);
-    const auto add = [&](const Fault& fault, int Bounds::*column) {
+    const auto add = [&](const Fault& fault, int Bounds::* column) {
       if (may_raise(fault, roomy, maker.target)) maker.add(usual, fault, column);
     };
     add(faults::crash, &Bounds::crashes);

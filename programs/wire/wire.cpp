@@ -94,8 +94,7 @@ void read_view(const json& view, int servers, bool is_recorded, Answer& answer) 
   if (const json& role = member_of(view, "role"); !role.is_null()) {
     if (!role.is_string()) reject("view.role", role, "\"leader\", or any other word");
     answer.role = printable(role.get<std::string>());
-    std::ranges::replace_if(
-        answer.role, [](char c) { return c == '"' || c == '\\'; }, '_');
+    std::ranges::replace_if(answer.role, [](char c) { return c == '"' || c == '\\'; }, '_');
   }
   answer.term = count_in(member_of(view, "term"), "view.term");
   // Traces of release de478f2 may have any value under this name.

@@ -40,9 +40,9 @@ void leave_out(nlohmann::json& value, const std::set<std::string>& names);
 
 /// What the answer to hello adds to the nodes. The service has the number `no_server`.
 struct Environment {
-  std::string service = {};  // its name; empty if there is none
-  std::string tick = {};     // how long one takes, as a text; empty if there is no time
-  int age_max = 0;           // greater ages count as this one; 0 if nobody asks for ages
+  std::string service = {};             // its name; empty if there is none
+  std::string tick = {};                // how long one takes, as a text; empty if there is no time
+  int age_max = 0;                      // greater ages count as this one; 0 if nobody asks for ages
   std::vector<std::string> reads = {};  // the types of the calls that leave no orphan
 
   /// A call cannot grow older within any finite `max_delay` and `max_drift`.

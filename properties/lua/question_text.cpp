@@ -45,8 +45,7 @@ QuestionText read_question(const std::string& text) {
     all.question.resize(end);
   }
   // A question may be its own name, which is one line. Lua reads the escapes back in its strings.
-  std::ranges::replace_if(
-      all.question, [](char c) { return c >= '\t' && c <= '\r'; }, ' ');
+  std::ranges::replace_if(all.question, [](char c) { return c >= '\t' && c <= '\r'; }, ' ');
   all.question = printable(all.question);
   all.name = name.empty() ? all.question : printable(name);
   if (all.sentence.empty()) all.sentence = expression_of(all.question);

@@ -53,10 +53,10 @@ TEST_CASE("builds: one that counts otherwise, or fails, is not compared") {
 
 TEST_CASE("builds: a proof of ordinary Go is compared with itself") {
   if (!has_tool("go")) return;
-  const ProgramResult run = run_shell("XDG_CACHE_HOME='" SCRUTINEER_ARTEFACTS
-                                      "/go-cache' '" SCRUTINEER_SOURCE_DIR
-                                      "/bench/compare_proofs.py' '" +
-                                      ours + "' '" + ours + "' --quick --pairs 1");
+  const ProgramResult run =
+      run_shell("XDG_CACHE_HOME='" SCRUTINEER_ARTEFACTS "/go-cache' '" SCRUTINEER_SOURCE_DIR
+                "/bench/compare_proofs.py' '" +
+                ours + "' '" + ours + "' --quick --pairs 1");
   REQUIRE_MESSAGE(run.exit_status == 0, run.err);
   CHECK(run.out.find("| new | holds | ") != std::string::npos);
   CHECK(run.out.find("\nratio: ") != std::string::npos);

@@ -80,7 +80,7 @@ class Post {
   }
 };
 
-bool can_happen(kit::Network network, bool Person::*oddity) {
+bool can_happen(kit::Network network, bool Person::* oddity) {
   kit::Bounds bounds;
   bounds.servers = 2;
   bounds.max_crashes = 1;

@@ -223,7 +223,9 @@ TEST_CASE("cli: a checkpoint of a check that this program does not know is refus
             "/checkpoint.json does not describe a check that can be resumed: model is 1;"},
            {own + R"("paxos"})", "model is \"paxos\"; accepted: a protocol"}}) {
     const std::string job = folder.path() + "/" + std::to_string(subject.size());
-    { (void)Checkpoint::begin(job, subject); }
+    {
+      (void)Checkpoint::begin(job, subject);
+    }
     const ProgramResult result = run_line("resume " + job);
     CHECK(result.exit_status == 65);
     CHECK_MESSAGE(has(result.err, reason), result.err);

@@ -172,7 +172,9 @@ TEST_CASE("cli: progress on a terminal is one line, rewritten and cleared at the
   }
   CHECK(out.str() == "\r\x1b[K");
   out.str("");
-  { const cli::ProgressLine unused(out, true); }
+  {
+    const cli::ProgressLine unused(out, true);
+  }
   CHECK(out.str().empty());
 }
 

@@ -29,7 +29,7 @@ std::set<std::string> names_in(const TemporaryFolder& folder) {
 
 // Whether the signal does in this process what it does by default.
 bool is_default(int signal_number) {
-  struct sigaction action {};
+  struct sigaction action{};
   sigaction(signal_number, nullptr, &action);
   return action.sa_handler == SIG_DFL;
 }

@@ -125,7 +125,9 @@ TEST_CASE("checkpoint: one from before the first round begins anew; a complete o
   const auto whole = told_by(model, properties, small_rounds());
   const TemporaryFolder folder;
   const std::string place = folder.path() + "/c";
-  { (void)Checkpoint::begin(place, "{}"); }
+  {
+    (void)Checkpoint::begin(place, "{}");
+  }
   for (int k = 0; k < 3; ++k) {
     CHECK((told_after(place, model, properties, small_rounds()) == whole));
     CHECK(Checkpoint::open(place).is_complete());

@@ -124,7 +124,9 @@ struct CellModel {
     for (std::uint8_t& value : next.cells) value = value == 1 ? 2 : value;
     sink(Action{Kind::weather, 0}, next);
   }
-  [[nodiscard]] State representative(State state) const requires IsReduced {
+  [[nodiscard]] State representative(State state) const
+    requires IsReduced
+  {
     std::sort(state.cells.begin(), state.cells.end());
     return state;
   }

@@ -14,11 +14,11 @@ TEST_CASE("version: the program, the changelog and the adapters' packages have t
   CHECK(run_scrutineer("--version").out == fmt::format("scrutineer {}\n", version));
   const std::string changelog = text_of("CHANGELOG.md");
   CHECK(changelog.find(fmt::format("\n## {}\n", version)) == changelog.find("\n## "));
+  CHECK(text_of("adapters/js/package.json").find(fmt::format(R"("version": "{}")", version)) !=
+        std::string::npos);
   CHECK(
-      text_of("adapters/js/package.json").find(fmt::format(R"("version": "{}")", version)) !=
+      text_of("adapters/python/pyproject.toml").find(fmt::format("\nversion = \"{}\"", version)) !=
       std::string::npos);
-  CHECK(text_of("adapters/python/pyproject.toml")
-            .find(fmt::format("\nversion = \"{}\"", version)) != std::string::npos);
 }
 
 }  // namespace scrutineer::test

@@ -143,9 +143,7 @@ std::vector<std::size_t> Causes::of(std::size_t k) const {
   };
   add_writes<Taken>(
       state_after(path_, k - 1), k - 1,
-      [&](const World& state) {
-        return Taken{state, trial_.successor(state, action)};
-      },
+      [&](const World& state) { return Taken{state, trial_.successor(state, action)}; },
       [&](const Taken& a, const Taken& b) {
         if (!a.after || !b.after) return a.after.has_value() == b.after.has_value();
         return does_the_same(a.before, *a.after, b.before, *b.after);

@@ -66,7 +66,7 @@ namespace {
 using Rules = std::vector<BrokenRule>;
 
 std::vector<std::string> texts_of(const Rules& rules, const RulePlaces& places,
-                                  std::string BrokenRule::*text) {
+                                  std::string BrokenRule::* text) {
   std::vector<std::string> texts;
   for (const std::size_t k : places) texts.push_back(rules[k].*text);
   return texts;

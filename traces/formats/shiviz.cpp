@@ -72,8 +72,7 @@ class Execution {
   [[nodiscard]] std::string host_of(std::optional<std::size_t> lane) const {
     std::string host = lane ? word_of(shiviz_text(story_.lanes[*lane].name)) : "network";
     // The name also stands in a clock, which is JSON and ends at the first brace.
-    std::ranges::replace_if(
-        host, [](char c) { return c == '"' || c == '\\' || c == '}'; }, '_');
+    std::ranges::replace_if(host, [](char c) { return c == '"' || c == '\\' || c == '}'; }, '_');
     return host;
   }
   void hear(std::optional<std::size_t> lane, const VectorClock& heard) {

@@ -14,9 +14,9 @@ class SentOnLink {
   void send(kit::Value message) { sent_.emplace_back(message, false); }
 
   // Returns what the delivery uses; null if it is in order.
-  std::size_t Uses::*deliver(kit::Value message) {
+  std::size_t Uses::* deliver(kit::Value message) {
     const std::pair waiting(message, false);
-    std::size_t Uses::*use = nullptr;
+    std::size_t Uses::* use = nullptr;
     auto found = std::find(sent_.begin() + next_, sent_.end(), waiting);
     if (found != sent_.end()) {
       next_ = found - sent_.begin() + 1;
@@ -48,7 +48,7 @@ Uses uses_of(const Settings& settings, const Path<Model>& path) {
     for (const kit::Value message : rules.begin(i).sent) link_of(message).send(message);
   }
   for (std::size_t k = 0; k < path.steps.size(); ++k) {
-    const auto note = [&](std::size_t Uses::*use) {
+    const auto note = [&](std::size_t Uses::* use) {
       if (use != nullptr && uses.*use == 0) uses.*use = k + 1;
     };
     const kit::World& before = state_after(path, k);

@@ -45,9 +45,8 @@ TEST_CASE("remembered: each member of an event makes another question, which is 
       }
     }
     CHECK(remembered.signal(1, 0, [&] { return ++calls, 255; }) == 255);
-    const Heed heed = remembered.heeds(1, 0, [&] {
-      return ++calls, Heed{255, ServerSet::from_mask(127)};
-    });
+    const Heed heed =
+        remembered.heeds(1, 0, [&] { return ++calls, Heed{255, ServerSet::from_mask(127)}; });
     CHECK(heed.least == 255);
     CHECK(heed.of.mask() == 127);
     CHECK(calls == number + 2);
