@@ -1,17 +1,17 @@
 # The target decides how much a file is optimised: see "the library" in ../CMakeLists.txt.
 
 target_sources(scrutineer_nodes PRIVATE
+  cache/answers.cpp cache/batches.cpp cache/coverage.cpp cache/itineraries.cpp cache/program.cpp
+  cache/refusals.cpp cache/tokens.cpp cache/transitions.cpp
   checked_program.cpp
   directed/directed_hunt.cpp directed/director.cpp directed/script.cpp
   properties/lease_properties.cpp properties/view_properties.cpp
   recovery/program_nodes.cpp recovery/timed_node.cpp
-  rows/answers.cpp rows/chains.cpp rows/coverage.cpp rows/program.cpp rows/refusals.cpp
-  rows/rows.cpp rows/tokens.cpp rows/ways.cpp
-  rules/ballots.cpp rules/calls.cpp rules/first_walks.cpp rules/rules.cpp rules/service.cpp
-  rules/turns.cpp rules/view_fields.cpp rules/vocabulary.cpp
-  spot_checks/row_graph.cpp spot_checks/spot_checks.cpp spot_checks/spot_plan.cpp
+  rules/ballots.cpp rules/calls.cpp rules/first_walks.cpp rules/handler_calls.cpp rules/rules.cpp
+  rules/service.cpp rules/view_fields.cpp rules/vocabulary.cpp
+  spot_checks/spot_checks.cpp spot_checks/spot_plan.cpp spot_checks/transition_graph.cpp
   traces/blame.cpp traces/lease_story.cpp traces/recording.cpp traces/story.cpp
-  wire/child.cpp wire/copies.cpp wire/json_text.cpp wire/overtime.cpp wire/plain_text.cpp
+  wire/child.cpp wire/json_text.cpp wire/overtime.cpp wire/plain_text.cpp wire/process_pool.cpp
   wire/sites.cpp wire/sorted_text.cpp wire/wire.cpp)
 
 target_sources(scrutineer_words PRIVATE

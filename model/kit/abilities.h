@@ -14,7 +14,7 @@
 #include <vector>
 
 #include "model/function_ref.h"
-#include "model/kit/detours.h"
+#include "model/kit/step_variants.h"
 #include "model/kit/event.h"
 
 namespace scrutineer::kit {

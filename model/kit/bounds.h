@@ -9,7 +9,7 @@
 
 #include <boost/container/static_vector.hpp>
 
-#include "model/kit/detours.h"
+#include "model/kit/step_variants.h"
 #include "model/settings.h"
 
 namespace scrutineer::kit {

@@ -19,7 +19,7 @@
 #include <vector>
 
 #include "model/kit/machine.h"
-#include "programs/rows/program.h"
+#include "programs/cache/program.h"
 #include "programs/rules/ballots.h"
 #include "programs/rules/calls.h"
 #include "programs/rules/service.h"

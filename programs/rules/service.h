@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "model/kit/protocol.h"
-#include "programs/rows/program.h"
+#include "programs/cache/program.h"
 
 namespace scrutineer::node {
 

@@ -14,7 +14,7 @@
 #include <string_view>
 
 #include "model/kit/bounds.h"
-#include "programs/rows/rows.h"
+#include "programs/cache/transitions.h"
 
 namespace scrutineer::node {
 

@@ -14,7 +14,7 @@
 #include "model/kit/bounds.h"
 #include "model/kit/coming_turns.h"
 #include "model/settings.h"
-#include "programs/rows/program.h"
+#include "programs/cache/program.h"
 
 namespace scrutineer::node {
 

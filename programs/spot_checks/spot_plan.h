@@ -24,7 +24,7 @@
 #include <boost/dynamic_bitset.hpp>
 
 #include "model/kit/bounds.h"
-#include "programs/spot_checks/row_graph.h"
+#include "programs/spot_checks/transition_graph.h"
 
 namespace scrutineer::node {
 

@@ -11,7 +11,7 @@
 #include "programs/properties/lease_properties.h"
 #include "programs/properties/view_properties.h"
 #include "programs/recovery/program_nodes.h"
-#include "programs/rows/coverage.h"
+#include "programs/cache/coverage.h"
 #include "programs/subject/basis.h"
 #include "programs/subject/first_exchanges.h"
 #include "programs/subject/remarks.h"

@@ -16,7 +16,7 @@
 
 #include <nlohmann/json_fwd.hpp>
 
-#include "model/kit/detours.h"
+#include "model/kit/step_variants.h"
 #include "model/servers.h"
 
 namespace scrutineer::node {

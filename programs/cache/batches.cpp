@@ -1,5 +1,5 @@
 // Many calls of a node program in one exchange. A chain is one replay and some calls after it.
-#include "programs/rows/program.h"
+#include "programs/cache/program.h"
 
 #include <algorithm>
 #include <utility>

@@ -1,4 +1,4 @@
-#include "programs/spot_checks/row_graph.h"
+#include "programs/spot_checks/transition_graph.h"
 
 #include <algorithm>
 #include <optional>

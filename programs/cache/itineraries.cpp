@@ -1,4 +1,4 @@
-#include "programs/rows/ways.h"
+#include "programs/cache/itineraries.h"
 
 #include <algorithm>
 #include <unordered_map>

@@ -12,7 +12,7 @@
 #include <optional>
 #include <vector>
 
-#include "programs/rows/rows.h"
+#include "programs/cache/transitions.h"
 
 namespace scrutineer::node {
 

@@ -1,4 +1,4 @@
-#include "programs/rows/coverage.h"
+#include "programs/cache/coverage.h"
 
 #include <algorithm>
 #include <map>
@@ -12,7 +12,7 @@
 #include "model/kit/condition.h"
 #include "model/kit/fields.h"
 #include "model/user_text.h"
-#include "programs/rows/program.h"
+#include "programs/cache/program.h"
 
 namespace scrutineer::node {
 namespace {

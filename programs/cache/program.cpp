@@ -1,4 +1,4 @@
-#include "programs/rows/program.h"
+#include "programs/cache/program.h"
 
 #include <algorithm>
 #include <array>

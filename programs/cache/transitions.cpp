@@ -1,4 +1,4 @@
-#include "programs/rows/rows.h"
+#include "programs/cache/transitions.h"
 
 #include <algorithm>
 #include <utility>

@@ -1,4 +1,4 @@
-#include "programs/wire/copies.h"
+#include "programs/wire/process_pool.h"
 
 #include <algorithm>
 #include <array>

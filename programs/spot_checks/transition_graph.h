@@ -12,7 +12,7 @@
 #include <map>
 #include <vector>
 
-#include "programs/rows/rows.h"
+#include "programs/cache/transitions.h"
 
 namespace scrutineer::node {
 

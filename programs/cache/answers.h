@@ -19,7 +19,7 @@
 #include <vector>
 
 #include "model/function_ref.h"
-#include "programs/rows/shards.h"
+#include "programs/cache/shards.h"
 #include "programs/wire/wire.h"
 
 namespace scrutineer::node {

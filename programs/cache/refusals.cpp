@@ -1,5 +1,5 @@
 // The tests of a node program: one history has one answer, and one local state has one behaviour.
-#include "programs/rows/program.h"
+#include "programs/cache/program.h"
 
 #include <algorithm>
 #include <functional>

@@ -1,4 +1,4 @@
-#include "programs/rows/tokens.h"
+#include "programs/cache/tokens.h"
 
 #include <nlohmann/json.hpp>
 

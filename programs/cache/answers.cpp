@@ -1,4 +1,4 @@
-#include "programs/rows/answers.h"
+#include "programs/cache/answers.h"
 
 #include <algorithm>
 #include <cstring>
