@@ -46,10 +46,10 @@ std::vector<kit::FieldPlace> shown_fields(std::span<const kit::FieldPlace> field
 // All settings that change the rules, but max_term. Checkpoints have a hash of it.
 std::string family_key(const Settings& values) {
   std::string key = directed_runs_in(values) > 0 ? "directed " : "";
-  for (const Setting& row : values.table()) {
-    const bool is_idle =
-        row.key == "max_term" || row.is_effort || (row.is_optional && values.get(row) == row.usual);
-    if (!is_idle) key += fmt::format("{}={} ", row.stored_key(), values.get(row));
+  for (const Setting& setting : values.table()) {
+    const bool is_idle = setting.key == "max_term" || setting.is_effort ||
+                         (setting.is_optional && values.get(setting) == setting.usual);
+    if (!is_idle) key += fmt::format("{}={} ", setting.stored_key(), values.get(setting));
   }
   return key;
 }
@@ -57,13 +57,13 @@ std::string family_key(const Settings& values) {
 }  // namespace
 
 int directed_runs_in(const Settings& values) {
-  const Setting* const row = find_setting(values.table(), directed_runs_key);
-  return row != nullptr && row->is_effort ? values.get(*row) : 0;
+  const Setting* const setting = find_setting(values.table(), directed_runs_key);
+  return setting != nullptr && setting->is_effort ? values.get(*setting) : 0;
 }
 
-CheckedProgram::CheckedProgram(std::shared_ptr<Copies> copies, std::string greeting,
+CheckedProgram::CheckedProgram(std::shared_ptr<ProcessPool> pool, std::string greeting,
                                const std::set<std::string>& keys)
-    : copies_(std::move(copies)), greeting_(std::move(greeting)) {
+    : pool_(std::move(pool)), greeting_(std::move(greeting)) {
   const json hello = object_in(greeting_);
   const auto text_in = [&](const char* name, const char* usual) {
     const bool is_there =
@@ -76,7 +76,7 @@ CheckedProgram::CheckedProgram(std::shared_ptr<Copies> copies, std::string greet
   reports_pauses_ = hello.value("reports_pauses", json()) == true;
   has_events_ = hello.value("events", json()) == true;
   has_real_time_ = has_events_ && hello.value("real_time", json()) == true;
-  tells_waits_ = has_events_ && hello.value("waits", json()) == true;
+  reports_waits_ = has_events_ && hello.value("waits", json()) == true;
   for (const char* format : {"go", "lcov"}) {
     if (hello.value("coverage", json()) == format) coverage_ = format;
   }
@@ -101,7 +101,7 @@ CheckedProgram::CheckedProgram(std::shared_ptr<Copies> copies, std::string greet
         R"("usual": {{KEY: VALUE}})",
         printable(error.what())));
   }
-  add_rows(all);
+  add_settings(all);
 }
 
 void CheckedProgram::read_settings(const json& hello) {
@@ -112,7 +112,7 @@ void CheckedProgram::read_settings(const json& hello) {
           fmt::format("the setting '{}' needs a plain name and a default", key));
     }
     const json& usual = own["default"];
-    Setting& row = described_.settings.emplace_back(
+    Setting& setting = described_.settings.emplace_back(
         integer_setting(kept(key), own.value("min", 0), own.value("max", 1'000'000), 0,
                         kept(printable(own.value("sentence", "a setting of the node program")))));
     if (usual.is_string()) {
@@ -120,36 +120,38 @@ void CheckedProgram::read_settings(const json& hello) {
         throw std::invalid_argument(
             fmt::format("the setting '{}' is a text, so it needs its choices", key));
       }
-      row.type = SettingType::choice;
+      setting.type = SettingType::choice;
       for (const std::string word : own.at("choices")) {
-        choices_[row.choices.emplace_back(kept(printable(word)))] = word;
+        choices_[setting.choices.emplace_back(kept(printable(word)))] = word;
       }
     }
-    if (usual.is_boolean()) row.type = SettingType::boolean;
-    if (row.type != SettingType::integer) {
-      row.min = 0;
-      row.max = usual.is_boolean() ? 1 : static_cast<int>(row.choices.size()) - 1;
+    if (usual.is_boolean()) setting.type = SettingType::boolean;
+    if (setting.type != SettingType::integer) {
+      setting.min = 0;
+      setting.max = usual.is_boolean() ? 1 : static_cast<int>(setting.choices.size()) - 1;
     }
-    row.usual = value_of_text(row, setting_text(usual));
-    row.is_optional = own.value("optional", json()) == true;
-    row.is_off_at_0 = row.is_optional && usual == false;
+    setting.usual = value_of_text(setting, setting_text(usual));
+    setting.is_optional = own.value("optional", json()) == true;
+    setting.is_off_at_0 = setting.is_optional && usual == false;
     if (!own.contains("for_progress")) continue;
-    for_progress_[row.key] = value_of_text(row, setting_text(own["for_progress"]));
+    for_progress_[setting.key] = value_of_text(setting, setting_text(own["for_progress"]));
   }
   declared_ = described_.settings.size();
 }
 
-void CheckedProgram::add_rows(const std::set<std::string>& keys) {
-  std::vector<Setting>& rows = described_.settings;
-  rows.push_back(bound_setting("max_entries", "the length of a log, at most"));
+void CheckedProgram::add_settings(const std::set<std::string>& keys) {
+  std::vector<Setting>& settings = described_.settings;
+  settings.push_back(bound_setting("max_entries", "the length of a log, at most"));
   // A program that is older than one of these may have a setting of its own by that name.
-  const auto add = [&](Setting row) {
-    if (find_setting(rows, row.stored_key()) != nullptr) return;
-    if (find_setting(rows, row.key) != nullptr) row.key = std::exchange(row.alias, {});
-    rows.push_back(std::move(row));
+  const auto add = [&](Setting setting) {
+    if (find_setting(settings, setting.stored_key()) != nullptr) return;
+    if (find_setting(settings, setting.key) != nullptr)
+      setting.key = std::exchange(setting.alias, {});
+    settings.push_back(std::move(setting));
   };
-  for (const kit::Detour one : kit::detours) {
-    if (has_events_ || one == kit::Detour::delay) add(kit::event_setting(*kit::detour_bounds[one]));
+  for (const kit::StepVariant one : kit::step_variants) {
+    if (has_events_ || one == kit::StepVariant::delay)
+      add(kit::event_setting(*kit::step_variant_bounds[one]));
   }
   if (has_events_) add(kit::event_setting(kit::signal_bound));
   if (has_events_ && environment_.has_service()) {
@@ -170,23 +172,24 @@ void CheckedProgram::add_rows(const std::set<std::string>& keys) {
     add(std::move(runs));
   }
   for (const std::string& key : keys) {
-    if (key.starts_with(kit::budget_prefix)) rows.push_back(kit::budget_setting(kept(key)));
+    if (key.starts_with(kit::budget_prefix)) settings.push_back(kit::budget_setting(kept(key)));
     if (!key.starts_with(leave_out_prefix)) continue;
-    rows.push_back({kept(key), SettingType::boolean, 0, 1, {}, "this member is no part of state"});
+    settings.push_back(
+        {kept(key), SettingType::boolean, 0, 1, {}, "this member is no part of state"});
   }
-  for (Setting& row : std::span(rows).subspan(declared_)) row.is_optional = true;
-  std::ranges::move(CallBounds::rows(environment_), std::back_inserter(rows));
+  for (Setting& setting : std::span(settings).subspan(declared_)) setting.is_optional = true;
+  std::ranges::move(CallBounds::settings(environment_), std::back_inserter(settings));
 }
 
-std::shared_ptr<CheckedProgram> CheckedProgram::started(const std::shared_ptr<Copies>& copies,
+std::shared_ptr<CheckedProgram> CheckedProgram::started(const std::shared_ptr<ProcessPool>& pool,
                                                         const std::set<std::string>& keys) {
-  if (copies->first_greeting.empty()) {
+  if (pool->first_greeting.empty()) {
     const Activity starting([] { return "starting the program"; });
-    auto process = std::make_unique<Process>(copies->command);
-    copies->first_greeting = copies->greet(*process, hello_with(3, json::object()));
-    copies->give_back(std::move(process));
+    auto process = std::make_unique<Process>(pool->command);
+    pool->first_greeting = pool->greet(*process, hello_with(3, json::object()));
+    pool->give_back(std::move(process));
   }
-  return std::make_shared<CheckedProgram>(copies, copies->first_greeting, keys);
+  return std::make_shared<CheckedProgram>(pool, pool->first_greeting, keys);
 }
 
 ServedProtocol CheckedProgram::served(const std::shared_ptr<CheckedProgram>& program) {
@@ -282,18 +285,18 @@ void CheckedProgram::fit_to_progress(Settings& values) const {
 
 std::string CheckedProgram::hello_for(const Settings& values) const {
   json own = json::object();
-  for (const Setting& row : own_settings()) {
-    const int value = values[row.key];
-    json& told = own[std::string(row.key)] = value;
-    if (row.type == SettingType::boolean) told = value != 0;
-    if (row.type == SettingType::choice) told = choices_.at(row.choices[at(value)]);
+  for (const Setting& setting : own_settings()) {
+    const int value = values[setting.key];
+    json& entry = own[std::string(setting.key)] = value;
+    if (setting.type == SettingType::boolean) entry = value != 0;
+    if (setting.type == SettingType::choice) entry = choices_.at(setting.choices[at(value)]);
   }
   return hello_with(values["servers"], own,
                     is_of_other_edition_ ? fmt::format(R"(,"edition":{})", edition_) : "");
 }
 
 // A trace that continues the recorded one has to name that edition too.
-void CheckedProgram::draw_as(const CheckedProgram& recorded) {
+void CheckedProgram::adopt_edition_of(const CheckedProgram& recorded) {
   if (recorded.edition_ == edition_) return;
   SCRUTINEER_REQUIRES(programs_.empty());
   edition_ = recorded.edition_;
@@ -308,9 +311,9 @@ void CheckedProgram::draw_as(const CheckedProgram& recorded) {
 const std::shared_ptr<Program>& CheckedProgram::program_for(const Settings& values) {
   const std::lock_guard lock(mutex_);
   Dialect dialect = dialect_for(values["servers"]);
-  for (const Setting& row : values.table()) {
-    if (!row.key.starts_with(leave_out_prefix) || values.get(row) == 0) continue;
-    dialect.left_out.emplace(row.key.substr(leave_out_prefix.size()));
+  for (const Setting& setting : values.table()) {
+    if (!setting.key.starts_with(leave_out_prefix) || values.get(setting) == 0) continue;
+    dialect.left_out.emplace(setting.key.substr(leave_out_prefix.size()));
   }
   const std::string hello = hello_for(values);
   // Directed runs go far beyond the bounds of any proof, whose spot checks would test all their
@@ -318,7 +321,7 @@ const std::shared_ptr<Program>& CheckedProgram::program_for(const Settings& valu
   std::shared_ptr<Program>& program =
       programs_[fmt::format("{}{}{}", hello, dialect.left_out, directed_runs_in(values) > 0)];
   if (program == nullptr) {
-    program = is_live() ? std::make_shared<Program>(copies_, hello, dialect) : recorded_;
+    program = is_live() ? std::make_shared<Program>(pool_, hello, dialect) : recorded_;
   }
   return program;
 }
@@ -351,7 +354,7 @@ void CheckedProgram::share_words(const Settings& values, Family& family) {
 std::shared_ptr<const Rules> CheckedProgram::rules(const Settings& values, bool keeps_leaders) {
   const std::lock_guard lock(mutex_);
   Family& family = families_[family_key(values)];
-  if (family.cut_at && *family.cut_at != copies_->walks_end.end()) {
+  if (family.cut_at && *family.cut_at != pool_->walks_end.end()) {
     family.cut_at.reset();
     family.growth.clear();
     family.rules.clear();
@@ -374,7 +377,7 @@ std::shared_ptr<const Rules> CheckedProgram::rules(const Settings& values, bool 
 // meet the program's chance again, so a refusal is kept for it.
 Growth CheckedProgram::walk(const std::shared_ptr<const Rules>& rules, const Settings& values,
                             Family& family) const {
-  const Deadline end = is_live() ? copies_->walks_end : Deadline();
+  const Deadline end = is_live() ? pool_->walks_end : Deadline();
   const Program::FirstCalls limited(rules->program());
   const Activity walking([&] {
     return fmt::format("first walks through the code: {} calls",
@@ -383,7 +386,8 @@ Growth CheckedProgram::walk(const std::shared_ptr<const Rules>& rules, const Set
   Growth growth;
   try {
     (void)kit::fault_in([&] {
-      growth = walk_around(rules, kit::bounds_of(values), values["max_entries"] != no_bound, end);
+      growth =
+          run_first_walks(rules, kit::bounds_of(values), values["max_entries"] != no_bound, end);
     });
   } catch (const kit::Refusal& fault) {
     if (family.refusal.empty()) family.refusal = fault.what();
@@ -420,7 +424,7 @@ bool CheckedProgram::learn_words(const Settings& values) {
 
 void CheckedProgram::with_all_words(const Settings& values, const SearchOptions& options,
                                     FunctionRef<void()> work) {
-  const Program::Room room(*program_for(values), options.limits.memory_bytes_max);
+  const Program::MemoryLimit memory_limit(*program_for(values), options.limits.memory_bytes_max);
   const auto words_now = [&] {
     const std::lock_guard lock(mutex_);
     return families_[family_key(values)].words;
@@ -458,7 +462,7 @@ CheckedProgram::FirstState CheckedProgram::first_state(const Settings& values) {
   Program& program = *program_for(values);
   const Program::FirstCalls limited(program);
   for (ServerId i = 1; i <= values["servers"]; ++i) {
-    const Answer& start = *program.row(nullptr, {Request::Kind::start, i})->answer;
+    const Answer& start = *program.transition_for(nullptr, {Request::Kind::start, i})->answer;
     const std::uint64_t entries =
         std::min(start.log_start + log_of(start.log).size(), term_limit / 2);
     first.term = std::max(first.term, static_cast<int>(start.term));

@@ -38,18 +38,18 @@ class CheckedProgram {
  public:
   /// `copies`: null for a program that `keep` tells all it knows. `greeting`: its answer to hello.
   /// `keys`: the settings that the user names; budgets and members to leave out need a row each.
-  CheckedProgram(std::shared_ptr<Copies> copies, std::string greeting,
+  CheckedProgram(std::shared_ptr<ProcessPool> pool, std::string greeting,
                  const std::set<std::string>& keys);
   /// Starts the program to ask for its greeting.
   [[nodiscard]] static std::shared_ptr<CheckedProgram> started(
-      const std::shared_ptr<Copies>& copies, const std::set<std::string>& keys);
+      const std::shared_ptr<ProcessPool>& pool, const std::set<std::string>& keys);
 
-  [[nodiscard]] bool is_live() const { return copies_ != nullptr; }
-  [[nodiscard]] Copies& copies() const {
+  [[nodiscard]] bool is_live() const { return pool_ != nullptr; }
+  [[nodiscard]] ProcessPool& pool() const {
     SCRUTINEER_REQUIRES(is_live());
-    return *copies_;
+    return *pool_;
   }
-  [[nodiscard]] const Command& command() const { return copies().command; }
+  [[nodiscard]] const Command& command() const { return pool().command; }
   [[nodiscard]] const std::string& greeting() const { return greeting_; }
   [[nodiscard]] const Environment& environment() const { return environment_; }
   /// The members of bodies that traces do not show.
@@ -58,7 +58,7 @@ class CheckedProgram {
   [[nodiscard]] bool reports_pauses() const { return reports_pauses_; }
   /// Whether it speaks the requests of real time; and the request `waits`.
   [[nodiscard]] bool has_real_time() const { return has_real_time_; }
-  [[nodiscard]] bool tells_waits() const { return tells_waits_; }
+  [[nodiscard]] bool reports_waits() const { return reports_waits_; }
   /// Whether its answers say which blocks of the user's code have run.
   [[nodiscard]] bool has_coverage() const { return !coverage_.empty(); }
   /// How its answers are read, if no member is left out.
@@ -66,7 +66,7 @@ class CheckedProgram {
     return {servers, {}, !is_live(), environment_, has_events_, coverage_};
   }
   /// Asks the program to draw its random numbers as it did for a trace, before any search.
-  void draw_as(const CheckedProgram& recorded);
+  void adopt_edition_of(const CheckedProgram& recorded);
   /// What is returned keeps `program` alive.
   [[nodiscard]] static ServedProtocol served(const std::shared_ptr<CheckedProgram>& program);
 
@@ -124,7 +124,7 @@ class CheckedProgram {
   };
 
   void read_settings(const nlohmann::json& hello);
-  void add_rows(const std::set<std::string>& keys);
+  void add_settings(const std::set<std::string>& keys);
   [[nodiscard]] std::string_view kept(std::string text) {
     return texts_.emplace_back(std::move(text));
   }
@@ -135,14 +135,14 @@ class CheckedProgram {
   void share_words(const Settings& values, Family& family);
   void require_sensible(const Settings& values);
 
-  std::shared_ptr<Copies> copies_;
+  std::shared_ptr<ProcessPool> pool_;
   std::string greeting_;
   Environment environment_;
   std::set<std::string> hidden_;
   bool reports_pauses_ = false;
   bool has_events_ = false;
   bool has_real_time_ = false;
-  bool tells_waits_ = false;
+  bool reports_waits_ = false;
   std::string coverage_;
   int edition_ = 1;
   bool is_of_other_edition_ = false;              // than the program's own

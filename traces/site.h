@@ -20,7 +20,7 @@ struct SourceLine {
 };
 
 struct Site : SourceLine {
-  std::string deed = {};                  // "n.term = 2"
+  std::string source_event = {};          // "n.term = 2"
   std::vector<SourceLine> callers = {};   // the innermost first
   std::vector<std::string> changes = {};  // members of the view, "(state)", "(disk)", "(network)"
   std::size_t step = 0;

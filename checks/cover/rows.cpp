@@ -155,9 +155,9 @@ Id Rows::message_id(kit::Value message) {
   const kit::ActionKinds& kinds = machine_.kinds();
   const unsigned type = rules_.envelope(message).type;
   const Id id = add_event({kinds.delivery_of(type), no_server, message});
-  const auto is_allowed = [&](kit::Detour one) { return machine_.bounds().allows(one); };
+  const auto is_allowed = [&](kit::StepVariant one) { return machine_.bounds().allows(one); };
   const bool may_tear =
-      machine_.bounds().max_crashes > 0 || std::ranges::any_of(kit::detours, is_allowed);
+      machine_.bounds().max_crashes > 0 || std::ranges::any_of(kit::step_variants, is_allowed);
   const bool tears = may_tear && rules_.tears(type) && !is_post(message);
   for (unsigned kind = kinds.torn; tears && kind < kinds.count; ++kind) {
     add_event({kind, no_server, message});

@@ -69,11 +69,11 @@ World Nodes::in_calm(const World& walked_state) const {
   return served::moved(walked.machine, walked_state, calm.machine);
 }
 
-std::vector<Action> Nodes::other_ways(const Action& step, kit::Detour detour) const {
+std::vector<Action> Nodes::other_ways(const Action& step, kit::StepVariant step_variant) const {
   const kit::ActionKinds& kinds = walked.machine.kinds();
   std::vector<Action> all;
   for (unsigned kind = kinds.torn; kind < kinds.count && kinds.is_delivery(step.kind); ++kind) {
-    if (kinds.detour[kind] == detour) all.push_back({kind, no_server, step.message});
+    if (kinds.step_variant[kind] == step_variant) all.push_back({kind, no_server, step.message});
   }
   return all;
 }

@@ -74,9 +74,10 @@ class Nodes {
   [[nodiscard]] virtual bool offers(kit::Value /*node*/, const Action& /*input*/) const {
     return true;
   }
-  /// The same step with each of its crash points (for `Detour::none`) or detours, in their order.
+  /// The same step with each of its crash points (for `StepVariant::none`) or step variants, in
+  /// their order.
   [[nodiscard]] virtual std::vector<Action> other_ways(const Action& step,
-                                                       kit::Detour detour) const;
+                                                       kit::StepVariant step_variant) const;
 
   // ---- doubts
 

@@ -174,23 +174,23 @@ class Walker {
   void take_some_way(const Action& step) {
     const ServerId i = machine_.actor_of(step);
     const Standing before = i == no_server ? Standing() : standing(walk_.end, i);
-    if (has_luck(mood_.race) && take_other_way(step, kit::Detour::delay)) {
+    if (has_luck(mood_.race) && take_other_way(step, kit::StepVariant::delay)) {
       preempted_in_[at(i)].reset();
       if (has_luck(75)) preempted_in_[at(i)] = has_luck(50) ? before : standing(walk_.end, i);
       return;
     }
-    for (const kit::Detour way :
-         {kit::Detour::none, kit::Detour::failed_write, kit::Detour::failed_dial}) {
+    for (const kit::StepVariant way :
+         {kit::StepVariant::none, kit::StepVariant::failed_write, kit::StepVariant::failed_dial}) {
       if (has_luck(mood_.crash / 4) && take_other_way(step, way)) return;
     }
     (void)take(step);
   }
 
   // A step has only the first few of the ways that the rules know, and the others cost nothing.
-  bool take_other_way(const Action& step, kit::Detour detour) {
+  bool take_other_way(const Action& step, kit::StepVariant step_variant) {
     constexpr int tries = 32;
     RandomSource own(dice_.bits(), 0);
-    const std::vector<Action> ways = nodes_.other_ways(step, detour);
+    const std::vector<Action> ways = nodes_.other_ways(step, step_variant);
     std::uint64_t count = tries;
     while (count > 0) {
       count = own.below(count);

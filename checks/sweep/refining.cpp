@@ -22,11 +22,12 @@ struct Uses : served::Uses {
   bool pause = false;
 
   [[nodiscard]] bool has(const Fault& fault) const {
-    const auto is_taken = [&](kit::Detour one) {
-      return fault.event == kit::detour_bounds[one] && detour[one] > 0;
+    const auto is_taken = [&](kit::StepVariant one) {
+      return fault.event == kit::step_variant_bounds[one] && step_variant[one] > 0;
     };
     if (&fault == &faults::crash || &fault == &faults::power_loss) return crash > 0;
-    return &fault == &faults::signal ? signal > 0 : std::ranges::any_of(kit::detours, is_taken);
+    return &fault == &faults::signal ? signal > 0
+                                     : std::ranges::any_of(kit::step_variants, is_taken);
   }
 };
 

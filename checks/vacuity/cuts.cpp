@@ -80,9 +80,9 @@ class CutSearch {
   }
 
  private:
-  // Detours and signals are faults, and that a run has only so many is no news.
+  // Step variants and signals are faults, and that a run has only so many is no news.
   [[nodiscard]] bool is_event(unsigned kind) const {
-    return machine_.kinds().is_detour(kind) || machine_.spends(kind, kit::signal_budget);
+    return machine_.kinds().is_step_variant(kind) || machine_.spends(kind, kit::signal_budget);
   }
 
   // What one event does to one node, as far as bounds go.

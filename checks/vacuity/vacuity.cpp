@@ -317,8 +317,8 @@ bool is_expected(const Settings& settings, std::size_t kind) {
   if (kind >= kinds.count) return false;  // it is there only for the history of some property
   if (may_happen && !may_happen(settings.values, kinds.names[kind])) return false;
   if (kinds.is_crash[kind] || kind == kinds.restart) return bounds.max_crashes > 0;
-  // A number among detours means nothing to a user.
-  if (kinds.detour[kind] != kit::Detour::none) return false;
+  // A number among step variants means nothing to a user.
+  if (kinds.step_variant[kind] != kit::StepVariant::none) return false;
   const kit::Budgets& budgets = settings.machine->budgets_of(static_cast<unsigned>(kind));
   if (!budgets.empty()) return bounds.max_inputs[budgets.front()].second > 0;
   if (kind >= kinds.first_shared) return true;

@@ -25,7 +25,7 @@ constexpr std::array program_keys = {"go", "python", "node"};
 
 struct Programs {
   std::deque<node::ProgramSubject> subjects;
-  std::map<node::Command, std::shared_ptr<node::Copies>> copies;
+  std::map<node::Command, std::shared_ptr<node::ProcessPool>> pools;
   std::map<std::pair<node::Command, std::set<std::string>>, const node::ProgramSubject*> current;
   std::map<node::Command, std::vector<std::string>> built;  // the words that each command lacks
   Deadline deadline;
@@ -39,9 +39,9 @@ Programs& programs() {
   return all;
 }
 
-void limit(node::Copies& copies) {
-  copies.deadline = Deadline(programs().deadline.end(), &stop_flag());
-  copies.memory_bytes_max = programs().memory_bytes_max;
+void limit(node::ProcessPool& pool) {
+  pool.deadline = Deadline(programs().deadline.end(), &stop_flag());
+  pool.memory_bytes_max = programs().memory_bytes_max;
 }
 
 const node::ProgramSubject& subject_of(const std::shared_ptr<node::CheckedProgram>& program) {
@@ -56,16 +56,16 @@ const node::ProgramSubject& subject_of(const std::shared_ptr<node::CheckedProgra
 const node::ProgramSubject& program_of(const node::Command& command, std::set<std::string> keys) {
   std::erase_if(keys, [](const std::string& key) { return key.find('.') == std::string::npos; });
   const node::ProgramSubject*& subject = programs().current[{command, keys}];
-  std::shared_ptr<node::Copies>& copies = programs().copies[command];
-  if (copies == nullptr) {
-    copies = std::make_shared<node::Copies>(command);
+  std::shared_ptr<node::ProcessPool>& pool = programs().pools[command];
+  if (pool == nullptr) {
+    pool = std::make_shared<node::ProcessPool>(command);
     if (const std::optional<double> share = programs().share_of_walks) {
-      copies->walks_end =
+      pool->walks_end =
           Deadline(Deadline::Clock::now()).later_by(programs().deadline.left() * *share);
     }
   }
-  limit(*copies);
-  if (subject == nullptr) subject = &subject_of(node::CheckedProgram::started(copies, keys));
+  limit(*pool);
+  if (subject == nullptr) subject = &subject_of(node::CheckedProgram::started(pool, keys));
   return *subject;
 }
 
@@ -166,7 +166,7 @@ NodeOptions& node_options() {
 void limit_programs(const Deadline& deadline, std::optional<std::uint64_t> memory_bytes_max) {
   programs().deadline = deadline;
   programs().memory_bytes_max = memory_bytes_max;
-  for (const auto& [command, copies] : programs().copies) limit(*copies);
+  for (const auto& [command, pool] : programs().pools) limit(*pool);
 }
 
 void limit_first_walks(double share) { programs().share_of_walks = share; }
@@ -249,7 +249,7 @@ int end_without_result(const WorkStopped& stopped, const Limits& limits, const s
 }
 
 void end_programs() {
-  for (const auto& [command, copies] : std::exchange(programs().copies, {})) copies->end_all();
+  for (const auto& [command, pool] : std::exchange(programs().pools, {})) pool->end_all();
   programs().current.clear();
   programs().built.clear();
   limit_programs({});

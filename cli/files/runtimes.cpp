@@ -53,7 +53,7 @@ fs::path unpacked(std::string_view language, std::span<const Template> sources) 
 nlohmann::json tool_answer(const std::string& name, const std::vector<std::string>& words,
                            const Deadline& deadline) {
   node::Process process({words});
-  const node::Process::Heard heard = process.ask("", std::chrono::hours(1), deadline);
+  const node::Process::Response heard = process.ask("", std::chrono::hours(1), deadline);
   if (!heard.lines.empty()) {
     nlohmann::json answer = nlohmann::json::parse(heard.lines[0], nullptr, false);
     if (answer.is_string() || answer.is_array()) return answer;

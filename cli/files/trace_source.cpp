@@ -128,7 +128,7 @@ const node::ProgramSubject* live_program(const OpenTrace& trace, std::set<std::s
   for (const Setting& row : trace.model->settings.table()) keys.emplace(row.key);
   if (!is_typed) return nullptr;
   const node::ProgramSubject& live = typed_program(keys);
-  live.program().draw_as(*trace.node_program);
+  live.program().adopt_edition_of(*trace.node_program);
   return &live;
 }
 

@@ -14,8 +14,8 @@
 #include <vector>
 
 #include "model/function_ref.h"
-#include "model/kit/step_variants.h"
 #include "model/kit/event.h"
+#include "model/kit/step_variants.h"
 
 namespace scrutineer::kit {
 
@@ -120,9 +120,9 @@ struct Abilities {
   const Glances* glances = nullptr;
 
   /// Of a delivery that `Protocol::tears`: at how many places a crash may come, and how many
-  /// detours it may take.
+  /// step variants it may take.
   std::size_t crash_points = 1;
-  ByDetour<std::size_t> detours = {};
+  ByStepVariant<std::size_t> step_variants = {};
 
   /// Nobody can make the same rules with room for any number of terms.
   bool has_last_term = false;

@@ -62,22 +62,22 @@ ActionKinds::ActionKinds(const Protocol& protocol)
   add_deliveries(crash - first_delivery, protocol.types().size());
   for (unsigned kind = 0; kind < torn; ++kind) {
     const InputText* const input = is_input(kind) ? &protocol.inputs()[input_of(kind)] : nullptr;
-    detour.push_back(input != nullptr ? input->detour : Detour::none);
+    step_variant.push_back(input != nullptr ? input->step_variant : StepVariant::none);
     is_crash.push_back(input != nullptr ? input->is_crash : kind == crash);
-    is_no_help.push_back(is_detour(kind) || (input != nullptr && input->is_no_help));
+    is_no_help.push_back(is_step_variant(kind) || (input != nullptr && input->is_no_help));
   }
-  const auto add_ways = [&](const std::string& name, std::size_t ways, Detour taken) {
+  const auto add_ways = [&](const std::string& name, std::size_t ways, StepVariant taken) {
     for (std::size_t way = 1; way <= ways && count > torn; ++way) {
       names.push_back(way == 1 ? name : fmt::format("{}_{}", name, way));
-      detour.push_back(taken);
-      is_crash.push_back(taken == Detour::none);
-      is_no_help.push_back(taken != Detour::none);
+      step_variant.push_back(taken);
+      is_crash.push_back(taken == StepVariant::none);
+      is_no_help.push_back(taken != StepVariant::none);
     }
   };
-  add_ways(std::string(protocol.torn_name()), protocol.abilities().crash_points, Detour::none);
-  for (const Detour one : detours) {
-    add_ways(fmt::format("{}Receive", detour_texts[one].action), protocol.abilities().detours[one],
-             one);
+  add_ways(std::string(protocol.torn_name()), protocol.abilities().crash_points, StepVariant::none);
+  for (const StepVariant one : step_variants) {
+    add_ways(fmt::format("{}Receive", step_variant_texts[one].action),
+             protocol.abilities().step_variants[one], one);
   }
 }
 

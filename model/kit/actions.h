@@ -16,8 +16,8 @@ struct Action;
 
 /// The kinds of actions by number, in the order in which a state's actions are enumerated: a node's
 /// own inputs, deliveries by type of message, faults, the inputs from the first on that is not a
-/// node's alone, deliveries to services, and for each crash point and each detour one kind for all
-/// deliveries that go that way.
+/// node's alone, deliveries to services, and for each crash point and each step variant one kind
+/// for all deliveries that go that way.
 struct ActionKinds {
   /// Throws std::logic_error if messages to services do not come last.
   explicit ActionKinds(const Protocol& protocol);
@@ -32,10 +32,10 @@ struct ActionKinds {
   unsigned first_post;
   unsigned torn;  // the first; `count` if there is none
   unsigned count;
-  std::vector<std::string> names;  // "Timeout", "ReceiveVote", "Crash"
-  std::vector<bool> is_crash;      // by kind: whether it counts against max_crashes
-  std::vector<Detour> detour;      // by kind
-  std::vector<bool> is_no_help;    // by kind: see InputText
+  std::vector<std::string> names;         // "Timeout", "ReceiveVote", "Crash"
+  std::vector<bool> is_crash;             // by kind: whether it counts against max_crashes
+  std::vector<StepVariant> step_variant;  // by kind
+  std::vector<bool> is_no_help;           // by kind: see InputText
 
   [[nodiscard]] std::vector<std::string_view> all_names() const {
     return {names.begin(), names.end()};
@@ -48,9 +48,11 @@ struct ActionKinds {
     const unsigned kind = first_delivery + type;
     return kind < crash ? kind : kind - crash + first_post;
   }
-  [[nodiscard]] bool is_detour(unsigned kind) const { return detour[kind] != Detour::none; }
+  [[nodiscard]] bool is_step_variant(unsigned kind) const {
+    return step_variant[kind] != StepVariant::none;
+  }
   [[nodiscard]] bool is_fault(unsigned kind) const {
-    return (kind >= crash && kind < first_shared) || is_crash[kind] || is_detour(kind);
+    return (kind >= crash && kind < first_shared) || is_crash[kind] || is_step_variant(kind);
   }
   /// Whether it goes on once nothing fails any more and nothing is repaired.
   [[nodiscard]] bool is_calm(unsigned kind) const { return !is_fault(kind) && !is_no_help[kind]; }

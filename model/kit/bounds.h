@@ -31,7 +31,7 @@ enum class CutKind : std::uint8_t { groups, links };
 enum class CutMessages : std::uint8_t { lost, held };
 
 /// The budgets that `max_signals`, `max_failures` and `max_ticks` set, among the budgets of inputs
-/// and detours. No input has such a name.
+/// and step variants. No input has such a name.
 inline constexpr std::string_view signal_budget = "(signals)";
 inline constexpr std::string_view failure_budget = "(failures)";
 inline constexpr std::string_view tick_budget = "(ticks)";
@@ -46,16 +46,18 @@ struct Bounds {
   bool needs_suspicion = false;     // see Protocol::signal
   int max_queue = 2;                // messages that a link carries, where it is a queue
   bool has_relative_terms = false;  // tables are closed under lowering: see `renaming.h`
-  // How often some inputs and detours may happen in a run, at all nodes together.
+  // How often some inputs and step variants may happen in a run, at all nodes together.
   std::vector<std::pair<std::string, int>> max_inputs = {};
   std::string failing_links = {};  // see `with_failing_links`; empty: any
 
   bool operator==(const Bounds&) const = default;
 
   [[nodiscard]] bool has_queues() const { return network == Network::fifo; }
-  /// Signals and detours happen only if they have a budget.
+  /// Signals and step variants happen only if they have a budget.
   [[nodiscard]] bool has_budget(std::string_view name) const;
-  [[nodiscard]] bool allows(Detour detour) const { return has_budget(detour_texts[detour].budget); }
+  [[nodiscard]] bool allows(StepVariant step_variant) const {
+    return has_budget(step_variant_texts[step_variant].budget);
+  }
   /// Whether a crash takes what is in flight from its server and to it.
   [[nodiscard]] bool are_messages_lost_in_crash() const {
     return network == Network::rpc || has_queues();
@@ -75,7 +77,8 @@ inline constexpr std::string_view queue_sentence =
 
 inline constexpr std::string_view budget_prefix = "max_inputs.";
 inline constexpr std::size_t budgets_max = 8;
-/// What one action spends, as places in Bounds::max_inputs: its input's budget, then its detour's.
+/// What one action spends, as places in Bounds::max_inputs: its input's budget, then its step
+/// variant's.
 using Budgets = boost::container::static_vector<std::uint8_t, 2>;
 /// The row of an input's budget. `key` begins with the prefix, and must outlive the row.
 [[nodiscard]] Setting budget_setting(std::string_view key);
@@ -86,7 +89,7 @@ using Budgets = boost::container::static_vector<std::uint8_t, 2>;
 /// What a budget counts: "inputs timeout", or "delays".
 [[nodiscard]] std::string budget_text(const std::string& name);
 
-/// A bound on signals, or on a detour. It is 0 unless it is set.
+/// A bound on signals, or on a step variant. It is 0 unless it is set.
 struct EventBound {
   std::string_view budget;  // among the budgets of inputs
   std::string_view key;
@@ -97,7 +100,7 @@ struct EventBound {
   std::string_view alias = {};  // see Setting::alias
 };
 inline constexpr EventBound preemption_bound = {
-    .budget = detour_texts[Detour::delay].budget,
+    .budget = step_variant_texts[StepVariant::delay].budget,
     .key = "max_preemptions",
     .sentence = "steps in a run in which a node's threads go another way, at most",
     .need = "a race inside a node",
@@ -112,19 +115,20 @@ inline constexpr EventBound signal_bound = {
     .left_out = "the signals that the code listens for",
     .unseen = "no node has listened for a signal"};
 inline constexpr EventBound failed_write_bound = {
-    .budget = detour_texts[Detour::failed_write].budget,
+    .budget = step_variant_texts[StepVariant::failed_write].budget,
     .key = "max_write_failures",
     .sentence = "writes to a disk that fail in a run, at most",
     .need = "a failed write",
     .left_out = "that a write to the disk may fail",
     .unseen = "no node has written to its disk"};
-inline constexpr EventBound failed_dial_bound = {.budget = detour_texts[Detour::failed_dial].budget,
-                                                 .key = "max_dial_failures",
-                                                 .sentence = "dials that fail in a run, at most",
-                                                 .need = "a failed dial",
-                                                 .left_out = "that a dial may fail",
-                                                 .unseen = "no node has dialled"};
-inline constexpr ByDetour<const EventBound*> detour_bounds = {
+inline constexpr EventBound failed_dial_bound = {
+    .budget = step_variant_texts[StepVariant::failed_dial].budget,
+    .key = "max_dial_failures",
+    .sentence = "dials that fail in a run, at most",
+    .need = "a failed dial",
+    .left_out = "that a dial may fail",
+    .unseen = "no node has dialled"};
+inline constexpr ByStepVariant<const EventBound*> step_variant_bounds = {
     {&preemption_bound, &failed_write_bound, &failed_dial_bound}};
 /// In the order of their budgets in a state.
 inline constexpr std::array event_bounds = {&signal_bound, &failed_write_bound, &failed_dial_bound,

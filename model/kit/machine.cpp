@@ -93,8 +93,9 @@ Machine::Machine(std::shared_ptr<const Protocol> protocol, const Bounds& bounds,
     }
   }
   for (unsigned kind = 0; kind < kinds_.count; ++kind) {
-    for (std::size_t k = 0; k < bounds.max_inputs.size() && kinds_.is_detour(kind); ++k) {
-      if (bounds.max_inputs[k].first != detour_texts[kinds_.detour[kind]].budget) continue;
+    for (std::size_t k = 0; k < bounds.max_inputs.size() && kinds_.is_step_variant(kind); ++k) {
+      if (bounds.max_inputs[k].first != step_variant_texts[kinds_.step_variant[kind]].budget)
+        continue;
       budgets_[kind].push_back(static_cast<std::uint8_t>(k));
     }
   }

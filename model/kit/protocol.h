@@ -55,8 +55,9 @@ struct InputText {
   bool is_crash = false;             // the node crashes in it, which counts as any crash
   std::string_view budget = {};      // of Bounds::max_inputs; empty: that of its name
   bool is_no_help = false;           // a request from outside: progress has to do without it
-  Detour detour = Detour::none;      // that it takes, which counts against that budget too
-  bool shows_service = false;        // of a common one: the nodes read the service as it was before
+  StepVariant step_variant =
+      StepVariant::none;       // that it takes, which counts against that budget too
+  bool shows_service = false;  // of a common one: the nodes read the service as it was before
 
   /// The service that a node's turn has; -1 for none.
   [[nodiscard]] int service_of_node() const { return is_common && !shows_service ? -1 : service; }
@@ -201,10 +202,10 @@ class Protocol {
   /// Whether a delivery of this type may go other ways; and what a crash in its middle is called.
   [[nodiscard]] virtual bool tears(unsigned type) const = 0;
   [[nodiscard]] virtual std::string_view torn_name() const = 0;
-  /// The crash points come first, and then the detours in the order of their kinds.
+  /// The crash points come first, and then the step variants in the order of their kinds.
   [[nodiscard]] std::size_t other_ways() const {
     std::size_t count = abilities_.crash_points;
-    for (const Detour one : detours) count += abilities_.detours[one];
+    for (const StepVariant one : step_variants) count += abilities_.step_variants[one];
     return count;
   }
   /// Whether messages of this type are ever sent under these settings, as far as the protocol says.

@@ -8,30 +8,32 @@
 
 namespace scrutineer::kit {
 
-/// A step takes at most one detour. Each kind has a budget for the whole run.
-enum class Detour : std::uint8_t { delay, failed_write, failed_dial, none };
+/// A step takes at most one step variant. Each kind has a budget for the whole run.
+enum class StepVariant : std::uint8_t { delay, failed_write, failed_dial, none };
 
-inline constexpr std::array detours = {Detour::delay, Detour::failed_write, Detour::failed_dial};
+inline constexpr std::array step_variants = {StepVariant::delay, StepVariant::failed_write,
+                                             StepVariant::failed_dial};
 
-struct DetourText {
+struct StepVariantText {
   std::string_view budget;  // among the budgets of inputs; no input has such a name
   std::string_view action;  // what the names of its actions begin with
 };
 
-/// One value for each kind of detour.
+/// One value for each kind of step variant.
 template <class Value>
-struct ByDetour {
-  std::array<Value, detours.size()> values = {};
+struct ByStepVariant {
+  std::array<Value, step_variants.size()> values = {};
 
-  constexpr Value& operator[](Detour one) { return values.at(static_cast<std::size_t>(one)); }
-  constexpr const Value& operator[](Detour one) const {
+  constexpr Value& operator[](StepVariant one) { return values.at(static_cast<std::size_t>(one)); }
+  constexpr const Value& operator[](StepVariant one) const {
     return values.at(static_cast<std::size_t>(one));
   }
-  bool operator==(const ByDetour&) const = default;
+  bool operator==(const ByStepVariant&) const = default;
 };
 
-inline constexpr ByDetour<DetourText> detour_texts = {{{{"(delays)", "DelayIn"},
-                                                        {"(write_failures)", "WriteFailsIn"},
-                                                        {"(dial_failures)", "DialFailsIn"}}}};
+inline constexpr ByStepVariant<StepVariantText> step_variant_texts = {
+    {{{"(delays)", "DelayIn"},
+      {"(write_failures)", "WriteFailsIn"},
+      {"(dial_failures)", "DialFailsIn"}}}};
 
 }  // namespace scrutineer::kit

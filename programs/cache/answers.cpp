@@ -290,9 +290,9 @@ std::string AnswerStore::line_of(const Request& request, bool is_replay) const {
   });
 }
 
-bool AnswerStore::any_of(FunctionRef<bool(const Answer&)> is_so) const {
+bool AnswerStore::any_of(FunctionRef<bool(const Answer&)> predicate) const {
   bool is_any = false;
-  answers_.for_each([&](std::uint64_t, const Answer& one) { is_any = is_any || is_so(one); });
+  answers_.for_each([&](std::uint64_t, const Answer& one) { is_any = is_any || predicate(one); });
   return is_any;
 }
 

@@ -46,7 +46,7 @@ class AnswerStore {
   /// The request, with its datum as the program wrote it first.
   [[nodiscard]] std::string line_of(const Request& request, bool is_replay = false) const;
 
-  [[nodiscard]] bool any_of(FunctionRef<bool(const Answer&)> is_so) const;
+  [[nodiscard]] bool any_of(FunctionRef<bool(const Answer&)> predicate) const;
   [[nodiscard]] bool has_state() const { return has_state_; }
   [[nodiscard]] std::uint64_t longest_line() const { return longest_line_; }
   [[nodiscard]] std::uint64_t bytes() const { return bytes_; }

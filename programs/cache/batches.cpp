@@ -13,10 +13,11 @@ bool Program::seems_idle(const Call& call) const {
   if (call.request.choice > 0 || call.request.call != 0) return false;
   if (call.guess != Guess::none) return call.guess == Guess::idle;
   int steps_back = 4;
-  for (const History* way = call.from; way->before != nullptr && steps_back-- > 0;
-       way = way->before) {
-    if (way->request == call.request) return true;
-    if (const History* row = rows_.find(way->before->local, call.request)) return row->is_idle();
+  for (const Transition* step = call.from; step->before != nullptr && steps_back-- > 0;
+       step = step->before) {
+    if (step->request == call.request) return true;
+    if (const Transition* transition = transitions_.find(step->before->local, call.request))
+      return transition->is_idle();
   }
   return false;
 }
@@ -29,15 +30,15 @@ std::size_t Program::requests_at_once() const {
   return std::min<std::size_t>(by_time, waiting_bytes_max / answers_.longest_line());
 }
 
-bool Program::may_stay(const History& from) const {
+bool Program::may_stay(const Transition& from) const {
   return has_stays_ && from.answer->state && from.server != no_server;
 }
 
 // After a wrong guess the node may no longer offer an input, so no input is part of a chain, unless
 // the node stays. Then the calls that change it should come last, since the last needs no replay.
-std::vector<Program::Chain> Program::chains_in(std::vector<Call>& calls) const {
-  const std::size_t chain_max = std::min<std::size_t>(requests_at_once(), 24);
-  std::vector<Chain> chains;
+std::vector<Program::Batch> Program::batches_in(std::vector<Call>& calls) const {
+  const std::size_t batch_max = std::min<std::size_t>(requests_at_once(), 24);
+  std::vector<Batch> batches;
   for (auto first = calls.begin(); first != calls.end();) {
     const auto end = std::find_if(
         first, calls.end(), [&](const Call& one) { return one.from->local != first->from->local; });
@@ -55,67 +56,70 @@ std::vector<Program::Chain> Program::chains_in(std::vector<Call>& calls) const {
     }
     while (first != end) {
       const std::ptrdiff_t size =
-          std::max<std::ptrdiff_t>(std::min(idle_end - first, std::ptrdiff_t(chain_max)), 1);
-      chains.emplace_back(first, first + size);
+          std::max<std::ptrdiff_t>(std::min(idle_end - first, std::ptrdiff_t(batch_max)), 1);
+      batches.emplace_back(first, first + size);
       first += size;
     }
   }
-  return chains;
+  return batches;
 }
 
-void Program::keep_chain(Chain chain, std::span<std::string> lines, std::vector<Call>& again) {
-  const History* const from = chain[0].from;
+void Program::keep_batch(Batch batch, std::span<std::string> lines, std::vector<Call>& again) {
+  const Transition* const from = batch[0].from;
   const bool stays = may_stay(*from);
-  const Itinerary* way = nullptr;
-  const History* last = nullptr;  // an idle row that the way lacks
-  for (std::size_t k = 0; k < chain.size(); ++k) {
-    History row = row_after(from, chain[k].request, answers_.keep(std::move(lines[k])));
-    if (last != nullptr) way = ways_.after(way == nullptr ? ways_.of_history(from) : way, *last);
-    row.asked_after = way;
-    if (row.is_idle()) {
-      last = insert(row);
+  const Itinerary* itinerary = nullptr;
+  const Transition* last = nullptr;  // an idle row that the way lacks
+  for (std::size_t k = 0; k < batch.size(); ++k) {
+    Transition transition =
+        make_transition(from, batch[k].request, answers_.keep(std::move(lines[k])));
+    if (last != nullptr)
+      itinerary = itineraries_.after(
+          itinerary == nullptr ? itineraries_.of_history(from) : itinerary, *last);
+    transition.asked_after = itinerary;
+    if (transition.is_idle()) {
+      last = insert(transition);
       continue;
     }
-    const bool is_kept = stays || way == nullptr;
-    if (is_kept) (void)insert(row);
-    way = nullptr;
+    const bool is_kept = stays || itinerary == nullptr;
+    if (is_kept) (void)insert(transition);
+    itinerary = nullptr;
     last = nullptr;
     if (stays) continue;
-    if (!is_kept) again.push_back({from, chain[k].request, kit::ComingTurn::Guess::changing});
-    for (const Call& later : chain.subspan(k + 1)) again.push_back(later);
+    if (!is_kept) again.push_back({from, batch[k].request, kit::ComingTurn::Guess::changing});
+    for (const Call& later : batch.subspan(k + 1)) again.push_back(later);
     return;
   }
 }
 
-void Program::ask_chains(std::span<const Chain> chains, std::vector<Call>& again) {
+void Program::ask_batches(std::span<const Batch> batches, std::vector<Call>& again) {
   std::string text;
   std::size_t count = 0;
   std::vector<bool> is_tested;
-  for (const Chain& chain : chains) {
-    const History* const from = chain[0].from;
-    const bool is_first = &chain == chains.data() || (&chain)[-1][0].from->local != from->local;
-    is_tested.push_back(is_first && !rows_.is_tested(from->local));
+  for (const Batch& batch : batches) {
+    const Transition* const from = batch[0].from;
+    const bool is_first = &batch == batches.data() || (&batch)[-1][0].from->local != from->local;
+    is_tested.push_back(is_first && !transitions_.is_tested(from->local));
     const Requests history = requests_of(from);
     for (const Request& one : history) {
       add_line(one, &one != &history.back() || !is_tested.back(), text);
     }
-    for (const Call& call : chain) {
+    for (const Call& call : batch) {
       add_line(call.request, false, text);
-      if (chain.size() > 1 && may_stay(*from)) text.insert(text.size() - 2, R"(,"stay":true)");
+      if (batch.size() > 1 && may_stay(*from)) text.insert(text.size() - 2, R"(,"stay":true)");
     }
-    count += history.size() + chain.size();
+    count += history.size() + batch.size();
   }
   std::unique_ptr<Process> process = take();
-  Process::Heard heard = converse(*process, text, count);
-  if (!heard.end.empty()) return;  // only single calls tell which request has ended it
-  copies_->give_back(std::move(process));
-  auto line = heard.lines.begin();
-  for (std::size_t c = 0; c < chains.size(); ++c) {
-    const History* const from = chains[c][0].from;
+  Process::Response response = round_trip(*process, text, count);
+  if (!response.end.empty()) return;  // only single calls tell which request has ended it
+  pool_->give_back(std::move(process));
+  auto line = response.lines.begin();
+  for (std::size_t c = 0; c < batches.size(); ++c) {
+    const Transition* const from = batches[c][0].from;
     line += from->length;
     if (is_tested[c]) require_same(*from, *answers_.keep(std::move(line[-1])));
-    keep_chain(chains[c], {line, chains[c].size()}, again);
-    line += std::ssize(chains[c]);
+    keep_batch(batches[c], {line, batches[c].size()}, again);
+    line += std::ssize(batches[c]);
   }
 }
 
@@ -124,21 +128,22 @@ void Program::ask(std::vector<Call> calls, FunctionRef<void()> poll) {
     return one.from->local == other.from->local && one.request == other.request;
   };
   const auto key_of = [](const Call& one) { return std::pair(one.from->local, one.request); };
-  std::erase_if(calls, [&](const Call& one) { return rows_.find(one.from->local, one.request); });
+  std::erase_if(calls,
+                [&](const Call& one) { return transitions_.find(one.from->local, one.request); });
   std::ranges::stable_sort(calls, {}, key_of);
   calls.erase(std::unique(calls.begin(), calls.end(), is_same), calls.end());
   while (!calls.empty() && is_live()) {
-    const std::vector<Chain> chains = chains_in(calls);
+    const std::vector<Batch> batches = batches_in(calls);
     std::vector<Call> again;
-    for (std::size_t first = 0, end = 0; first < chains.size(); first = end) {
-      if (is_fragile_) return;
+    for (std::size_t first = 0, end = 0; first < batches.size(); first = end) {
+      if (has_lost_process_) return;
       poll();
-      require_room();
+      require_memory();
       const std::size_t most = requests_at_once();
-      for (std::size_t count = 0; end < chains.size() && (count < most || end == first); ++end) {
-        count += chains[end][0].from->length + chains[end].size();
+      for (std::size_t count = 0; end < batches.size() && (count < most || end == first); ++end) {
+        count += batches[end][0].from->length + batches[end].size();
       }
-      ask_chains(std::span(chains).subspan(first, end - first), again);
+      ask_batches(std::span(batches).subspan(first, end - first), again);
     }
     calls = std::move(again);
   }

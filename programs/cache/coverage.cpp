@@ -20,9 +20,9 @@ namespace {
 // By file: texts such as "0-3,7".
 using RangeTexts = std::map<std::string, std::set<std::string>>;
 
-RangeTexts ranges_in_rows(const Program& program) {
+RangeTexts executed_ranges(const Program& program) {
   std::set<std::uint64_t> data;
-  for (const History* row : program.rows()) data.insert(row->answer->ran);
+  for (const Transition* transition : program.transitions()) data.insert(transition->answer->ran);
   data.erase(0);
   RangeTexts all;
   for (const std::uint64_t datum : data) {
@@ -56,7 +56,7 @@ CoveredFile file_in(const nlohmann::json& file) {
 
 Coverage coverage_of(Program& program) try {
   SCRUTINEER_REQUIRES(!program.dialect.coverage.empty());
-  RangeTexts ranges = ranges_in_rows(program);
+  RangeTexts ranges = executed_ranges(program);
   nlohmann::json request = {{"type", "blocks"}, {"files", nlohmann::json::array()}};
   for (const auto& [name, texts] : ranges) request["files"].push_back(name);
   const nlohmann::json answer = object_in(program.answer_to(text_of_json(request)));

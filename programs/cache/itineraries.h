@@ -18,37 +18,36 @@ namespace scrutineer::node {
 
 /// The requests that a process has taken since its start. Immutable.
 struct Itinerary {
-  const Itinerary* before = nullptr;  // null: the requests are the history of the row
-  const History* row = nullptr;       // of the last request
+  const Itinerary* before = nullptr;       // null: the requests are the history of the row
+  const Transition* transition = nullptr;  // of the last request
   std::uint32_t length = 0;
 
-  [[nodiscard]] bool is_history(const History* last) const {
-    return before == nullptr && row == last;
+  [[nodiscard]] bool is_history(const Transition* last) const {
+    return before == nullptr && transition == last;
   }
 };
 
 /// Any thread. A null history and a null way have no requests.
 class Itineraries {
  public:
-  [[nodiscard]] const Itinerary* of_history(const History* last);
-  [[nodiscard]] const Itinerary* after(const Itinerary* way, const History& row);
+  [[nodiscard]] const Itinerary* of_history(const Transition* last);
+  [[nodiscard]] const Itinerary* after(const Itinerary* itinerary, const Transition& transition);
   [[nodiscard]] std::uint64_t bytes() const { return bytes_; }
 
  private:
-  [[nodiscard]] const Itinerary* keep(const Itinerary& way);
+  [[nodiscard]] const Itinerary* keep(const Itinerary& itinerary);
 
   std::mutex mutex_;
-  std::deque<Itinerary> ways_;
+  std::deque<Itinerary> itineraries_;
   std::atomic<std::uint64_t> bytes_{0};
 };
 
 /// Returns the rows of a history, from its start on.
-[[nodiscard]] std::vector<const History*> steps_of(const History& last);
+[[nodiscard]] std::vector<const Transition*> steps_of(const Transition& last);
 
 /// Returns known rows that lead from the end of the way to the local state of `goal`; nothing if a
 /// replay is the better choice.
-[[nodiscard]] std::optional<std::vector<const History*>> steps_to(const History& goal,
-                                                                  const Itinerary& way,
-                                                                  const RowStore& rows);
+[[nodiscard]] std::optional<std::vector<const Transition*>> steps_to(
+    const Transition& goal, const Itinerary& itinerary, const TransitionCache& transitions);
 
 }  // namespace scrutineer::node

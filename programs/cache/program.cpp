@@ -27,21 +27,21 @@ std::atomic<std::uint64_t> programs_made{0};
 thread_local int first_calls = 0;  // counts this thread's Program::FirstCalls
 
 // The end of a process is a panic.
-std::string line_of_end(const Process::Heard& heard) {
-  const char* const advice = heard.has_hung ? " (--node-timeout allows more)" : "";
-  return text_of_json({{"panic", "the program " + heard.end + advice}});
+std::string line_of_end(const Process::Response& response) {
+  const char* const advice = response.has_hung ? " (--node-timeout allows more)" : "";
+  return text_of_json({{"panic", "the program " + response.end + advice}});
 }
 
 // With `leave_out`, one local state has many texts. We would have to keep them all for their
 // digests, and the program could not tell which steps change the local state.
-bool may_use(const char* ability, const Copies* copies, const Dialect& dialect) {
-  return copies != nullptr && !copies->first_greeting.empty() && dialect.left_out.empty() &&
-         object_in(copies->first_greeting).value(ability, nlohmann::json()) == true;
+bool may_use(const char* ability, const ProcessPool* pool, const Dialect& dialect) {
+  return pool != nullptr && !pool->first_greeting.empty() && dialect.left_out.empty() &&
+         object_in(pool->first_greeting).value(ability, nlohmann::json()) == true;
 }
 
 }  // namespace
 
-std::vector<Request> requests_of(const History* history) {
+std::vector<Request> requests_of(const Transition* history) {
   std::vector<Request> all;
   for (; history != nullptr; history = history->before) all.push_back(history->request);
   std::ranges::reverse(all);
@@ -62,10 +62,10 @@ std::string history_text(std::span<const Request> requests) {
       text = "start " + one.party();
       if (one.what != 0) text += " with the disk " + what.json;
     }
-    if (one.choice > 0 && one.detour == kit::Detour::delay) {
+    if (one.choice > 0 && one.step_variant == kit::StepVariant::delay) {
       text += fmt::format(" with choice {}", one.choice);
     } else if (one.choice > 0) {
-      text += fmt::format(" in which {} {} fails", fault_names[one.detour], one.choice);
+      text += fmt::format(" in which {} {} fails", fault_names[one.step_variant], one.choice);
     }
     if (one.taken != 0) text += fmt::format(" with the tokens {} taken", one.taken_numbers());
     if (times > 1) text += fmt::format(" {} times", times);
@@ -75,29 +75,31 @@ std::string history_text(std::span<const Request> requests) {
 
 // ---- rows
 
-Program::Program(std::shared_ptr<Copies> copies, std::string its_hello, Dialect its_dialect)
+Program::Program(std::shared_ptr<ProcessPool> pool, std::string its_hello, Dialect its_dialect)
     : hello(std::move(its_hello)),
       dialect(std::move(its_dialect)),
-      copies_(std::move(copies)),
+      pool_(std::move(pool)),
       serial_(++programs_made),
-      has_digests_(may_use("digests", copies_.get(), dialect)),
-      has_stays_(may_use("stays", copies_.get(), dialect)) {}
+      has_digests_(may_use("digests", pool_.get(), dialect)),
+      has_stays_(may_use("stays", pool_.get(), dialect)) {}
 
-Program::Room::Room(Program& program, std::optional<std::uint64_t> bytes_max) : program_(program) {
-  const std::lock_guard lock(program.room_mutex_);
-  place_ = program.rooms_.insert(bytes_max.value_or(UINT64_MAX));
-  program.room_ = *program.rooms_.rbegin();
+Program::MemoryLimit::MemoryLimit(Program& program, std::optional<std::uint64_t> bytes_max)
+    : program_(program) {
+  const std::lock_guard lock(program.memory_mutex_);
+  place_ = program.memory_limits_.insert(bytes_max.value_or(UINT64_MAX));
+  program.memory_limit_ = *program.memory_limits_.rbegin();
 }
 
-Program::Room::~Room() {
-  const std::lock_guard lock(program_.room_mutex_);
-  program_.rooms_.erase(place_);
-  program_.room_ = program_.rooms_.empty() ? UINT64_MAX : *program_.rooms_.rbegin();
+Program::MemoryLimit::~MemoryLimit() {
+  const std::lock_guard lock(program_.memory_mutex_);
+  program_.memory_limits_.erase(place_);
+  program_.memory_limit_ =
+      program_.memory_limits_.empty() ? UINT64_MAX : *program_.memory_limits_.rbegin();
 }
 
 Program::FirstCalls::FirstCalls(Program& program)
     : program_(program),
-      room_(program, program.is_live() ? program.copies_->memory_bytes_max : std::nullopt) {
+      memory_limit_(program, program.is_live() ? program.pool_->memory_bytes_max : std::nullopt) {
   ++first_calls;
 }
 
@@ -106,15 +108,15 @@ Program::FirstCalls::~FirstCalls() {
   if (program_.is_late()) program_.has_used_up_time_ = true;
 }
 
-void Program::require_room() const {
-  if (bytes() > room_) throw std::bad_alloc();
+void Program::require_memory() const {
+  if (bytes() > memory_limit_) throw std::bad_alloc();
 }
 
 std::unique_ptr<Process> Program::take(const Claim& claim, std::size_t replays) {
-  std::unique_ptr<Process> process = copies_->take(hello, claim, replays);
+  std::unique_ptr<Process> process = pool_->take(hello, claim, replays);
   if (!has_digests_) return process;
   if (process->reader != 0 && process->reader != serial_) {
-    (void)copies_->greet(*process, hello);
+    (void)pool_->greet(*process, hello);
   }
   process->reader = serial_;
   return process;
@@ -126,28 +128,30 @@ void Program::add_line(const Request& request, bool is_replay, std::string& text
   text += '\n';
 }
 
-Process::Heard Program::converse(Process& process, std::string_view text, std::size_t count) {
-  const Copies::Purpose purpose =
-      first_calls > 0 || has_used_up_time_ ? Copies::Purpose::preparation : Copies::Purpose::search;
+Process::Response Program::round_trip(Process& process, std::string_view text, std::size_t count) {
+  const ProcessPool::Purpose purpose = first_calls > 0 || has_used_up_time_
+                                           ? ProcessPool::Purpose::preparation
+                                           : ProcessPool::Purpose::search;
   const auto begin = std::chrono::steady_clock::now();
-  Process::Heard heard = copies_->ask_steps(process, text, count, purpose);
+  Process::Response response = pool_->ask_steps(process, text, count, purpose);
   const std::chrono::nanoseconds each = (std::chrono::steady_clock::now() - begin) / count;
   nanoseconds_of_request_ = (3 * nanoseconds_of_request_ + each.count()) / 4;
-  if (heard.end.empty()) require_no_more(process, heard, count);
-  is_fragile_ = is_fragile_ || !heard.end.empty();
+  if (response.end.empty()) require_no_more(process, response, count);
+  has_lost_process_ = has_lost_process_ || !response.end.empty();
   // A process gives each text once, so even an answer that we drop may have one that we need.
   if (has_digests_) {
-    for (std::string& line : heard.lines) answers_.learn_digest(line);
+    for (std::string& line : response.lines) answers_.learn_digest(line);
   }
-  return heard;
+  return response;
 }
 
 // If the process ends, the answers that it still owes are that end. `last_text` spells the datum of
 // the last request. Returns how the last piece has ended.
-Process::Heard Program::exchange(Process& process, const Requests& requests, std::size_t replayed,
-                                 Listener hear, std::string_view last_text) {
+Process::Response Program::exchange(Process& process, const Requests& requests,
+                                    std::size_t replayed, Listener on_answer,
+                                    std::string_view last_text) {
   const std::size_t piece = waiting_bytes_max / answers_.longest_line() + 2;
-  Process::Heard heard;
+  Process::Response response;
   for (std::size_t first = 0; first < requests.size(); first += piece) {
     const std::size_t count = std::min(piece, requests.size() - first);
     std::string text;
@@ -158,30 +162,32 @@ Process::Heard Program::exchange(Process& process, const Requests& requests, std
         add_line(one, &one < requests.data() + replayed, text);
       }
     }
-    heard.lines.clear();
-    if (heard.end.empty()) heard = converse(process, text, count);
-    for (std::size_t k = 0; k < std::max(count, heard.lines.size()); ++k) {
-      const bool is_there = k < heard.lines.size();
+    response.lines.clear();
+    if (response.end.empty()) response = round_trip(process, text, count);
+    for (std::size_t k = 0; k < std::max(count, response.lines.size()); ++k) {
+      const bool is_there = k < response.lines.size();
       if (first + k >= replayed && k < count) {
-        hear(first + k, is_there ? std::move(heard.lines[k]) : line_of_end(heard), !is_there);
-      } else if (is_there && heard.lines[k] != "{}") {
-        (void)answers_.hashes_of(std::move(heard.lines[k]));  // it has to be an answer all the same
+        on_answer(first + k, is_there ? std::move(response.lines[k]) : line_of_end(response),
+                  !is_there);
+      } else if (is_there && response.lines[k] != "{}") {
+        (void)answers_.hashes_of(
+            std::move(response.lines[k]));  // it has to be an answer all the same
       }
     }
   }
-  return heard;
+  return response;
 }
 
-void Program::exchange(const Requests& requests, std::size_t replayed, Listener hear,
+void Program::exchange(const Requests& requests, std::size_t replayed, Listener on_answer,
                        std::string_view last_text) {
   std::unique_ptr<Process> process = take();
-  const Process::Heard heard = exchange(*process, requests, replayed, hear, last_text);
-  end_exchange(std::move(process), heard);
+  const Process::Response response = exchange(*process, requests, replayed, on_answer, last_text);
+  end_exchange(std::move(process), response);
 }
 
-void Program::end_exchange(std::unique_ptr<Process> process, const Process::Heard& heard) {
-  if (heard.end.empty()) return copies_->give_back(std::move(process));
-  ++(heard.has_hung ? hangs_ : deaths_);
+void Program::end_exchange(std::unique_ptr<Process> process, const Process::Response& response) {
+  if (response.end.empty()) return pool_->give_back(std::move(process));
+  ++(response.has_hung ? hangs_ : deaths_);
 }
 
 const Answer* Program::last_answer(const Requests& requests, std::string_view text) {
@@ -201,9 +207,10 @@ std::vector<AnswerStore::Hashes> Program::hashes(const Requests& requests, std::
   return all;
 }
 
-const History* Program::row(const History* from, const Request& request) {
-  if (const History* known = rows_.find(from == nullptr ? 0 : from->local, request)) return known;
-  require_room();
+const Transition* Program::transition_for(const Transition* from, const Request& request) {
+  if (const Transition* known = transitions_.find(from == nullptr ? 0 : from->local, request))
+    return known;
+  require_memory();
   if (!is_live()) return nullptr;
   // A step that hangs would hang twice.
   const bool may_go_on =
@@ -211,24 +218,25 @@ const History* Program::row(const History* from, const Request& request) {
   const Claim claim{serial_, std::this_thread::get_id(),
                     from == nullptr ? request.server : from->server};
   std::unique_ptr<Process> process = take(claim, may_go_on ? from->length : 0);
-  if (const History* found = may_go_on ? row_on_way(process, *from, request) : nullptr) {
+  if (const Transition* found = may_go_on ? ask_from_position(process, *from, request) : nullptr) {
     return found;
   }
-  return row_after_replay(process != nullptr ? std::move(process) : take(claim), from, request);
+  return ask_after_replay(process != nullptr ? std::move(process) : take(claim), from, request);
 }
 
 // Returns null if the process stands too far away. If it ends, it becomes null too, and only the
 // plain replay can tell what has ended it.
-const History* Program::row_on_way(std::unique_ptr<Process>& process, const History& from,
-                                   const Request& request) {
-  if (!process->stand.has_value()) return nullptr;
-  const Itinerary* way = std::any_cast<const Itinerary*>(std::exchange(process->stand, {}));
-  const auto steps = steps_to(from, *way, rows_);
+const Transition* Program::ask_from_position(std::unique_ptr<Process>& process,
+                                             const Transition& from, const Request& request) {
+  if (!process->position.has_value()) return nullptr;
+  const Itinerary* itinerary =
+      std::any_cast<const Itinerary*>(std::exchange(process->position, {}));
+  const auto steps = steps_to(from, *itinerary, transitions_);
   if (!steps) return nullptr;
   Requests all;
-  for (const History* step : *steps) {
+  for (const Transition* step : *steps) {
     all.push_back(step->request);
-    way = ways_.after(way, *step);
+    itinerary = itineraries_.after(itinerary, *step);
   }
   all.push_back(request);
   const Answer* answer = nullptr;
@@ -239,66 +247,72 @@ const History* Program::row_on_way(std::unique_ptr<Process>& process, const Hist
     process = nullptr;
     return nullptr;
   }
-  const History* const found = insert_at(*process, way, row_after(&from, request, answer));
-  copies_->give_back(std::move(process));
+  const Transition* const found =
+      insert_at(*process, itinerary, make_transition(&from, request, answer));
+  pool_->give_back(std::move(process));
   return found;
 }
 
-const History* Program::row_after_replay(std::unique_ptr<Process> process, const History* from,
-                                         const Request& request) {
-  process->stand.reset();
+const Transition* Program::ask_after_replay(std::unique_ptr<Process> process,
+                                            const Transition* from, const Request& request) {
+  process->position.reset();
   Requests all = requests_of(from);
   all.push_back(request);
   const Answer *again = nullptr, *answer = nullptr;
   const auto keep = [&](std::size_t k, std::string line, bool is_end) {
     (k + 1 < all.size() ? again : answer) = answers_.keep(std::move(line), is_end);
   };
-  const Process::Heard heard = exchange(*process, all, from == nullptr ? 0 : all.size() - 2, keep);
-  const History row = row_after(from, request, answer);
+  const Process::Response response =
+      exchange(*process, all, from == nullptr ? 0 : all.size() - 2, keep);
+  const Transition transition = make_transition(from, request, answer);
   const bool is_as_before = from == nullptr || again->effect == from->answer->effect;
-  if (from != nullptr && is_as_before) rows_.note_tested(from->local);
-  if (heard.end.empty() && is_as_before) {
-    const History* const found = insert_at(*process, ways_.of_history(from), row);
-    copies_->give_back(std::move(process));
+  if (from != nullptr && is_as_before) transitions_.note_tested(from->local);
+  if (response.end.empty() && is_as_before) {
+    const Transition* const found = insert_at(*process, itineraries_.of_history(from), transition);
+    pool_->give_back(std::move(process));
     return found;
   }
-  end_exchange(std::move(process), heard);
+  end_exchange(std::move(process), response);
   // A program may hold its answers back until no request waits, and then they die with it.
   if (!is_as_before) require_same(*from, again->is_end ? *last_answer(requests_of(from)) : *again);
-  return insert(row);
+  return insert(transition);
 }
 
 // The process has given the row's answer at the end of this way.
-const History* Program::insert_at(Process& process, const Itinerary* way, History row) {
-  if (way != nullptr && !way->is_history(row.before)) row.asked_after = way;
-  const History* const kept = insert(row);
-  if (row.local != 0 && kept->local == row.local) process.stand = ways_.after(way, *kept);
+const Transition* Program::insert_at(Process& process, const Itinerary* itinerary,
+                                     Transition transition) {
+  if (itinerary != nullptr && !itinerary->is_history(transition.before))
+    transition.asked_after = itinerary;
+  const Transition* const kept = insert(transition);
+  if (transition.local != 0 && kept->local == transition.local)
+    process.position = itineraries_.after(itinerary, *kept);
   return kept;
 }
 
-const History* Program::add(const History* from, const Request& request, std::string line) {
-  return insert(row_after(from, request, answers_.keep(std::move(line))));
+const Transition* Program::add(const Transition* from, const Request& request, std::string line) {
+  return insert(make_transition(from, request, answers_.keep(std::move(line))));
 }
 
-History Program::row_after(const History* from, const Request& request,
-                           const Answer* answer) const {
-  History row{from, request, answer};
-  row.server = from == nullptr ? request.server : from->server;
-  if (from != nullptr) row.length = from->length + 1;
-  if (!answer->leaves_it_up()) return row;
-  row.local = kit::hash_of_text(
-      answer->state ? fmt::format("{} {} {}", row.server, *answer->state, answer->disk)
+Transition Program::make_transition(const Transition* from, const Request& request,
+                                    const Answer* answer) const {
+  Transition transition{from, request, answer};
+  transition.server = from == nullptr ? request.server : from->server;
+  if (from != nullptr) transition.length = from->length + 1;
+  if (!answer->leaves_it_up()) return transition;
+  transition.local = kit::hash_of_text(
+      answer->state ? fmt::format("{} {} {}", transition.server, *answer->state, answer->disk)
                     : fmt::format("{} {}", from == nullptr ? 0 : from->local, request.line()));
-  return row;
+  return transition;
 }
 
 // A row that is refused is not kept, so that the next run of a suite is refused too.
-const History* Program::insert(const History& row) {
-  tokens_.learn(row);
-  return rows_.add(row, [&](const History& first) { require_same_view(first, row); });
+const Transition* Program::insert(const Transition& transition) {
+  tokens_.learn(transition);
+  return transitions_.add(transition,
+                          [&](const Transition& first) { require_same_view(first, transition); });
 }
 
-std::size_t Program::repetitions(const History& from, const Request& input, std::size_t most,
+std::size_t Program::repetitions(const Transition& from, const Request& input, std::size_t most,
                                  FunctionRef<bool(const Answer&)> is_within) {
   std::unique_ptr<Process> process = take();
   std::string text;
@@ -315,16 +329,16 @@ std::size_t Program::repetitions(const History& from, const Request& input, std:
         })) {
       break;
     }
-    Process::Heard heard =
-        converse(*process, std::exchange(text, {}) + input.line() + '\n', count + 1);
-    if (!heard.end.empty()) return seen.size() - 1;
-    last = read_answer(std::move(heard.lines.back()), dialect);
+    Process::Response response =
+        round_trip(*process, std::exchange(text, {}) + input.line() + '\n', count + 1);
+    if (!response.end.empty()) return seen.size() - 1;
+    last = read_answer(std::move(response.lines.back()), dialect);
     if (!last.state || !is_within(last) ||
-        !seen.insert(row_after(&from, input, &last).local).second)
+        !seen.insert(make_transition(&from, input, &last).local).second)
       break;
     is_endless = seen.size() > most || last.text.size() > bytes_max;
   }
-  copies_->give_back(std::move(process));
+  pool_->give_back(std::move(process));
   return is_endless ? most : seen.size() - 1;
 }
 
@@ -347,8 +361,8 @@ bool Program::has_in_state(const std::string& member) const {
 }
 
 bool Program::has_event(std::string_view budget) const {
-  for (const kit::Detour one : kit::detours) {
-    if (budget == kit::detour_texts[one].budget) return has_choices(one);
+  for (const kit::StepVariant one : kit::step_variants) {
+    if (budget == kit::step_variant_texts[one].budget) return has_choices(one);
   }
   return has_signals();
 }
@@ -370,14 +384,16 @@ std::map<std::string, int> Program::asked_values() const {
 }
 
 std::string Program::answer_to(const std::string& request) {
-  std::unique_ptr<Process> process = copies_->take(hello);
-  Process::Heard heard = copies_->ask_patiently(*process, request, Copies::Purpose::search);
-  if (!heard.end.empty()) {
-    throw kit::Refusal(fmt::format("the node program {} at {}", heard.end, quoted_line(request)));
+  std::unique_ptr<Process> process = pool_->take(hello);
+  Process::Response response =
+      pool_->ask_patiently(*process, request, ProcessPool::Purpose::search);
+  if (!response.end.empty()) {
+    throw kit::Refusal(
+        fmt::format("the node program {} at {}", response.end, quoted_line(request)));
   }
-  require_no_more(*process, heard, 1);
-  copies_->give_back(std::move(process));
-  return std::move(heard.lines[0]);
+  require_no_more(*process, response, 1);
+  pool_->give_back(std::move(process));
+  return std::move(response.lines[0]);
 }
 
 nlohmann::json Program::recorded(const Answer& answer) const {
@@ -388,65 +404,67 @@ nlohmann::json Program::recorded(const Answer& answer) const {
 }
 
 Evidence Program::evidence() const {
-  Evidence all{rows_.size(), rows_.local_count(), 0, has_state()};
+  Evidence all{transitions_.size(), transitions_.local_count(), 0, has_state()};
   all.assumptions = caveats().assumptions;
   std::set<std::uint64_t> fixed;
   std::uint64_t last = 0;
-  for (const History* row : rows_.all()) {
-    const std::uint64_t from = row->before == nullptr ? 0 : row->before->local;
+  for (const Transition* transition : transitions_.all()) {
+    const std::uint64_t from = transition->before == nullptr ? 0 : transition->before->local;
     all.replays += std::exchange(last, from) != from ? 1U : 0U;
-    all.has_crash_points |= !row->answer->crash_points.empty();
-    fixed.insert(row->answer->fixed);
+    all.has_crash_points |= !transition->answer->crash_points.empty();
+    fixed.insert(transition->answer->fixed);
   }
   for (const std::uint64_t datum : fixed) {
     for (const nlohmann::json& one : nlohmann::json::parse(kit::datum_of(datum).json)) {
       if (one.is_string()) all.fixed_choices.insert(one.get<std::string>());
     }
   }
-  if (is_live()) all.replays -= std::min<std::uint64_t>(all.replays, rows_.untested().size());
+  if (is_live())
+    all.replays -= std::min<std::uint64_t>(all.replays, transitions_.untested().size());
   return all;
 }
 
 // ---- whole runs
 
-void Program::play(std::span<Exchange> run, FunctionRef<void(Exchange&)> prepare,
-                   FunctionRef<bool(const Exchange&)> goes_on) {
+void Program::execute(std::span<Exchange> run, FunctionRef<void(Exchange&)> prepare,
+                      FunctionRef<bool(const Exchange&)> goes_on) {
   std::array<std::unique_ptr<Process>, servers_max + 1> processes;
   for (ServerId i = 1; i <= dialect.servers; ++i) {  // they get ready side by side
-    processes[at(i)] = std::make_unique<Process>(copies_->command);
+    processes[at(i)] = std::make_unique<Process>(pool_->command);
   }
   for (Exchange& one : run) {
     std::unique_ptr<Process>& process = processes[at(one.server)];
-    if (process == nullptr) process = std::make_unique<Process>(copies_->command);
+    if (process == nullptr) process = std::make_unique<Process>(pool_->command);
     if (process->greeting.empty())
-      (void)copies_->greet(*process, explaining(hello), Copies::Purpose::replay);
+      (void)pool_->greet(*process, explaining(hello), ProcessPool::Purpose::replay);
     prepare(one);
     const std::string line = answers_.line_of(one.request);
     one.line = line == one.request.line() ? "" : line;
-    Process::Heard heard = copies_->ask_steps(*process, line + '\n', 1, Copies::Purpose::replay);
-    if (heard.end.empty()) require_no_more(*process, heard, 1);
-    one.answer = heard.lines.empty() ? answers_.keep(line_of_end(heard), true)
-                                     : answers_.keep(std::move(heard.lines[0]));
+    Process::Response response =
+        pool_->ask_steps(*process, line + '\n', 1, ProcessPool::Purpose::replay);
+    if (response.end.empty()) require_no_more(*process, response, 1);
+    one.answer = response.lines.empty() ? answers_.keep(line_of_end(response), true)
+                                        : answers_.keep(std::move(response.lines[0]));
     one.log = process->take_log();
-    if (!heard.end.empty()) process = nullptr;
+    if (!response.end.empty()) process = nullptr;
     if (!goes_on(one)) return;
   }
 }
 
 void Program::confirm(std::span<Exchange> run) {
-  std::array<const History*, servers_max + 1> last{};
+  std::array<const Transition*, servers_max + 1> last{};
   std::array<Requests, servers_max + 1> histories;
   const auto is_as_known = [&](const Exchange& one) {
     const bool is_start = one.request.kind == Request::Kind::start;
-    const History*& known = last[at(one.server)];
+    const Transition*& known = last[at(one.server)];
     Requests& history = histories[at(one.server)];
     if (is_start) history.clear();
     history.push_back(one.request);
-    known = row(is_start ? nullptr : known, one.request);
+    known = transition_for(is_start ? nullptr : known, one.request);
     require_same_effect(*known, history, *one.answer);
     return true;
   };
-  play(run, [](Exchange&) {}, is_as_known);
+  execute(run, [](Exchange&) {}, is_as_known);
   // A crash inside a step keeps nothing of its answer; the start after it shows what is left.
   std::array<nlohmann::json, servers_max + 1> before;
   for (Exchange& one : run) {
@@ -455,7 +473,7 @@ void Program::confirm(std::span<Exchange> run) {
       const std::string crash = note_on_crash(*one.answer, one.crash_point);
       one.note += one.note.empty() || crash.empty() ? crash : '\n' + crash;
       one.pause = note_in(*one.answer, "pause");
-      one.sites = sites_in(*one.answer, one.crash_point, copies_->command.folder);
+      one.sites = sites_in(*one.answer, one.crash_point, pool_->command.folder);
       one.reasons = reasons_in(*one.answer, one.crash_point);
     }
     if (one.crash_point > 0 || !one.answer->leaves_it_up()) continue;

@@ -22,7 +22,7 @@ constexpr std::string_view usual_causes =
 
 }  // namespace
 
-void Program::require_same_view(const History& first, const History& second) const {
+void Program::require_same_view(const Transition& first, const Transition& second) const {
   const auto offered = [](const Answer& one) {
     return std::tie(one.view, one.inputs, one.due, one.signals);
   };
@@ -43,7 +43,7 @@ void Program::require_same_view(const History& first, const History& second) con
 
 void Program::require_same(const Requests& history, const Answer& first, const Answer& again) {
   if (first.effect == again.effect) return;
-  const std::unique_ptr<Process> process = copies_->take(hello);
+  const std::unique_ptr<Process> process = pool_->take(hello);
   require_no_more(*process, {}, 0,
                   std::chrono::milliseconds(100));  // then the answers are out of step
   const std::string difference = first_difference(defined_part(first, dialect), "the first time",
@@ -56,34 +56,34 @@ void Program::require_same(const Requests& history, const Answer& first, const A
 
 // `again` is the last answer to the plain replay of the row's history. If that differs, the cause
 // may be an earlier row, which was asked after another history.
-void Program::require_same(const History& row, const Answer& again) {
-  if (row.answer->effect == again.effect) return rows_.note_tested(row.local);
-  for (const History* step : steps_of(row)) {
+void Program::require_same(const Transition& transition, const Answer& again) {
+  if (transition.answer->effect == again.effect) return transitions_.note_tested(transition.local);
+  for (const Transition* step : steps_of(transition)) {
     if (step->asked_after == nullptr) continue;
     const Requests plain = requests_of(step);
     require_same_effect(*step, plain, *last_answer(plain));
   }
-  require_same(requests_of(&row), *row.answer, again);
+  require_same(requests_of(&transition), *transition.answer, again);
 }
 
 // One replay tests all local states on its way, so the longest histories come first.
 void Program::test_histories(kit::Share share) {
   if (!is_live()) return;
-  std::vector<const History*> ends = rows_.untested();
+  std::vector<const Transition*> ends = transitions_.untested();
   std::ranges::sort(ends, std::greater(),
-                    [](const History* one) { return std::pair(one->length, one->local); });
-  std::unordered_set<const History*> open(ends.begin(), ends.end());
-  std::vector<std::pair<const History*, std::size_t>> replays;  // with their unanswered requests
-  for (const History* end : ends) {
+                    [](const Transition* one) { return std::pair(one->length, one->local); });
+  std::unordered_set<const Transition*> open(ends.begin(), ends.end());
+  std::vector<std::pair<const Transition*, std::size_t>> replays;  // with their unanswered requests
+  for (const Transition* end : ends) {
     if (!open.contains(end)) continue;
     replays.emplace_back(end, 0);
-    for (const History* step = end; step != nullptr; step = step->before) {
+    for (const Transition* step = end; step != nullptr; step = step->before) {
       if (open.erase(step) > 0) replays.back().second = step->length - 1;
     }
   }
   share(replays.size(), [&](std::size_t k) {
     const auto [end, replayed] = replays[k];
-    const std::vector<const History*> steps = steps_of(*end);
+    const std::vector<const Transition*> steps = steps_of(*end);
     std::vector<const Answer*> answers;
     exchange(requests_of(end), replayed, [&](std::size_t, std::string line, bool is_end) {
       answers.push_back(answers_.keep(std::move(line), is_end));
@@ -95,31 +95,33 @@ void Program::test_histories(kit::Share share) {
 
 // Returns a history that gets the row's answer. Of the idle rows that the code was asked before, it
 // has only the ones that matter.
-Program::Requests Program::history_behind(const History& row) {
-  std::vector<const History*> further;  // the last one first
-  const Itinerary* way = row.asked_after;
-  for (; way != nullptr && way->before != nullptr; way = way->before) further.push_back(way->row);
-  Requests history = requests_of(way == nullptr ? row.before : way->row);
+Program::Requests Program::history_behind(const Transition& transition) {
+  std::vector<const Transition*> further;  // the last one first
+  const Itinerary* itinerary = transition.asked_after;
+  for (; itinerary != nullptr && itinerary->before != nullptr; itinerary = itinerary->before)
+    further.push_back(itinerary->transition);
+  Requests history = requests_of(itinerary == nullptr ? transition.before : itinerary->transition);
   for (auto k = further.size(); k-- > 0;) history.push_back(further[k]->request);
-  history.push_back(row.request);
+  history.push_back(transition.request);
   auto place = std::ssize(history) - 1;
-  for (const History* step : further) {
+  for (const Transition* step : further) {
     --place;
     if (!step->is_idle()) continue;
     Requests shorter = history;
     shorter.erase(shorter.begin() + place);
-    if (last_answer(shorter)->effect == row.answer->effect) history = std::move(shorter);
+    if (last_answer(shorter)->effect == transition.answer->effect) history = std::move(shorter);
   }
   return history;
 }
 
 // `other` ends with the request of the row, and has led to the same local state before.
-void Program::require_same_effect(const History& row, const Requests& other, const Answer& answer) {
-  if (row.answer->effect == answer.effect) return;
-  const Requests first = history_behind(row);
+void Program::require_same_effect(const Transition& transition, const Requests& other,
+                                  const Answer& answer) {
+  if (transition.answer->effect == answer.effect) return;
+  const Requests first = history_behind(transition);
   // Chance would explain the difference too, so both histories get more tries.
-  for (int tries = 0; tries < (answer.is_end || row.answer->is_end ? 1 : 8); ++tries) {
-    require_same(first, *row.answer, *last_answer(first));
+  for (int tries = 0; tries < (answer.is_end || transition.answer->is_end ? 1 : 8); ++tries) {
+    require_same(first, *transition.answer, *last_answer(first));
     require_same(other, answer, *last_answer(other));
   }
   const auto before_last = [](const Requests& all) { return std::span(all).first(all.size() - 1); };
@@ -128,19 +130,20 @@ void Program::require_same_effect(const History& row, const Requests& other, con
       "lacks something. The first history is: {}. The second is: {}. This event tells them "
       "apart: {}. Then {}",
       history_text(before_last(first)), history_text(before_last(other)),
-      history_text({&row.request, 1}),
-      first_difference(defined_part(*row.answer, dialect), "after the first",
+      history_text({&transition.request, 1}),
+      first_difference(defined_part(*transition.answer, dialect), "after the first",
                        defined_part(answer, dialect), "after the second")));
 }
 
-void Program::refuse_state(const History& row, const Requests& other, std::uint64_t effect) {
+void Program::refuse_state(const Transition& transition, const Requests& other,
+                           std::uint64_t effect) {
   const Answer* answer = nullptr;
   // The spot check had no replay marks, and chance may have to strike again.
   for (int tries = 0; tries < 8 && (answer == nullptr || answer->effect != effect); ++tries) {
     exchange(other, 0, [&](std::size_t k, std::string line, bool is_end) {
       if (k + 1 == other.size()) answer = answers_.keep(std::move(line), is_end);
     });
-    require_same_effect(row, other, *answer);
+    require_same_effect(transition, other, *answer);
   }
   throw kit::Refusal(
       fmt::format("the node program answers the same history in two ways, though seldom. The "
@@ -148,12 +151,12 @@ void Program::refuse_state(const History& row, const Requests& other, std::uint6
                   history_text(other), usual_causes));
 }
 
-void Program::require_any_order(const History& row) {
-  SCRUTINEER_REQUIRES(has_two_orders(row));
-  std::vector<std::string> texts = answers_.spellings_of(row.request.what);
-  const Requests history = requests_of(&row);
-  if (last_answer(history, texts[1])->effect == row.answer->effect) return;
-  require_same_effect(row, history, *last_answer(history));
+void Program::require_any_order(const Transition& transition) {
+  SCRUTINEER_REQUIRES(has_two_orders(transition));
+  std::vector<std::string> texts = answers_.spellings_of(transition.request.what);
+  const Requests history = requests_of(&transition);
+  if (last_answer(history, texts[1])->effect == transition.answer->effect) return;
+  require_same_effect(transition, history, *last_answer(history));
   std::ranges::sort(texts);
   throw kit::Refusal(fmt::format(
       "the node program writes {} and {}, and acts differently on them, but the order of members "

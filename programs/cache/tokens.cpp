@@ -17,9 +17,9 @@ Tokens kept_tokens(const Shards<Tokens>& found, std::uint64_t key, const Search&
 
 }  // namespace
 
-void TokenFinder::learn(const History& row) {
-  for (const DrawnToken& token : row.answer->tokens) {
-    const Tokens bit = Tokens{1} << (tokens_max * at(row.server) + token.number);
+void TokenFinder::learn(const Transition& transition) {
+  for (const DrawnToken& token : transition.answer->tokens) {
+    const Tokens bit = Tokens{1} << (tokens_max * at(transition.server) + token.number);
     const std::lock_guard lock(mutex_);
     for (const std::string& text : token.texts) {
       texts_.emplace(bit, text);

@@ -32,7 +32,7 @@ class TokenFinder {
 
   /// Takes in the texts of the tokens that the row draws. Nobody can hold a token before that, so
   /// earlier results stay true.
-  void learn(const History& row);
+  void learn(const Transition& transition);
   /// The tokens in the `state` and the `disk` of an answer.
   [[nodiscard]] Tokens held_by(const Answer& answer) const;
   [[nodiscard]] Tokens held_by(std::uint64_t datum) const;

@@ -6,88 +6,95 @@
 namespace scrutineer::node {
 namespace {
 
-auto place_among(const std::vector<const History*>& rows, const Request& request) {
-  return std::ranges::lower_bound(rows, request, {}, &History::request);
+auto place_among(const std::vector<const Transition*>& transitions, const Request& request) {
+  return std::ranges::lower_bound(transitions, request, {}, &Transition::request);
 }
 
 }  // namespace
 
-const History* RowStore::history_of(std::uint64_t local) const {
+const Transition* TransitionCache::history_of(std::uint64_t local) const {
   return locals_.with(local, [&](const Shards<Local>::Map& map) {
     const auto found = map.find(local);
     return found == map.end() ? nullptr : found->second.shortest;
   });
 }
 
-const History* RowStore::find(std::uint64_t local, const Request& request) const {
-  return locals_.with(local, [&](const Shards<Local>::Map& map) -> const History* {
+const Transition* TransitionCache::find(std::uint64_t local, const Request& request) const {
+  return locals_.with(local, [&](const Shards<Local>::Map& map) -> const Transition* {
     const auto found = map.find(local);
     if (found == map.end()) return nullptr;
-    const auto row = place_among(found->second.rows, request);
-    return row != found->second.rows.end() && (*row)->request == request ? *row : nullptr;
+    const auto transition = place_among(found->second.transitions, request);
+    return transition != found->second.transitions.end() && (*transition)->request == request
+               ? *transition
+               : nullptr;
   });
 }
 
-std::vector<const History*> RowStore::ways_out(std::uint64_t local) const {
-  std::vector<const History*> rows;
+std::vector<const Transition*> TransitionCache::outgoing(std::uint64_t local) const {
+  std::vector<const Transition*> transitions;
   locals_.with(local, [&](const Shards<Local>::Map& map) {
-    for (const History* row : map.at(local).rows) {
-      if (row->local != 0 && row->local != local) rows.push_back(row);
+    for (const Transition* transition : map.at(local).transitions) {
+      if (transition->local != 0 && transition->local != local) transitions.push_back(transition);
     }
   });
-  return rows;
+  return transitions;
 }
 
-bool RowStore::is_tested(std::uint64_t local) const {
+bool TransitionCache::is_tested(std::uint64_t local) const {
   return locals_.with(local, [&](Shards<Local>::Map& map) { return map[local].is_tested; });
 }
 
-void RowStore::note_tested(std::uint64_t local) {
+void TransitionCache::note_tested(std::uint64_t local) {
   locals_.with(local, [&](Shards<Local>::Map& map) { map[local].is_tested = true; });
 }
 
-std::vector<const History*> RowStore::untested() const {
-  std::vector<const History*> all;
+std::vector<const Transition*> TransitionCache::untested() const {
+  std::vector<const Transition*> all;
   locals_.for_each([&](std::uint64_t key, const Local& one) {
-    if (key != 0 && !one.is_tested && !one.rows.empty()) all.push_back(one.shortest);
+    if (key != 0 && !one.is_tested && !one.transitions.empty()) all.push_back(one.shortest);
   });
   return all;
 }
 
 // The local state comes first, so that whoever finds the row finds that too.
-const History* RowStore::add(const History& row, FunctionRef<void(const History&)> compare) {
-  const History* const added = locals_.with(row.local, [&](Shards<Local>::Map& map) {
-    Local& there = map[row.local];
+const Transition* TransitionCache::add(const Transition& transition,
+                                       FunctionRef<void(const Transition&)> compare) {
+  const Transition* const added = locals_.with(transition.local, [&](Shards<Local>::Map& map) {
+    Local& there = map[transition.local];
     if (there.shortest != nullptr) compare(*there.shortest);
-    const History* const kept = there.ways_in.emplace_back(std::make_unique<History>(row)).get();
-    if (row.local == 0) return kept;
+    const Transition* const kept =
+        there.incoming.emplace_back(std::make_unique<Transition>(transition)).get();
+    if (transition.local == 0) return kept;
     if (there.shortest == nullptr) ++local_count_;
-    if (there.shortest == nullptr || row.length < there.shortest->length) there.shortest = kept;
+    if (there.shortest == nullptr || transition.length < there.shortest->length)
+      there.shortest = kept;
     return kept;
   });
-  const std::uint64_t from = row.before == nullptr ? 0 : row.before->local;
+  const std::uint64_t from = transition.before == nullptr ? 0 : transition.before->local;
   return locals_.with(from, [&](Shards<Local>::Map& map) {
-    std::vector<const History*>& rows = map[from].rows;
-    const auto place = place_among(rows, row.request);
-    if (place != rows.end() && (*place)->request == row.request) return *place;
+    std::vector<const Transition*>& transitions = map[from].transitions;
+    const auto place = place_among(transitions, transition.request);
+    if (place != transitions.end() && (*place)->request == transition.request) return *place;
     ++size_;
-    return *rows.insert(place, added);
+    return *transitions.insert(place, added);
   });
 }
 
-std::vector<const History*> RowStore::all() const {
-  std::vector<std::pair<std::uint64_t, std::vector<const History*>>> by_local;
+std::vector<const Transition*> TransitionCache::all() const {
+  std::vector<std::pair<std::uint64_t, std::vector<const Transition*>>> by_local;
   locals_.for_each(
-      [&](std::uint64_t key, const Local& one) { by_local.emplace_back(key, one.rows); });
+      [&](std::uint64_t key, const Local& one) { by_local.emplace_back(key, one.transitions); });
   std::ranges::sort(by_local, {}, [](const auto& one) { return one.first; });
-  std::vector<const History*> rows;
-  for (const auto& [local, some] : by_local) rows.insert(rows.end(), some.begin(), some.end());
-  return rows;
+  std::vector<const Transition*> transitions;
+  for (const auto& [local, some] : by_local)
+    transitions.insert(transitions.end(), some.begin(), some.end());
+  return transitions;
 }
 
-std::uint64_t RowStore::bytes() const {
-  constexpr std::uint64_t beside_row = 112;  // its places in our lists, and in the rules' memory
-  return size_ * (sizeof(History) + beside_row) + local_count_ * 2 * sizeof(Local);
+std::uint64_t TransitionCache::bytes() const {
+  constexpr std::uint64_t overhead_bytes =
+      112;  // its places in our lists, and in the rules' memory
+  return size_ * (sizeof(Transition) + overhead_bytes) + local_count_ * 2 * sizeof(Local);
 }
 
 }  // namespace scrutineer::node

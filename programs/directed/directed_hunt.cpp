@@ -59,16 +59,17 @@ DirectedHunt::DirectedHunt(CheckedProgram& program, const served::Settings& here
     return std::ranges::all_of(within, [&](const auto& one) { return one.holds(now); });
   };
   try {
-    for (const int all = directed_runs_in(here.values); runs < all; ++runs) director.play(goes_on);
+    for (const int all = directed_runs_in(here.values); runs < all; ++runs)
+      director.simulate(goes_on);
   } catch (const std::bad_alloc&) {
     outcome.stop = StopReason::memory_limit;
   } catch (const WorkStopped& stopped) {
     outcome.stop = stopped.reason;
   }
-  is_telling = director.has_seen_handover() || !rules->words().has("role");
+  is_conclusive = director.has_seen_handover() || !rules->words().has("role");
   const bool has_ended = outcome.stop == StopReason::exhausted;
-  outcome.is_whole_sample = has_ended && is_telling;
-  if (has_ended && !is_telling) {
+  outcome.is_whole_sample = has_ended && is_conclusive;
+  if (has_ended && !is_conclusive) {
     outcome.remarks.push_back(notice(std::string(handover), "the lease changed hands in no run"));
   }
   for (std::size_t p = 0; p < found.size() && shortens; ++p) {

@@ -21,8 +21,8 @@ struct DirectedHunt {
 
   HuntOutcome outcome;  // without its properties; `distinct` counts steps
   std::vector<PropertyOutcome<kit::ReadableModel>> found;
-  int runs = 0;             // that have come to their end
-  bool is_telling = false;  // the lease has changed hands, or the view has no role to show that
+  int runs = 0;                // that have come to their end
+  bool is_conclusive = false;  // the lease has changed hands, or the view has no role to show that
 };
 
 }  // namespace scrutineer::node

@@ -27,12 +27,12 @@ class Director {
 
   /// Plays the next run. `goes_on` sees it before each step, and after the last one. Throws what
   /// the rules throw.
-  void play(FunctionRef<bool(const Steps&)> goes_on);
+  void simulate(FunctionRef<bool(const Steps&)> goes_on);
   /// Whether a rival has followed a victim as the leader in any run.
   [[nodiscard]] bool has_seen_handover() const { return has_seen_handover_; }
 
  private:
-  class Performance;
+  class Simulation;
   struct NearMiss {
     int gap;    // the ticks without a leader
     int calls;  // that have ended in the victim's last mood while it has led
@@ -45,8 +45,9 @@ class Director {
   const kit::Machine& machine_;
   const Rules& rules_;
   const CallBounds bounds_;
-  std::uint64_t played_ = 0;
-  int span_ = 4;  // the most ticks from a victim's last served call to a healthy rival's lead
+  std::uint64_t runs_started_ = 0;
+  int handover_ticks_ =
+      4;  // the most ticks from a victim's last served call to a healthy rival's lead
   bool has_seen_handover_ = false;
   // One of each sort, so that a dead end does not get all runs.
   std::map<int, NearMiss> near_misses_;

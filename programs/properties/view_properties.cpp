@@ -53,9 +53,9 @@ class Logs {
     const std::vector<LogEntry>& entries = log(i);
     return one.index - first <= entries.size() && entries[one.index - first - 1].entry == one.entry;
   }
-  [[nodiscard]] int count(const auto& is_so) const {
+  [[nodiscard]] int count(const auto& predicate) const {
     int all = 0;
-    for (ServerId i = 1; i <= rules_.servers(); ++i) all += is_so(i) ? 1 : 0;
+    for (ServerId i = 1; i <= rules_.servers(); ++i) all += predicate(i) ? 1 : 0;
     return all;
   }
   [[nodiscard]] int servers() const { return rules_.servers(); }
@@ -281,7 +281,8 @@ std::vector<ClusterProperty> with_leases(std::vector<ClusterProperty> all,
 // count: one entry too few. Nothing tells the two apart for sure.
 void require_no_dummy(const Rules& rules, std::string_view property) {
   for (ServerId i = 1; i <= rules.servers(); ++i) {
-    const Answer& first = *rules.program().row(nullptr, {Request::Kind::start, i})->answer;
+    const Answer& first =
+        *rules.program().transition_for(nullptr, {Request::Kind::start, i})->answer;
     const std::vector<LogEntry>& log = log_of(first.log);
     if (rules.words().compacts() && first.log_start > first.commit) {
       throw UnavailableProperty(fmt::format(

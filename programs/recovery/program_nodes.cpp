@@ -73,18 +73,19 @@ class ProgramNodes final : public recovery::Nodes {
   }
 
   [[nodiscard]] std::vector<kit::Action> other_ways(const kit::Action& step,
-                                                    kit::Detour detour) const override {
+                                                    kit::StepVariant step_variant) const override {
     const kit::ActionKinds& kinds = walked.machine.kinds();
     if (kinds.is_delivery(step.kind) || step.server == no_server)
-      return Nodes::other_ways(step, detour);
+      return Nodes::other_ways(step, step_variant);
     const Meaning usual = step.kind == kinds.restart ? Meaning{Step::restart} : meaning_of(step);
     std::vector<kit::Action> all;
     for (const kit::Action& input : walked.inputs[at(step.server)]) {
       const Meaning& other = meaning_of(input);
       const bool is_same =
           other.step == usual.step && other.name == usual.name && other.slot == usual.slot;
-      const bool fits = detour == kit::Detour::none ? other.crash_point > 0
-                                                    : other.choice > 0 && other.detour == detour;
+      const bool fits = step_variant == kit::StepVariant::none
+                            ? other.crash_point > 0
+                            : other.choice > 0 && other.step_variant == step_variant;
       if (is_same && fits) all.push_back(input);
     }
     return all;
@@ -110,9 +111,9 @@ class ProgramNodes final : public recovery::Nodes {
   [[nodiscard]] bool are_stale() const override { return program_.lacks_words(settings.values); }
 
   [[nodiscard]] std::vector<std::string> waits(const kit::World& world, ServerId i) const override {
-    const History* const history = rules_->history_in(i, world.node[at(i)]);
+    const Transition* const history = rules_->history_in(i, world.node[at(i)]);
     if (history == nullptr) return {"it has panicked, or does not start"};
-    if (program_.tells_waits()) return TimedNode(program_, *rules_, *history).waits();
+    if (program_.reports_waits()) return TimedNode(program_, *rules_, *history).waits();
     const std::set<std::string>& inputs = history->answer->inputs;
     if (!inputs.empty()) return {fmt::format("it offers {}", fmt::join(inputs, ", "))};
     return {"it offers no input"};
@@ -131,7 +132,7 @@ class ProgramNodes final : public recovery::Nodes {
 
   [[nodiscard]] std::unique_ptr<recovery::RealNode> real_node(ServerId me,
                                                               kit::Value node) const override {
-    const History* const history = rules_->history_in(me, node);
+    const Transition* const history = rules_->history_in(me, node);
     return history == nullptr ? nullptr : std::make_unique<TimedNode>(program_, *rules_, *history);
   }
 

@@ -91,16 +91,16 @@ recovery::Standing standing_of(const Answer& answer, const Rules& rules) {
 
 std::string refusal_of(ServerId peer) { return fmt::format("(refuse n{})", peer); }
 
-TimedNode::TimedNode(const CheckedProgram& program, const Rules& rules, const History& history)
-    : copies_(program.copies()),
+TimedNode::TimedNode(const CheckedProgram& program, const Rules& rules, const Transition& history)
+    : pool_(program.pool()),
       rules_(rules),
-      tells_waits_(program.tells_waits()),
-      process_(copies_.take(rules.program().hello)) {
+      tells_waits_(program.reports_waits()),
+      process_(pool_.take(rules.program().hello)) {
   for (const Request& one : requests_of(&history)) replays_ += one.line(true) + '\n';
 }
 
 TimedNode::~TimedNode() {
-  if (process_ != nullptr) copies_.give_back(std::move(process_));
+  if (process_ != nullptr) pool_.give_back(std::move(process_));
 }
 
 std::string TimedNode::ask(const std::string& request) {
@@ -108,7 +108,7 @@ std::string TimedNode::ask(const std::string& request) {
   const std::string text = std::exchange(replays_, {}) + request + '\n';
   const auto count = static_cast<std::size_t>(std::ranges::count(text, '\n'));
   std::unique_ptr<Process> process = std::move(process_);
-  Process::Heard heard = copies_.ask_steps(*process, text, count, Copies::Purpose::search);
+  Process::Response heard = pool_.ask_steps(*process, text, count, ProcessPool::Purpose::search);
   // A slow machine must not make a finding.
   if (!heard.end.empty()) return text_of_json({{"bound", "the program " + heard.end}});
   process_ = std::move(process);

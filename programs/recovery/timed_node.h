@@ -19,7 +19,7 @@ namespace scrutineer::node {
 class TimedNode final : public recovery::RealNode {
  public:
   /// The program and the rules must outlive it.
-  TimedNode(const CheckedProgram& program, const Rules& rules, const History& history);
+  TimedNode(const CheckedProgram& program, const Rules& rules, const Transition& history);
   TimedNode(const TimedNode&) = delete;
   TimedNode& operator=(const TimedNode&) = delete;
   ~TimedNode() override;
@@ -31,7 +31,7 @@ class TimedNode final : public recovery::RealNode {
   /// Returns the last answer; after the end of the process, one that says so.
   [[nodiscard]] std::string ask(const std::string& request);
 
-  Copies& copies_;
+  ProcessPool& pool_;
   const Rules& rules_;
   const bool tells_waits_;
   std::unique_ptr<Process> process_;  // null once it has ended, or while it owes an answer

@@ -47,7 +47,7 @@ bool Rules::asks_for_announced(Steps steps) const {
   Vocabulary more = words_;
   more.keeps_announced = true;
   const auto keeping = std::make_shared<const Rules>(program_, bounds_, needed_, more, settings_);
-  const kit::Machine machine(keeping, bounds_.around);
+  const kit::Machine machine(keeping, bounds_.cluster);
   kit::World world = machine.first_state();
   kit::Value before = 0;
   for (const auto& [action, state] : steps) {

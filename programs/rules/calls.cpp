@@ -18,7 +18,7 @@ bool counts_up(int& counter, int bound) { return bound == no_bound || counter++ 
 
 }  // namespace
 
-std::vector<Setting> CallBounds::rows(const Environment& environment) {
+std::vector<Setting> CallBounds::settings(const Environment& environment) {
   std::vector<Setting> all;
   if (environment.has_time()) {
     if (environment.has_service()) {

@@ -31,7 +31,7 @@ struct CallBounds {
   int max_orphans = 0;
 
   /// The rows that a program in this environment has.
-  [[nodiscard]] static std::vector<Setting> rows(const Environment& environment);
+  [[nodiscard]] static std::vector<Setting> settings(const Environment& environment);
   /// Throws SettingError for bounds under which ages would have no end.
   [[nodiscard]] static CallBounds of(const Settings& values, const Environment& environment);
 };

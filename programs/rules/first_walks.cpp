@@ -221,8 +221,8 @@ std::optional<std::pair<kit::Action, kit::World>> step_from(const kit::Machine& 
 
 }  // namespace
 
-Growth walk_around(const std::shared_ptr<const Rules>& its_rules, const kit::Bounds& bounds,
-                   bool is_log_bounded, const Deadline& end) {
+Growth run_first_walks(const std::shared_ptr<const Rules>& its_rules, const kit::Bounds& bounds,
+                       bool is_log_bounded, const Deadline& end) {
   constexpr int walks = 12;
   constexpr int patience = 24;  // steps without a new local state
   const Rules& rules = *its_rules;
@@ -250,7 +250,7 @@ Growth walk_around(const std::shared_ptr<const Rules>& its_rules, const kit::Bou
       if (has_disk && !is_timed) rules.asks_for_announced(steps);
       for (ServerId i = rules.services().empty() ? 1 : no_server; i <= rules.servers(); ++i) {
         const kit::Value value = i == no_server ? world.service[0] : world.node[at(i)];
-        const History* const now = rules.history_in(i, value);
+        const Transition* const now = rules.history_in(i, value);
         Seen& here = seen[at(i)];
         if (now == nullptr) continue;
         if (!here.locals.emplace(now->local, here.answers.size()).second) {

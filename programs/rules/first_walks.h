@@ -19,8 +19,8 @@ struct Growth {
 };
 
 /// Throws what the rules throw, also for want of a word. No step begins after `end`.
-[[nodiscard]] Growth walk_around(const std::shared_ptr<const Rules>& rules,
-                                 const kit::Bounds& bounds, bool is_log_bounded,
-                                 const Deadline& end);
+[[nodiscard]] Growth run_first_walks(const std::shared_ptr<const Rules>& rules,
+                                     const kit::Bounds& bounds, bool is_log_bounded,
+                                     const Deadline& end);
 
 }  // namespace scrutineer::node

@@ -18,9 +18,9 @@ namespace {
 using Kind = kit::Event::Kind;
 using Step = Meaning::Step;
 
-Request usual_way(Request request) {
+Request without_variant(Request request) {
   request.choice = 0;
-  request.detour = kit::Detour::delay;
+  request.step_variant = kit::StepVariant::delay;
   return request;
 }
 
@@ -40,18 +40,19 @@ std::uint64_t effect_without_choices(Answer answer) {
 
 // ---- from an answer to an outcome
 
-void Rules::require_words(const History& row, AddWords add) const {
-  const Answer& answer = *row.answer;
+void Rules::require_words(const Transition& transition, AddWords add) const {
+  const Answer& answer = *transition.answer;
   if (answer.is_unsupported) throw kit::RuleFault(printable(answer.fault));
-  const std::string who = environment().name_of(row.server);
+  const std::string who = environment().name_of(transition.server);
   if (!answer.fault.empty()) {
-    throw kit::RuleFault(fmt::format("{} answers {}, but {}", who, quoted_line(row.request.line()),
+    throw kit::RuleFault(fmt::format("{} answers {}, but {}", who,
+                                     quoted_line(transition.request.line()),
                                      printable(answer.fault)));
   }
   thread_local Vocabulary more;
   more = words_;
-  (more.*add)(row, bounds_.around);
-  std::string fault = fault_of_exchange(row);
+  (more.*add)(transition, bounds_.cluster);
+  std::string fault = fault_of_exchange(transition);
   if (more.calls.size() > Vocabulary::calls_max) {
     fault = fmt::format(
         "its calls have more than {} names; accepted: names that are used again, "
@@ -59,31 +60,31 @@ void Rules::require_words(const History& row, AddWords add) const {
         Vocabulary::calls_max);
   }
   if (!fault.empty()) {
-    nlohmann::json told = defined_part(answer, program_->dialect);
-    told.erase("state");
+    nlohmann::json shown = defined_part(answer, program_->dialect);
+    shown.erase("state");
     throw kit::RuleFault(fmt::format("{} answers {} with {}, but {}", who,
-                                     quoted_line(row.request.line()),
-                                     quoted_line(text_of_json(told)), fault));
+                                     quoted_line(transition.request.line()),
+                                     quoted_line(text_of_json(shown)), fault));
   }
   if (more == words_) return;
   const std::lock_guard lock(needed_->mutex);
-  (needed_->words.*add)(row, bounds_.around);
+  (needed_->words.*add)(transition, bounds_.cluster);
   throw kit::RuleFault(
       "the step brings a name that the node program has not used before; only a search can go on");
 }
 
 // The threads of most starts reach one state in any order. Their choices would only make each
 // trace longer (see `begins_down`), so they count only if one of them leads elsewhere.
-bool Rules::asks_for_choices_of_start(const History& start, Choices& known) const {
-  constexpr kit::Detour delay = kit::Detour::delay;
+bool Rules::asks_for_choices_of_start(const Transition& start, Choices& known) const {
+  constexpr kit::StepVariant delay = kit::StepVariant::delay;
   const std::size_t count = std::min(start.answer->choices[delay], choices_max[delay]);
-  if (count <= known.of_start || !bounds_.around.allows(delay) || !program_->is_live() ||
+  if (count <= known.of_start || !bounds_.cluster.allows(delay) || !program_->is_live() ||
       !program_->dialect.has_events) {
     return false;
   }
   const std::uint64_t usual = effect_without_choices(*start.answer);
   for (Request other = start.request; ++other.choice <= count;) {
-    const Answer& answer = *program_->row(nullptr, other)->answer;
+    const Answer& answer = *program_->transition_for(nullptr, other)->answer;
     if (answer.state && effect_without_choices(answer) == usual) continue;
     const std::lock_guard lock(needed_->mutex);
     std::size_t& most = needed_->words.choices[delay].of_start;
@@ -113,19 +114,19 @@ kit::Value Rules::with_pending(kit::ValueEditor node, const Pending& pending) co
   return node.value();
 }
 
-void Rules::add_calls(const History& row, std::size_t count, Pending& pending) const {
+void Rules::add_calls(const Transition& transition, std::size_t count, Pending& pending) const {
   pending.slots.resize(calls_.slots());
-  for (const Sent& one : std::span(row.answer->sent).first(count)) {
+  for (const Sent& one : std::span(transition.answer->sent).first(count)) {
     if (one.to == no_server) calls_.send(pending, one);
   }
 }
 
-void Rules::add_sent(const History& row, std::size_t count, kit::Outcome& outcome) const {
-  for (const Sent& one : std::span(row.answer->sent).first(count)) {
+void Rules::add_sent(const Transition& transition, std::size_t count, kit::Outcome& outcome) const {
+  for (const Sent& one : std::span(transition.answer->sent).first(count)) {
     if (one.to == no_server) continue;
     const auto type = std::ranges::find(types_, one.type) - types_.begin();
     const std::array<std::uint64_t, 5> numbers = {static_cast<std::uint64_t>(type), one.term,
-                                                  at(row.server), at(one.to), one.body};
+                                                  at(transition.server), at(one.to), one.body};
     outcome.sent.push_back(kit::value_of(message_, numbers));
   }
   const std::lock_guard lock(sending_);
@@ -133,19 +134,21 @@ void Rules::add_sent(const History& row, std::size_t count, kit::Outcome& outcom
 }
 
 // A node that has panicked keeps its view, and never moves again.
-kit::Outcome Rules::outcome_of(const History& row, kit::Value node, Pending pending) const {
-  const Answer& answer = *row.answer;
+kit::Outcome Rules::outcome_of(const Transition& transition, kit::Value node,
+                               Pending pending) const {
+  const Answer& answer = *transition.answer;
   kit::Outcome outcome;
   if (answer.panic) {
     outcome.node = kit::ValueEditor(node).set(panic(), 1).set(up(), 1).set(hidden(), 0).value();
     return outcome;
   }
-  if (!answer.exit.empty()) return ended(row, answer.sent.size(), answer.disk, node, pending);
+  if (!answer.exit.empty())
+    return ended(transition, answer.sent.size(), answer.disk, node, pending);
   if (answer.due.empty()) pending.overdue = 0;
-  add_calls(row, answer.sent.size(), pending);
-  outcome.node = with_pending(viewed(answer).set(hidden(), row.local), pending);
+  add_calls(transition, answer.sent.size(), pending);
+  outcome.node = with_pending(viewed(answer).set(hidden(), transition.local), pending);
   outcome.node = with_announced(outcome.node, node, !answer.sent.empty() || leads(outcome.node));
-  add_sent(row, answer.sent.size(), outcome);
+  add_sent(transition, answer.sent.size(), outcome);
   if (records() > 0 && leads(outcome.node) && !bounds_.has_any_term) {
     outcome.records = 1U << (answer.term == 0 ? at(extent_.terms) : answer.term - 1);
   }
@@ -177,7 +180,8 @@ void Rules::add_decided(const Answer& answer, kit::Value node, kit::Outcome& out
 
 kit::Outcome Rules::gone_down(ServerId me, kit::Value node, std::uint64_t disk,
                               Pending pending) const {
-  const History* const start = program_->row(nullptr, {Request::Kind::start, me, disk});
+  const Transition* const start =
+      program_->transition_for(nullptr, {Request::Kind::start, me, disk});
   if (start == nullptr) return impossible();
   require_words(*start);
   kit::Outcome outcome;
@@ -190,25 +194,26 @@ kit::Outcome Rules::gone_down(ServerId me, kit::Value node, std::uint64_t disk,
 }
 
 // The node goes down inside the row's step, after it has sent so many of its messages.
-kit::Outcome Rules::ended(const History& row, std::size_t sent, std::uint64_t disk, kit::Value node,
-                          Pending pending) const {
-  add_calls(row, sent, pending);
-  kit::Outcome outcome = gone_down(row.server, with_announced(node, node, sent > 0), disk, pending);
-  if (!bounds_.around.are_messages_lost_in_crash()) add_sent(row, sent, outcome);
+kit::Outcome Rules::ended(const Transition& transition, std::size_t sent, std::uint64_t disk,
+                          kit::Value node, Pending pending) const {
+  add_calls(transition, sent, pending);
+  kit::Outcome outcome =
+      gone_down(transition.server, with_announced(node, node, sent > 0), disk, pending);
+  if (!bounds_.cluster.are_messages_lost_in_crash()) add_sent(transition, sent, outcome);
   return outcome;
 }
 
 // There is only one initial state. So if a first start may go another way, it has to be a step.
 bool Rules::begins_down(const Answer& first) const {
-  return std::ranges::any_of(kit::detours, [&](kit::Detour one) {
-    const bool counts = one != kit::Detour::delay || words_.choices[one].of_start > 0;
-    return counts && first.choices[one] > 0 && bounds_.around.allows(one);
+  return std::ranges::any_of(kit::step_variants, [&](kit::StepVariant one) {
+    const bool counts = one != kit::StepVariant::delay || words_.choices[one].of_start > 0;
+    return counts && first.choices[one] > 0 && bounds_.cluster.allows(one);
   });
 }
 
 kit::Outcome Rules::begin(ServerId i) const {
-  if (service_) require_words(*program_->row(nullptr, first_request(no_server)));
-  const History& first = *program_->row(nullptr, first_request(i));
+  if (service_) require_words(*program_->transition_for(nullptr, first_request(no_server)));
+  const Transition& first = *program_->transition_for(nullptr, first_request(i));
   require_words(first);
   if (is_beyond_terms(*first.answer)) {
     throw kit::RuleFault(fmt::format("n{} starts in term {}, and max_term is {}", i,
@@ -224,10 +229,10 @@ kit::Outcome Rules::begin(ServerId i) const {
 // ---- one turn
 
 // An event at one party: whom it asks what, and what becomes of the node's calls before the answer.
-class Rules::Turn {
+class Rules::HandlerCall {
  public:
-  Turn(const Rules& rules, ServerId me, kit::Value node, const kit::Event& event,
-       kit::TurnNotes* notes = nullptr)
+  HandlerCall(const Rules& rules, ServerId me, kit::Value node, const kit::Event& event,
+              kit::TurnNotes* notes = nullptr)
       : rules_(rules), node_(node), event_(event), notes_(notes), me_(me) {
     if (me == no_server) {
       ask(no_server, {Request::Kind::tick});
@@ -250,33 +255,36 @@ class Rules::Turn {
   }
   /// The row of such a request. Few steps draw a token that still exists, and only their requests
   /// say which ones do. A trace file has only the request that its run makes.
-  [[nodiscard]] const History* row_of(Request request) const {
-    const History* const row = rules_.program_->row(from_, request);
-    if (asked_->server == no_server || (row != nullptr && row->answer->tokens.empty())) return row;
+  [[nodiscard]] const Transition* transition_of(Request request) const {
+    const Transition* const transition = rules_.program_->transition_for(from_, request);
+    if (asked_->server == no_server ||
+        (transition != nullptr && transition->answer->tokens.empty()))
+      return transition;
     request.taken =
         static_cast<std::uint8_t>(event_.amount) | tokens_of_node(rules_.tokens_in(node_), me_);
     const auto is_taken = [&](const DrawnToken& one) {
       return (unsigned{request.taken} >> one.number & 1U) != 0;
     };
-    if (row != nullptr && std::ranges::none_of(row->answer->tokens, is_taken)) return row;
-    return rules_.program_->row(from_, request);
+    if (transition != nullptr && std::ranges::none_of(transition->answer->tokens, is_taken))
+      return transition;
+    return rules_.program_->transition_for(from_, request);
   }
   /// The history that the request follows; null for a start.
-  [[nodiscard]] const History* from() const { return from_; }
+  [[nodiscard]] const Transition* from() const { return from_; }
 
   [[nodiscard]] kit::Outcome outcome() {
     if (!is_possible_) return impossible();
     if (event_.kind == Kind::crash)
       return rules_.gone_down(me_, node_, now_->answer->disk, pending_);
     kit::Outcome outcome;
-    const History* const row = asked_ ? row_within_bounds() : nullptr;
-    if (asked_ && row == nullptr) return impossible();
-    if (asked_ && asked_->server != no_server) return outcome_at_node(*row);
-    if (asked_) outcome.service = rules_.service_->value_after(*row);
+    const Transition* const transition = asked_ ? transition_within_bounds() : nullptr;
+    if (asked_ && transition == nullptr) return impossible();
+    if (asked_ && asked_->server != no_server) return outcome_at_node(*transition);
+    if (asked_) outcome.service = rules_.service_->value_after(*transition);
     if (me_ == no_server) return outcome;
     if (asked_) {
       rules_.calls_.serve(pending_, rules_.meanings_[event_.number].slot,
-                          row->answer->sent[0].body);
+                          transition->answer->sent[0].body);
     }
     outcome.node = rules_.with_pending(kit::ValueEditor(node_), pending_);
     return outcome;
@@ -309,17 +317,17 @@ class Rules::Turn {
     if (event_.kind == Kind::crash) return now_ != nullptr;
     const bool is_asked = ask(me_, {Request::Kind::deliver, rules_.envelope(event_.message).from,
                                     rules_.message_[of_body].number_in(event_.message)});
-    std::size_t way = event_.kind == Kind::torn ? event_.number + 1 : 0;
-    if (way <= rules_.abilities().crash_points) {
-      asked_->crash_point = way;
+    std::size_t ordinal = event_.kind == Kind::torn ? event_.number + 1 : 0;
+    if (ordinal <= rules_.abilities().crash_points) {
+      asked_->crash_point = ordinal;
       return is_asked;
     }
-    way -= rules_.abilities().crash_points;
-    for (const kit::Detour one : kit::detours) {
-      asked_->request.detour = one;
-      asked_->request.choice = way;
-      if (way <= rules_.abilities().detours[one]) break;
-      way -= rules_.abilities().detours[one];
+    ordinal -= rules_.abilities().crash_points;
+    for (const kit::StepVariant one : kit::step_variants) {
+      asked_->request.step_variant = one;
+      asked_->request.choice = ordinal;
+      if (ordinal <= rules_.abilities().step_variants[one]) break;
+      ordinal -= rules_.abilities().step_variants[one];
     }
     return is_asked;
   }
@@ -340,7 +348,7 @@ class Rules::Turn {
     if (asked_) {
       asked_->crash_point = meaning.crash_point;
       asked_->request.choice = meaning.choice;
-      asked_->request.detour = meaning.detour;
+      asked_->request.step_variant = meaning.step_variant;
     }
     // The code may be unfit for an input that the user has ruled out.
     return meaning.spent_budget.empty() ||
@@ -382,28 +390,29 @@ class Rules::Turn {
   }
 
   // Null if the step is not possible.
-  const History* row_within_bounds() {
+  const Transition* transition_within_bounds() {
     const Request& request = asked_->request;
     // A trace file has only the way that its run takes.
     if (request.choice > 0 && rules_.program_->is_live() &&
-        !needs(request.choice <= row_of(usual_way(request))->answer->choices[request.detour],
+        !needs(request.choice <=
+                   transition_of(without_variant(request))->answer->choices[request.step_variant],
                "has this choice here", "has no such choice here")) {
       return nullptr;
     }
-    const History* const row = row_of(request);
-    if (row == nullptr) return nullptr;
-    const Answer& answer = *row->answer;
+    const Transition* const transition = transition_of(request);
+    if (transition == nullptr) return nullptr;
+    const Answer& answer = *transition->answer;
     if (request.kind == Request::Kind::start && request.choice == 0) {
-      Choices known = rules_.words_.choices[kit::Detour::delay];
-      if (rules_.asks_for_choices_of_start(*row, known))
+      Choices known = rules_.words_.choices[kit::StepVariant::delay];
+      if (rules_.asks_for_choices_of_start(*transition, known))
         throw kit::RuleFault("a race decides this start; only a search can go on");
     }
     // A bound may withhold the usual way of a step, and not its other ways.
-    const auto has_detour = [&](kit::Detour one) {
-      return answer.choices[one] > 0 && rules_.bounds_.around.allows(one);
+    const auto has_variant = [&](kit::StepVariant one) {
+      return answer.choices[one] > 0 && rules_.bounds_.cluster.allows(one);
     };
-    if (std::ranges::any_of(kit::detours, has_detour)) {
-      rules_.require_words(*row, &Vocabulary::add_choices);
+    if (std::ranges::any_of(kit::step_variants, has_variant)) {
+      rules_.require_words(*transition, &Vocabulary::add_choices);
     }
     if (!needs(!rules_.is_beyond_terms(answer), "stays within max_term", "would go beyond max_term",
                "max_term") ||
@@ -412,19 +421,19 @@ class Rules::Turn {
       return nullptr;
     }
     if (notes_ != nullptr) notes_->cut = rules_.bound_in(answer);
-    rules_.require_words(*row);
-    return row;
+    rules_.require_words(*transition);
+    return transition;
   }
 
-  kit::Outcome outcome_at_node(const History& row) {
+  kit::Outcome outcome_at_node(const Transition& transition) {
     const std::size_t crash_point = asked_->crash_point;
-    if (crash_point == 0) return rules_.outcome_of(row, node_, pending_);
-    if (!needs(crash_point <= row.answer->crash_points.size(), "has this crash point here",
+    if (crash_point == 0) return rules_.outcome_of(transition, node_, pending_);
+    if (!needs(crash_point <= transition.answer->crash_points.size(), "has this crash point here",
                "has no such crash point here")) {
       return impossible();
     }
-    const CrashPoint& point = row.answer->crash_points[crash_point - 1];
-    return rules_.ended(row, point.sent, point.disk, node_, pending_);
+    const CrashPoint& point = transition.answer->crash_points[crash_point - 1];
+    return rules_.ended(transition, point.sent, point.disk, node_, pending_);
   }
 
   const Rules& rules_;
@@ -433,41 +442,43 @@ class Rules::Turn {
   kit::TurnNotes* notes_;
   ServerId me_;
   bool is_possible_ = true;
-  const History* now_ = nullptr;  // of the node, if it runs
-  const History* from_ = nullptr;
+  const Transition* now_ = nullptr;  // of the node, if it runs
+  const Transition* from_ = nullptr;
   std::optional<Exchange> asked_;
   Pending pending_;
 };
 
 kit::Outcome Rules::turn(ServerId me, kit::Value node, const kit::Event& event,
                          kit::TurnNotes* notes) const {
-  const auto run = [&] { return Turn(*this, me, node, event, notes).outcome(); };
+  const auto run = [&] { return HandlerCall(*this, me, node, event, notes).outcome(); };
   return notes != nullptr ? run() : remembered_->turn(me, node, event, run);
 }
 
 kit::Outcome Rules::after_input(ServerId me, kit::Value node, const std::string& name) const {
-  const History& row =
-      *program_->row(history_in(me, node), {Request::Kind::input, no_server, number_of_json(name)});
-  require_words(row);
-  return outcome_of(row, node, pending_in(node));
+  const Transition& transition = *program_->transition_for(
+      history_in(me, node), {Request::Kind::input, no_server, number_of_json(name)});
+  require_words(transition);
+  return outcome_of(transition, node, pending_in(node));
 }
 
 // Asks only for rows that a turn would ask for. The usual way of a step says which choices it has.
 void Rules::prepare(std::span<const kit::ComingTurn> turns, FunctionRef<void()> poll) const {
   std::vector<Program::Call> calls, choices;
   for (const kit::ComingTurn& one : turns) {
-    const Turn turn(*this, one.me, one.node, one.event);
-    const std::optional<Exchange> asked = turn.exchange();
-    if (!asked || turn.from() == nullptr) continue;
-    calls.push_back({turn.from(), asked->request, one.guess});
+    const HandlerCall call(*this, one.me, one.node, one.event);
+    const std::optional<Exchange> asked = call.exchange();
+    if (!asked || call.from() == nullptr) continue;
+    calls.push_back({call.from(), asked->request, one.guess});
     if (asked->request.choice == 0) continue;
     choices.push_back(calls.back());
-    calls.back() = {turn.from(), usual_way(asked->request)};
+    calls.back() = {call.from(), without_variant(asked->request)};
   }
   program_->ask(std::move(calls), poll);
   std::erase_if(choices, [&](const Program::Call& one) {
-    const History* const usual = program_->known_row(*one.from, usual_way(one.request));
-    return usual == nullptr || one.request.choice > usual->answer->choices[one.request.detour];
+    const Transition* const usual =
+        program_->cached_transition(*one.from, without_variant(one.request));
+    return usual == nullptr ||
+           one.request.choice > usual->answer->choices[one.request.step_variant];
   });
   program_->ask(std::move(choices), poll);
 }
@@ -476,27 +487,27 @@ void Rules::prepare(std::span<const kit::ComingTurn> turns, FunctionRef<void()> 
 
 void Rules::add_exchanges(std::vector<Exchange>& run) const {
   for (ServerId i = service_ ? no_server : 1; i <= extent_.servers; ++i) {
-    const Answer* const first = program_->row(nullptr, first_request(i))->answer;
+    const Answer* const first = program_->transition_for(nullptr, first_request(i))->answer;
     run.push_back({0, i, first_request(i), begins_down(*first), 0, first});
   }
 }
 
 void Rules::add_exchanges(std::size_t step, ServerId me, kit::Value node, const kit::Event& event,
                           std::vector<Exchange>& run) const {
-  const auto add = [&](Exchange one, const History* row) {
+  const auto add = [&](Exchange one, const Transition* transition) {
     one.step = step;
-    one.request = row->request;
-    one.answer = row->answer;
+    one.request = transition->request;
+    one.answer = transition->answer;
     run.push_back(std::move(one));
   };
-  const Turn taken(*this, me, node, event);
-  if (const auto asked = taken.exchange()) add(*asked, taken.row_of(asked->request));
+  const HandlerCall taken(*this, me, node, event);
+  if (const auto asked = taken.exchange()) add(*asked, taken.transition_of(asked->request));
   const bool takes_no_part = event.kind == Kind::input && inputs_[event.number].is_for_all;
   if (me == no_server || takes_no_part) return;
   const kit::Value next = turn(me, node, event).node;
   if (is_up(next)) return;
   add({0, me, {}, true},
-      program_->row(nullptr, {Request::Kind::start, me, hidden().number_in(next)}));
+      program_->transition_for(nullptr, {Request::Kind::start, me, hidden().number_in(next)}));
 }
 
 }  // namespace scrutineer::node

@@ -41,14 +41,16 @@ Rules::Rules(std::shared_ptr<Program> program, StepBounds bounds,
       bounds_(std::move(bounds)),
       needed_(std::move(needed)),
       settings_(settings),
-      extent_{bounds_.around.servers, bounds_.max_term},
+      extent_{bounds_.cluster.servers, bounds_.max_term},
       service_name_(environment().has_service() ? number_of_json(environment().service) : 0),
       words_(with_first_words(std::move(words))),
       calls_(bounds_.calls, environment(), words_.calls),
       remembered_(std::make_shared<kit::Remembered>()) {
-  roles_.push_back(texts_.emplace_back(program_->row(nullptr, first_request(1))->answer->role));
+  roles_.push_back(
+      texts_.emplace_back(program_->transition_for(nullptr, first_request(1))->answer->role));
   if (environment().has_service()) {
-    service_.emplace(environment().service, *program_->row(nullptr, first_request(no_server)),
+    service_.emplace(environment().service,
+                     *program_->transition_for(nullptr, first_request(no_server)),
                      words_.service_members);
   }
   for (ServerId i = 1; i <= extent_.servers && bounds_.keeps_leaders; ++i) {
@@ -72,11 +74,12 @@ void Rules::declare_abilities() {
                 .records_term_0 = words_.leads_in_term_0,
                 .explains_refusals = false,
                 .outside_source = "the node program"};
-  if (!bounds_.has_local_tokens && words_.draws_again(bounds_.around)) abilities_.glances = this;
+  if (!bounds_.has_local_tokens && words_.draws_again(bounds_.cluster)) abilities_.glances = this;
   for (const auto& [name, points] : words_.types) {
     abilities_.crash_points = std::max(abilities_.crash_points, points);
   }
-  for (const kit::Detour one : kit::detours) abilities_.detours[one] = words_.choices[one].of("");
+  for (const kit::StepVariant one : kit::step_variants)
+    abilities_.step_variants[one] = words_.choices[one].of("");
 }
 
 Request Rules::first_request(ServerId party) const {
@@ -85,15 +88,15 @@ Request Rules::first_request(ServerId party) const {
 
 Vocabulary Rules::with_first_words(Vocabulary words) {
   for (ServerId i = environment().has_service() ? no_server : 1; i <= extent_.servers; ++i) {
-    const History* const first = program_->row(nullptr, first_request(i));
+    const Transition* const first = program_->transition_for(nullptr, first_request(i));
     if (first == nullptr) {
       throw kit::RuleFault(fmt::format("no start of {} is recorded", environment().name_of(i)));
     }
     if (first->answer->is_unsupported) throw kit::Refusal(printable(first->answer->fault));
-    words.add(*first, bounds_.around);
-    asks_for_choices_of_start(*first, words.choices[kit::Detour::delay]);
+    words.add(*first, bounds_.cluster);
+    asks_for_choices_of_start(*first, words.choices[kit::StepVariant::delay]);
     const std::lock_guard lock(needed_->mutex);
-    needed_->words.add(*first, bounds_.around);
+    needed_->words.add(*first, bounds_.cluster);
   }
   return words;
 }
@@ -131,24 +134,24 @@ std::vector<Rules::Entry> Rules::entries_of_log(std::uint64_t datum) const {
 
 void Rules::add_input(Meaning meaning, std::string called, std::string_view budget) {
   using Step = Meaning::Step;
-  const std::size_t way = meaning.crash_point + meaning.choice;
-  if (way > 0 && meaning.step != Step::restart) called.insert(0, "_");
+  const std::size_t ordinal = meaning.crash_point + meaning.choice;
+  if (ordinal > 0 && meaning.step != Step::restart) called.insert(0, "_");
   if (meaning.crash_point > 0) called.insert(0, "CrashIn");
-  if (meaning.choice > 0) called.insert(0, kit::detour_texts[meaning.detour].action);
-  if (way > 1) called += fmt::format("_{}", way);
+  if (meaning.choice > 0) called.insert(0, kit::step_variant_texts[meaning.step_variant].action);
+  if (ordinal > 1) called += fmt::format("_{}", ordinal);
   while (std::ranges::count(inputs_, called, &kit::InputText::name) > 0) called += "_";
   kit::InputText& input = inputs_.emplace_back();
   input.name = texts_.emplace_back(std::move(called));
   input.budget = texts_.emplace_back(budget);
   input.is_crash = meaning.crash_point > 0;
-  if (meaning.choice > 0) input.detour = meaning.detour;
+  if (meaning.choice > 0) input.step_variant = meaning.step_variant;
   input.is_no_help = budget == kit::signal_budget;
   input.is_common = meaning.step == Step::tick;
   if (input.is_common) input.chosen = "late";
   input.is_for_all = input.is_common || meaning.step == Step::serve || meaning.step == Step::drop;
   if (service_ && (input.is_common || meaning.step == Step::serve)) input.service = 0;
   if (meaning.step == Step::input) meaning.datum = number_of_json(meaning.name);
-  if (std::ranges::count(bounds_.around.max_inputs, std::pair(std::string(budget), 0)) > 0) {
+  if (std::ranges::count(bounds_.cluster.max_inputs, std::pair(std::string(budget), 0)) > 0) {
     meaning.spent_budget = texts_.emplace_back(kit::budget_key(budget));
   }
   meanings_.push_back(std::move(meaning));
@@ -159,33 +162,34 @@ void Rules::add_input(Meaning meaning, std::string called, std::string_view budg
 // first.
 void Rules::list_inputs() {
   using Step = Meaning::Step;
-  const auto add_ways = [&](const Meaning& usual, const std::string& called,
-                            std::string_view budget, std::size_t points) {
+  const auto add_variants = [&](const Meaning& usual, const std::string& called,
+                                std::string_view budget, std::size_t points) {
     for (Meaning other = usual; ++other.crash_point <= points;) add_input(other, called, budget);
-    for (const kit::Detour detour : kit::detours) {
-      const Choices& all = words_.choices[detour];
+    for (const kit::StepVariant step_variant : kit::step_variants) {
+      const Choices& all = words_.choices[step_variant];
       const std::size_t count = usual.step == Step::input     ? all.of(usual.name)
                                 : usual.step == Step::restart ? all.of_start
                                                               : all.of_reply;
       Meaning other = usual;
-      for (other.detour = detour; ++other.choice <= count;) add_input(other, called, budget);
+      for (other.step_variant = step_variant; ++other.choice <= count;)
+        add_input(other, called, budget);
     }
   };
-  for (const bool is_usual_way : {true, false}) {
+  for (const bool is_plain : {true, false}) {
     for (const auto& [name, points] : words_.inputs) {
       const bool is_sent = is_signal(name, program_->dialect);
       const std::string called = action_name(is_sent ? name.substr(1, name.size() - 2) : name);
       const std::string_view budget = is_sent ? kit::signal_budget : name;
-      if (is_usual_way) add_input({Step::input, name}, called, budget);
-      if (!is_usual_way) add_ways({Step::input, name}, called, budget, points);
+      if (is_plain) add_input({Step::input, name}, called, budget);
+      if (!is_plain) add_variants({Step::input, name}, called, budget, points);
     }
   }
-  add_ways({Step::restart}, "Restart", "", words_.start_points);
+  add_variants({Step::restart}, "Restart", "", words_.start_points);
   for (std::size_t slot = 0; slot < calls_.slots(); ++slot) {
     const auto add = [&](Step step, const std::string& verb, std::string_view budget) {
       add_input({step, "", slot}, verb + calls_.suffix_of(slot), budget);
       if (step == Step::drop) return;
-      add_ways({step, "", slot}, verb + calls_.suffix_of(slot), budget, words_.reply_points);
+      add_variants({step, "", slot}, verb + calls_.suffix_of(slot), budget, words_.reply_points);
     };
     if (calls_.is_orphan(slot)) add(Step::drop, "Drop", "");
     if (calls_.is_orphan(slot)) continue;
@@ -199,11 +203,11 @@ void Rules::list_inputs() {
 }
 
 void Rules::list_types() {
-  const bool has_detours = std::ranges::any_of(
-      kit::detours, [&](kit::Detour one) { return abilities_.detours[one] > 0; });
+  const bool has_variants = std::ranges::any_of(
+      kit::step_variants, [&](kit::StepVariant one) { return abilities_.step_variants[one] > 0; });
   for (const auto& [name, points] : words_.types) {
     types_.emplace_back(name);
-    torn_types_.push_back(points > 0 || has_detours);
+    torn_types_.push_back(points > 0 || has_variants);
   }
 }
 
@@ -284,13 +288,13 @@ kit::Envelope Rules::envelope(kit::Value message) const {
           static_cast<ServerId>(message_[of_to].number_in(message))};
 }
 
-const History* Rules::history_in(ServerId party, kit::Value value) const {
+const Transition* Rules::history_in(ServerId party, kit::Value value) const {
   if (party == no_server) return program_->history_of(service_->local_in(value));
   return is_up(value) ? program_->history_of(hidden().number_in(value)) : nullptr;
 }
 
 const Answer* Rules::answer_in(kit::Value node) const {
-  const History* const history = history_in(1, node);
+  const Transition* const history = history_in(1, node);
   return history == nullptr ? nullptr : history->answer;
 }
 
@@ -323,7 +327,7 @@ Tokens Rules::tokens_in(kit::Value node) const {
 }
 
 int Rules::glance(const kit::Cluster& cluster, ServerId me) const {
-  const History* const service = history_in(no_server, cluster.service[0]);
+  const Transition* const service = history_in(no_server, cluster.service[0]);
   Tokens all = service == nullptr ? 0 : program_->tokens().held_by(*service->answer);
   for (ServerId i = 1; i <= extent_.servers; ++i) all |= tokens_in(cluster.node[at(i)]);
   return tokens_of_node(all, me);
@@ -344,7 +348,7 @@ CallBounds Rules::least_bounds_of(Steps steps) const {
     if (wide.calls.*time == no_bound) wide.calls.*time = static_cast<int>(steps.size());
   }
   const auto counting = std::make_shared<const Rules>(program_, wide, needed_, words_, settings_);
-  const kit::Machine machine(counting, bounds_.around);
+  const kit::Machine machine(counting, bounds_.cluster);
   CallBounds least{0, 0, 0, 0};
   std::optional<kit::World> world = machine.first_state();
   for (const auto& [action, state] : steps) {
@@ -376,14 +380,15 @@ bool Rules::is_beyond_entries(const Answer& answer) const {
 std::string Rules::bound_in(const Answer& answer) const {
   std::string all = answer.bound;
   const auto add = [&](const std::string& text) { all += all.empty() ? text : "; " + text; };
-  for (const kit::Detour one : kit::detours) {
-    if (answer.choices[one] <= choices_max[one] || !bounds_.around.allows(one)) continue;
-    add(one == kit::Detour::delay
+  for (const kit::StepVariant one : kit::step_variants) {
+    if (answer.choices[one] <= choices_max[one] || !bounds_.cluster.allows(one)) continue;
+    add(one == kit::StepVariant::delay
             ? fmt::format("a step has only its first {} choices", choices_max[one])
             : fmt::format("only the first {} {}s of a step can fail", choices_max[one],
                           fault_names[one]));
   }
-  if (!answer.exit.empty() && !answer.sent.empty() && bounds_.around.are_messages_lost_in_crash()) {
+  if (!answer.exit.empty() && !answer.sent.empty() &&
+      bounds_.cluster.are_messages_lost_in_crash()) {
     add("this network loses what a process sends in the step in which it ends");
   }
   return all;
@@ -394,25 +399,26 @@ std::string Rules::name_of_bound(const std::string& text) const {
 }
 
 std::set<kit::Cut> Rules::known_cuts() const {
-  using Way = kit::Cut::Kind;
+  using CutKind = kit::Cut::Kind;
   std::set<kit::Cut> cuts;
-  for (const History* row : program_->rows()) {
-    if (row->request.choice > 0 && !bounds_.around.allows(row->request.detour)) continue;
-    const Answer& answer = *row->answer;
-    const bool is_message = row->request.kind == Request::Kind::deliver &&
-                            row->server != no_server && row->request.call == 0;
-    const Way way = is_message ? Way::delivery : Way::input;
+  for (const Transition* transition : program_->transitions()) {
+    if (transition->request.choice > 0 && !bounds_.cluster.allows(transition->request.step_variant))
+      continue;
+    const Answer& answer = *transition->answer;
+    const bool is_message = transition->request.kind == Request::Kind::deliver &&
+                            transition->server != no_server && transition->request.call == 0;
+    const CutKind kind = is_message ? CutKind::delivery : CutKind::input;
     if (is_beyond_terms(answer) || is_beyond_entries(answer)) {
-      cuts.insert({is_beyond_terms(answer) ? "max_term" : "max_entries", way});
+      cuts.insert({is_beyond_terms(answer) ? "max_term" : "max_entries", kind});
       continue;
     }
-    const bool is_first = row->before == nullptr && row->request.what == 0;
+    const bool is_first = transition->before == nullptr && transition->request.what == 0;
     if (std::string bound = bound_in(answer); !bound.empty()) {
-      cuts.insert({std::move(bound), is_first ? Way::start : Way::declared});
+      cuts.insert({std::move(bound), is_first ? CutKind::start : CutKind::declared});
     }
-    for (ServerId to = 1; to <= extent_.servers && bounds_.around.has_queues(); ++to) {
-      const bool fits = std::ranges::count(answer.sent, to, &Sent::to) <= bounds_.around.max_queue;
-      if (!fits) cuts.insert({"max_queue", Way::burst});
+    for (ServerId to = 1; to <= extent_.servers && bounds_.cluster.has_queues(); ++to) {
+      const bool fits = std::ranges::count(answer.sent, to, &Sent::to) <= bounds_.cluster.max_queue;
+      if (!fits) cuts.insert({"max_queue", CutKind::burst});
     }
   }
   return cuts;

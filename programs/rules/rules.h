@@ -33,7 +33,7 @@ namespace scrutineer::node {
 
 /// What withholds a step.
 struct StepBounds {
-  kit::Bounds around;
+  kit::Bounds cluster;
   int max_term = 0;
   int max_entries = -1;  // none
   CallBounds calls = {};
@@ -50,7 +50,7 @@ struct Meaning {
   std::size_t slot = 0;   // of a call
   std::size_t crash_point = 0;
   std::size_t choice = 0;
-  kit::Detour detour = kit::Detour::delay;
+  kit::StepVariant step_variant = kit::StepVariant::delay;
   std::uint64_t datum = 0;             // of the name
   std::string_view spent_budget = {};  // the key of its budget, if that is 0
 };
@@ -73,7 +73,7 @@ class Rules final : public kit::Protocol,
   [[nodiscard]] const CallRules& calls() const { return calls_; }
   [[nodiscard]] Pending pending_in(kit::Value node) const { return calls_.read(node_, node); }
   /// The shortest history of a node that runs, or for `no_server` of the service; else null.
-  [[nodiscard]] const History* history_in(ServerId party, kit::Value value) const;
+  [[nodiscard]] const Transition* history_in(ServerId party, kit::Value value) const;
   /// The same rules for one story: with another source of answers, and other texts of bodies.
   [[nodiscard]] std::shared_ptr<const Rules> with(
       std::shared_ptr<Program> program, std::map<std::uint64_t, std::string> body_texts) const;
@@ -115,7 +115,7 @@ class Rules final : public kit::Protocol,
   // ---- as a protocol
 
   [[nodiscard]] std::size_t turns_max() const override { return std::size_t{1} << 17U; }
-  [[nodiscard]] std::size_t runaways() const override { return program_->mishaps(); }
+  [[nodiscard]] std::size_t runaways() const override { return program_->failure_score(); }
   [[nodiscard]] const kit::Extent& extent() const override { return extent_; }
   [[nodiscard]] const std::vector<kit::InputText>& inputs() const override { return inputs_; }
   [[nodiscard]] std::span<const kit::ServiceText> services() const override {
@@ -170,7 +170,7 @@ class Rules final : public kit::Protocol,
   [[nodiscard]] int glance(const kit::Cluster& cluster, ServerId me) const override;
 
  private:
-  class Turn;  // in `turns.cpp`, with all else that takes a step
+  class HandlerCall;  // in `turns.cpp`, with all else that takes a step
   enum MessageMember : std::uint8_t { of_type, of_term, of_from, of_to, of_body };
 
   [[nodiscard]] Vocabulary with_first_words(Vocabulary words);
@@ -190,23 +190,24 @@ class Rules final : public kit::Protocol,
   [[nodiscard]] Tokens tokens_in(kit::Value node) const;
   /// Adds its preemptions to `known` and to the needed words, if they are new and make a
   /// difference.
-  bool asks_for_choices_of_start(const History& start, Choices& known) const;
+  bool asks_for_choices_of_start(const Transition& start, Choices& known) const;
   [[nodiscard]] bool begins_down(const Answer& first) const;
   [[nodiscard]] Request first_request(ServerId party) const;
   [[nodiscard]] bool is_beyond_terms(const Answer& answer) const;
   [[nodiscard]] bool is_beyond_entries(const Answer& answer) const;
-  [[nodiscard]] kit::Outcome outcome_of(const History& row, kit::Value node, Pending pending) const;
+  [[nodiscard]] kit::Outcome outcome_of(const Transition& transition, kit::Value node,
+                                        Pending pending) const;
   void add_decided(const Answer& answer, kit::Value node, kit::Outcome& outcome) const;
   [[nodiscard]] kit::Outcome gone_down(ServerId me, kit::Value node, std::uint64_t disk,
                                        Pending pending) const;
-  [[nodiscard]] kit::Outcome ended(const History& row, std::size_t sent, std::uint64_t disk,
-                                   kit::Value node, Pending pending) const;
+  [[nodiscard]] kit::Outcome ended(const Transition& transition, std::size_t sent,
+                                   std::uint64_t disk, kit::Value node, Pending pending) const;
   [[nodiscard]] kit::ValueEditor viewed(const Answer& answer) const;
   [[nodiscard]] kit::Value with_pending(kit::ValueEditor node, const Pending& pending) const;
-  void add_calls(const History& row, std::size_t count, Pending& pending) const;
-  void add_sent(const History& row, std::size_t count, kit::Outcome& outcome) const;
-  using AddWords = void (Vocabulary::*)(const History&, const kit::Bounds&);
-  void require_words(const History& row, AddWords add = &Vocabulary::add) const;
+  void add_calls(const Transition& transition, std::size_t count, Pending& pending) const;
+  void add_sent(const Transition& transition, std::size_t count, kit::Outcome& outcome) const;
+  using AddWords = void (Vocabulary::*)(const Transition&, const kit::Bounds&);
+  void require_words(const Transition& transition, AddWords add = &Vocabulary::add) const;
 
   std::shared_ptr<Program> program_;
   StepBounds bounds_;

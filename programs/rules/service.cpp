@@ -6,7 +6,8 @@
 
 namespace scrutineer::node {
 
-Service::Service(std::string_view name, const History& first, const std::set<std::string>& members)
+Service::Service(std::string_view name, const Transition& first,
+                 const std::set<std::string>& members)
     : members_(members.begin(), members.end()) {
   for (const std::string& member : members_) {
     const std::string& called = names_.emplace_back(field_name(member, fields_));
@@ -19,25 +20,25 @@ Service::Service(std::string_view name, const History& first, const std::set<std
   text_ = {name, fields_};
 }
 
-kit::Value Service::value_after(const History& row) const {
+kit::Value Service::value_after(const Transition& transition) const {
   kit::ValueEditor value;
   for (std::size_t k = 0; k < members_.size(); ++k) {
-    value.set(fields_[k], row.answer->shown(members_[k]));
+    value.set(fields_[k], transition.answer->shown(members_[k]));
   }
-  return value.set(fields_.back(), row.local).value();
+  return value.set(fields_.back(), transition.local).value();
 }
 
-std::string fault_of_exchange(const History& row) {
-  const Answer& answer = *row.answer;
-  const Request& request = row.request;
+std::string fault_of_exchange(const Transition& transition) {
+  const Answer& answer = *transition.answer;
+  const Request& request = transition.request;
   if (request.kind == Request::Kind::tick && !answer.sent.empty()) {
     return "a tick sends nothing; accepted: an input in due, whose step then sends";
   }
-  if (row.server != no_server) return "";
+  if (transition.server != no_server) return "";
   if (!answer.leaves_it_up()) {
     return "a service never fails; accepted: a reply that tells of the error";
   }
-  if (!answer.inputs.empty() || answer.choices != kit::ByDetour<std::size_t>()) {
+  if (!answer.inputs.empty() || answer.choices != kit::ByStepVariant<std::size_t>()) {
     return "a service has no inputs or choices";
   }
   if (request.kind != Request::Kind::deliver) {

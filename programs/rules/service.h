@@ -18,7 +18,7 @@ namespace scrutineer::node {
 class Service {
  public:
   /// `first` is the row of its start. `name` must outlive it.
-  Service(std::string_view name, const History& first, const std::set<std::string>& members);
+  Service(std::string_view name, const Transition& first, const std::set<std::string>& members);
   Service(const Service&) = delete;
   Service& operator=(const Service&) = delete;
 
@@ -27,7 +27,7 @@ class Service {
     return fields_.back().number_in(value);
   }
   /// The value after this row.
-  [[nodiscard]] kit::Value value_after(const History& row) const;
+  [[nodiscard]] kit::Value value_after(const Transition& transition) const;
 
  private:
   std::vector<std::string> members_;  // by field: its name in the view
@@ -38,6 +38,6 @@ class Service {
 
 /// Says what is wrong with the answer of a row, where only its request and its party can tell that;
 /// else returns an empty text.
-[[nodiscard]] std::string fault_of_exchange(const History& row);
+[[nodiscard]] std::string fault_of_exchange(const Transition& transition);
 
 }  // namespace scrutineer::node

@@ -13,8 +13,8 @@ namespace scrutineer::node {
 namespace {
 
 // Whether the row is a start, or the first step after it that changes anything.
-bool is_beginning(const History& row) {
-  const History* before = row.before;
+bool is_beginning(const Transition& transition) {
+  const Transition* before = transition.before;
   while (before != nullptr && before->is_idle()) before = before->before;
   return before == nullptr || before->before == nullptr;
 }
@@ -33,9 +33,10 @@ std::size_t Choices::of(const std::string& input) const {
 std::string Vocabulary::text() const {
   std::string all = fmt::format("{} {} {} {} {} {}", inputs, types, start_points, members, roles,
                                 leads_in_term_0);
-  const Choices& delays = choices[kit::Detour::delay];
+  const Choices& delays = choices[kit::StepVariant::delay];
   if (!delays.of_inputs.empty()) all += fmt::format(" {}", delays.of_inputs);
-  for (const kit::Detour one : {kit::Detour::failed_write, kit::Detour::failed_dial}) {
+  for (const kit::StepVariant one :
+       {kit::StepVariant::failed_write, kit::StepVariant::failed_dial}) {
     if (choices[one] == Choices()) continue;
     all += fmt::format(" {} {} {} {}", fault_names[one], choices[one].of_inputs,
                        choices[one].of_reply, choices[one].of_start);
@@ -47,13 +48,14 @@ std::string Vocabulary::text() const {
   return all + fmt::format(" {} {} {} {}", calls, service_members, reply_points, delays.of_reply);
 }
 
-void Vocabulary::add_choices(const History& row, const kit::Bounds& bounds) {
-  const Request& request = row.request;
+void Vocabulary::add_choices(const Transition& transition, const kit::Bounds& bounds) {
+  const Request& request = transition.request;
   if (request.choice > 0 || request.kind == Request::Kind::tick) return;
   const bool is_start = request.kind == Request::Kind::start;
-  for (const kit::Detour one : kit::detours) {
-    if (row.answer->choices[one] == 0 || !bounds.allows(one)) continue;
-    if (is_start && one == kit::Detour::delay) continue;  // see Rules::asks_for_choices_of_start
+  for (const kit::StepVariant one : kit::step_variants) {
+    if (transition.answer->choices[one] == 0 || !bounds.allows(one)) continue;
+    if (is_start && one == kit::StepVariant::delay)
+      continue;  // see Rules::asks_for_choices_of_start
     std::string input;
     if (request.kind == Request::Kind::input)
       input = nlohmann::json::parse(kit::datum_of(request.what).json);
@@ -61,24 +63,25 @@ void Vocabulary::add_choices(const History& row, const kit::Bounds& bounds) {
     std::size_t& most = is_start            ? known.of_start
                         : request.call != 0 ? known.of_reply
                                             : known.of_inputs[input];
-    most = std::max(most, std::min(row.answer->choices[one], choices_max[one]));
+    most = std::max(most, std::min(transition.answer->choices[one], choices_max[one]));
   }
 }
 
-void Vocabulary::add(const History& row, const kit::Bounds& bounds) {
-  const Answer& answer = *row.answer;
-  const Request& request = row.request;
-  has_service |= row.server == no_server;
+void Vocabulary::add(const Transition& transition, const kit::Bounds& bounds) {
+  const Answer& answer = *transition.answer;
+  const Request& request = transition.request;
+  has_service |= transition.server == no_server;
   if (!answer.goes_on()) return;
   for (const auto& [name, value] : answer.view) {
-    (row.server == no_server ? service_members : members).insert(name);
+    (transition.server == no_server ? service_members : members).insert(name);
   }
-  if (row.server == no_server) return;
+  if (transition.server == no_server) return;
   for (const std::string& name : answer.inputs) inputs.emplace(name, 0);
   for (const std::string& name : answer.signals) {
     if (bounds.has_budget(kit::signal_budget)) inputs.emplace(name, 0);
   }
-  if (has_service && !answer.tokens.empty()) (is_beginning(row) ? draws_first : draws_later) = true;
+  if (has_service && !answer.tokens.empty())
+    (is_beginning(transition) ? draws_first : draws_later) = true;
   exits |= has_service && !answer.exit.empty();
   for (const Sent& one : answer.sent) {
     if (one.to == no_server) calls.insert(one.call);
@@ -86,7 +89,7 @@ void Vocabulary::add(const History& row, const kit::Bounds& bounds) {
   }
   if (answer.leaves_it_up()) roles.insert(answer.role);
   leads_in_term_0 |= answer.term == 0 && leads(answer.role);
-  add_choices(row, bounds);
+  add_choices(transition, bounds);
   // A step takes one crash point or one detour.
   if (answer.crash_points.empty() || bounds.max_crashes == 0 || request.choice > 0) return;
   if (request.kind == Request::Kind::tick) return;

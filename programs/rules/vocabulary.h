@@ -39,7 +39,7 @@ struct Vocabulary {
   /// Traces of release de478f2 were made with the view read to the letter: only "leader" leads,
   /// every member of an entry counts, and `log_start` means nothing.
   bool is_literal = false;
-  kit::ByDetour<Choices> choices = {};
+  kit::ByStepVariant<Choices> choices = {};
   bool has_service = false;
   std::set<std::string> calls = {}, service_members = {};
   std::size_t reply_points = 0;
@@ -62,8 +62,8 @@ struct Vocabulary {
   [[nodiscard]] std::string text() const;
 
   /// Adds the words that this row needs within these bounds; `add_choices` adds only its choices.
-  void add(const History& row, const kit::Bounds& bounds);
-  void add_choices(const History& row, const kit::Bounds& bounds);
+  void add(const Transition& transition, const kit::Bounds& bounds);
+  void add_choices(const Transition& transition, const kit::Bounds& bounds);
 };
 
 /// The words that steps have needed, for all rules that share them. Any thread.

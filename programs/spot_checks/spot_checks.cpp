@@ -15,10 +15,10 @@ namespace scrutineer::node {
 
 struct SpotLedger {
   PlanLedger plans;
-  std::set<const History*> in_any_order;
+  std::set<const Transition*> in_any_order;
   SpotCheckCounts counts;
   // Of the last spot checks:
-  std::size_t rows = 0;
+  std::size_t transitions = 0;
   decltype(kit::Bounds::max_inputs) max_inputs;
   unsigned factor = 0;
 };
@@ -26,38 +26,41 @@ struct SpotLedger {
 namespace {
 
 // The budget, in answers. Its floor is lower where answers are long, since those take longer.
-constexpr std::uint64_t answers_per_row = 1;
+constexpr std::uint64_t answers_per_transition = 1;
 constexpr std::uint64_t floor_bytes = 8'000'000;
 constexpr std::uint64_t floor_min = 2'000, floor_max = 20'000;
-constexpr std::uint64_t further_walk_answers_per_row = 16;
+constexpr std::uint64_t extra_walk_answers_per_transition = 16;
 constexpr std::size_t series_per_kind = 10;
 
-Program::Requests requests_in(const RowGraph::Edges& edges) {
+Program::Requests requests_in(const TransitionGraph::Edges& edges) {
   Program::Requests all;
-  for (const RowGraph::Edge* edge : edges) all.push_back(edge->row->request);
+  for (const TransitionGraph::Edge* edge : edges) all.push_back(edge->transition->request);
   return all;
 }
 
 class SpotChecks {
  public:
   SpotChecks(Program& program, kit::Share share, SpotLedger& ledger)
-      : program_(program), share_(share), ledger_(ledger), rows_(program.rows()) {}
+      : program_(program), share_(share), ledger_(ledger), transitions_(program.transitions()) {}
 
   void run(const kit::Bounds& bounds, std::uint64_t seed, unsigned factor) {
-    const std::uint64_t new_rows = rows_.size() - (factor > ledger_.factor ? 0 : ledger_.rows);
-    if (new_rows == 0 && bounds.max_inputs == ledger_.max_inputs) return;
-    const std::uint64_t budget = factor * std::max(answers_per_row * new_rows, floor());
+    const std::uint64_t new_transitions =
+        transitions_.size() - (factor > ledger_.factor ? 0 : ledger_.transitions);
+    if (new_transitions == 0 && bounds.max_inputs == ledger_.max_inputs) return;
+    const std::uint64_t budget =
+        factor * std::max(answers_per_transition * new_transitions, floor());
     if (program_.has_state()) {
-      SpotPlan plan(rows_, bounds, ledger_.plans, seed);
-      const std::vector<Trial> trials = plan.trials(
-          {budget, factor * further_walk_answers_per_row * new_rows, factor * series_per_kind});
+      SpotPlan plan(transitions_, bounds, ledger_.plans, seed);
+      const std::vector<SpotTrial> trials =
+          plan.trials({budget, factor * extra_walk_answers_per_transition * new_transitions,
+                       factor * series_per_kind});
       ledger_.counts.all += try_all(trials);
       const std::uint64_t aimed = try_all(plan.aimed(trials, whole_states_, budget));
       ledger_.counts.all += aimed;
       ledger_.counts.aimed += aimed;
     }
     try_other_orders(budget / 4);
-    ledger_.rows = rows_.size();
+    ledger_.transitions = transitions_.size();
     ledger_.max_inputs = bounds.max_inputs;
     ledger_.factor = factor;
   }
@@ -67,20 +70,21 @@ class SpotChecks {
   [[nodiscard]] std::uint64_t floor() const {
     constexpr std::size_t samples = 16;
     std::uint64_t bytes = 1;
-    for (std::size_t k = 0; k < samples && !rows_.empty(); ++k) {
-      const Answer& answer = *rows_[k * rows_.size() / samples]->answer;
+    for (std::size_t k = 0; k < samples && !transitions_.empty(); ++k) {
+      const Answer& answer = *transitions_[k * transitions_.size() / samples]->answer;
       if (answer.goes_on()) bytes += text_of_json(defined_part(answer, program_.dialect)).size();
     }
     return std::clamp(floor_bytes * samples / bytes, floor_min, floor_max);
   }
 
-  void try_other_orders(std::size_t rows_max) {
-    std::vector<const History*> open;
-    for (const History* row : rows_) {
-      const bool is_open = !row->answer->is_end && !ledger_.in_any_order.contains(row);
-      if (is_open && program_.has_two_orders(*row)) open.push_back(row);
+  void try_other_orders(std::size_t transitions_max) {
+    std::vector<const Transition*> open;
+    for (const Transition* transition : transitions_) {
+      const bool is_open =
+          !transition->answer->is_end && !ledger_.in_any_order.contains(transition);
+      if (is_open && program_.has_two_orders(*transition)) open.push_back(transition);
     }
-    const std::size_t count = std::min(open.size(), rows_max);
+    const std::size_t count = std::min(open.size(), transitions_max);
     const auto sampled = [&](std::size_t k) { return open[k * open.size() / count]; };
     share_(count, [&](std::size_t k) { program_.require_any_order(*sampled(k)); });
     for (std::size_t k = 0; k < count; ++k) ledger_.in_any_order.insert(sampled(k));
@@ -91,10 +95,10 @@ class SpotChecks {
     std::size_t place;
     std::uint64_t effect = 0;
   };
-  Mismatch try_one(const Trial& trial, std::vector<std::uint64_t>& whole_states) const {
+  Mismatch try_one(const SpotTrial& trial, std::vector<std::uint64_t>& whole_states) const {
     std::size_t place = trial.replayed;
     for (const auto [effect, whole] : program_.hashes(requests_in(trial.edges), trial.replayed)) {
-      if (effect != trial.edges[place]->row->answer->effect) return {place, effect};
+      if (effect != trial.edges[place]->transition->answer->effect) return {place, effect};
       if (!program_.dialect.left_out.empty()) whole_states.push_back(whole);
       ++place;
     }
@@ -102,7 +106,7 @@ class SpotChecks {
   }
 
   // Returns how many answers it has compared. The first trial that fails is the one to show.
-  std::uint64_t try_all(const std::vector<Trial>& trials) {
+  std::uint64_t try_all(const std::vector<SpotTrial>& trials) {
     std::vector<Mismatch> found(trials.size());
     std::atomic<std::size_t> first_failed{trials.size()};
     whole_states_.assign(trials.size(), {});
@@ -116,20 +120,21 @@ class SpotChecks {
     });
     if (first_failed < trials.size()) refuse(trials[first_failed].edges, found[first_failed]);
     std::uint64_t count = 0;
-    for (const Trial& one : trials) count += one.compared();
+    for (const SpotTrial& one : trials) count += one.compared();
     return count;
   }
 
   // Nobody can read a history of hundreds of steps. So it loses each stretch that ends in the local
   // state where it began, as long as some answer stays wrong.
-  [[noreturn]] void refuse(RowGraph::Edges edges, Mismatch mismatch) const try {
+  [[noreturn]] void refuse(TransitionGraph::Edges edges, Mismatch mismatch) const try {
     edges.resize(mismatch.place + 1);
     int tries = 200;
     std::vector<std::uint64_t> ignored;
     for (std::size_t size = std::bit_floor(edges.size()); size > 0; size /= 2) {
-      for (std::size_t k = 1; k + size < edges.size() && tries > 0 && program_.mishaps() == 0;) {
+      for (std::size_t k = 1;
+           k + size < edges.size() && tries > 0 && program_.failure_score() == 0;) {
         if (edges[k]->from == edges[k + size]->from && tries-- > 0) {
-          Trial shorter{edges};
+          SpotTrial shorter{edges};
           const auto begin = shorter.edges.begin() + static_cast<std::ptrdiff_t>(k);
           shorter.edges.erase(begin, begin + static_cast<std::ptrdiff_t>(size));
           const Mismatch found = try_one(shorter, ignored);
@@ -142,35 +147,35 @@ class SpotChecks {
         k += size;
       }
     }
-    program_.refuse_state(*edges.back()->row, requests_in(edges), mismatch.effect);
+    program_.refuse_state(*edges.back()->transition, requests_in(edges), mismatch.effect);
   } catch (const WorkStopped& stopped) {
     // An earlier proof of a sweep must not outlive this difference.
     throw kit::Refusal(fmt::format(
         "the node program answers one event in one state in two ways, so its state lacks something "
         "or it is not deterministic. The event is: {}. With more time Scrutineer can say more, but "
         "{}",
-        history_text({&edges.back()->row->request, 1}), stopped.text()));
+        history_text({&edges.back()->transition->request, 1}), stopped.text()));
   }
 
   Program& program_;
   kit::Share share_;
   SpotLedger& ledger_;
-  const std::vector<const History*> rows_;
+  const std::vector<const Transition*> transitions_;
   std::vector<std::vector<std::uint64_t>> whole_states_;  // of the last trials, by compared answer
 };
 
 }  // namespace
 
 Setting spot_checks_setting() {
-  Setting row =
+  Setting setting =
       integer_setting("spot_checks", 1, 1000, 1, "how many times the usual spot checks to make");
-  row.is_optional = row.is_effort = true;
-  return row;
+  setting.is_optional = setting.is_effort = true;
+  return setting;
 }
 
 unsigned spot_check_factor(const Settings& values) {
-  const Setting& row = setting_named(values.table(), spot_checks_setting().key);
-  return row.is_effort ? static_cast<unsigned>(values.get(row)) : 1;
+  const Setting& setting = setting_named(values.table(), spot_checks_setting().key);
+  return setting.is_effort ? static_cast<unsigned>(values.get(setting)) : 1;
 }
 
 // It works on a copy of the ledger, so runs of a suite need not wait for each other.

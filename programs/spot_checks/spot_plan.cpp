@@ -20,9 +20,9 @@ constexpr std::size_t series_of_input = 300;
 constexpr std::size_t states_per_series = 6;
 
 // How a neighbour comes to its row.
-enum Variant : std::uint8_t { other_way_and_idle_rows, other_way, idle_rows, variants };
+enum Variant : std::uint8_t { other_path_and_idle_steps, other_path, idle_steps, variants };
 
-std::size_t bit_of_row(std::size_t kind) { return 2 * kind; }
+std::size_t bit_of_transition(std::size_t kind) { return 2 * kind; }
 std::size_t bit_of_series(std::size_t kind) { return 2 * kind + 1; }
 
 // For a ledger. Rows stay where they are as long as their program lives.
@@ -33,18 +33,20 @@ std::uint64_t ledger_key(const Parts&... parts) {
 
 }  // namespace
 
-SpotPlan::SpotPlan(const std::vector<const History*>& rows, const kit::Bounds& bounds,
+SpotPlan::SpotPlan(const std::vector<const Transition*>& transitions, const kit::Bounds& bounds,
                    PlanLedger& ledger, std::uint64_t seed)
-    : ledger_(ledger), graph_(rows, ledger.kinds), random_(seed + 1000003 * ledger.done.size()) {
+    : ledger_(ledger),
+      graph_(transitions, ledger.kinds),
+      random_(seed + 1000003 * ledger.done.size()) {
   for (const auto& [name, most] : bounds.max_inputs) input_budgets_[number_of_json(name)] = most;
   for (std::vector<Kinds>* pairs : {&ledger.far, &ledger.near}) {
     pairs->resize(ledger.kinds.size());
-    for (Kinds& before : *pairs) before.resize(bit_of_row(ledger.kinds.size()));
+    for (Kinds& before : *pairs) before.resize(bit_of_transition(ledger.kinds.size()));
   }
 }
 
 // Each sort of history gets its share first, and then what the others have left.
-std::vector<Trial> SpotPlan::trials(const Effort& effort) {
+std::vector<SpotTrial> SpotPlan::trials(const Effort& effort) {
   const auto share_of_rest = [&](std::uint64_t parts) {
     return cost_ + (effort.budget - std::min(cost_, effort.budget)) / parts;
   };
@@ -53,7 +55,7 @@ std::vector<Trial> SpotPlan::trials(const Effort& effort) {
   add_neighbours(share_of_rest(3));
   bool has_all_pairs = add_walks(effort.budget);
   // A step between the two rows of a pair may have hidden what the first one wrote.
-  const std::uint64_t end = std::min(share_of_rest(2), cost_ + effort.for_again);
+  const std::uint64_t end = std::min(share_of_rest(2), cost_ + effort.extra_walks_budget);
   for (std::uint64_t before = 0; has_all_pairs && cost_ < end && cost_ > before;) {
     before = cost_;
     const auto known = std::pair(ledger_.far, ledger_.near);
@@ -76,7 +78,7 @@ std::vector<T> SpotPlan::shuffled(std::vector<T> all) {
   return all;
 }
 
-std::vector<std::size_t> SpotPlan::kinds_by_chance() {
+std::vector<std::size_t> SpotPlan::shuffled_kinds() {
   std::vector<std::size_t> all;
   for (std::size_t kind = 0; kind < graph_.by_kind.size(); ++kind) {
     if (!graph_.by_kind[kind].empty()) all.push_back(kind);
@@ -88,30 +90,31 @@ std::vector<std::size_t> SpotPlan::kinds_by_chance() {
 
 // Takes one of the shortest ways. The walk stops short if the way exceeds the budget of an input.
 SpotPlan::Walk SpotPlan::replay_to(std::size_t local) {
-  Edges way;
-  for (; local != 0; local = way.back()->from) {
-    const RowGraph::Local& here = graph_.locals[local];
+  Edges path;
+  for (; local != 0; local = path.back()->from) {
+    const TransitionGraph::Local& here = graph_.locals[local];
     const auto is_shortest = [&](const Edge* in) {
       return graph_.locals[in->from].depth < here.depth;
     };
     const auto count =
-        std::ranges::partition_point(here.ways_in, is_shortest) - here.ways_in.begin();
-    way.push_back(here.ways_in[below(static_cast<std::size_t>(count))]);
+        std::ranges::partition_point(here.incoming, is_shortest) - here.incoming.begin();
+    path.push_back(here.incoming[below(static_cast<std::size_t>(count))]);
   }
-  const Kinds none(bit_of_row(ledger_.kinds.size()));
+  const Kinds none(bit_of_transition(ledger_.kinds.size()));
   Walk walk{{}, none, none};
-  while (!way.empty() && append(walk, *way.back(), false)) way.pop_back();
+  while (!path.empty() && append(walk, *path.back(), false)) path.pop_back();
   return walk;
 }
 
 bool SpotPlan::may_append(const Walk& walk, const Edge& edge) const {
   const Edges& edges = walk.trial.edges;
   if (edge.from != (edges.empty() ? 0 : edges.back()->to)) return false;
-  const Request& request = edge.row->request;
+  const Request& request = edge.transition->request;
   const auto budget = input_budgets_.find(request.what);
   if (budget == input_budgets_.end() || request.kind != Request::Kind::input) return true;
   const auto is_same = [&](const Edge* other) {
-    return other->row->request.kind == request.kind && other->row->request.what == request.what;
+    return other->transition->request.kind == request.kind &&
+           other->transition->request.what == request.what;
   };
   return std::ranges::count_if(edges, is_same) < budget->second;
 }
@@ -121,24 +124,24 @@ bool SpotPlan::append(Walk& walk, const Edge& edge, bool is_compared) {
   if (!may_append(walk, edge)) return false;
   walk.trial.edges.push_back(&edge);
   if (is_compared) {
-    walk.has_news = walk.has_news || is_news(walk, edge.kind, true);
+    walk.has_new_pair = walk.has_new_pair || makes_new_pair(walk, edge.kind, true);
     ledger_.far[edge.kind] |= walk.seen;
     ledger_.near[edge.kind] |= walk.recent;
   } else {
     walk.trial.replayed = walk.trial.edges.size();
   }
   if (!edge.is_idle()) walk.recent.reset();
-  walk.seen.set(bit_of_row(edge.kind));
-  walk.recent.set(bit_of_row(edge.kind));
+  walk.seen.set(bit_of_transition(edge.kind));
+  walk.recent.set(bit_of_transition(edge.kind));
   return true;
 }
 
 // Returns false for a history that compares nothing, or that a plan has had.
 bool SpotPlan::keep(Walk walk) {
   if (walk.trial.compared() == 0) return false;
-  std::vector<const History*> rows;
-  for (const Edge* edge : walk.trial.edges) rows.push_back(edge->row);
-  if (!ledger_.done.insert(ledger_key(rows, walk.trial.replayed)).second) return false;
+  std::vector<const Transition*> transitions;
+  for (const Edge* edge : walk.trial.edges) transitions.push_back(edge->transition);
+  if (!ledger_.done.insert(ledger_key(transitions, walk.trial.replayed)).second) return false;
   cost_ += walk.trial.cost();
   trials_.push_back(std::move(walk.trial));
   return true;
@@ -147,46 +150,50 @@ bool SpotPlan::keep(Walk walk) {
 // ---- walks
 
 // Whether a row of this kind would make a new pair with a row of the walk.
-bool SpotPlan::is_news(const Walk& walk, std::size_t kind, bool is_near) const {
+bool SpotPlan::makes_new_pair(const Walk& walk, std::size_t kind, bool is_near) const {
   return !walk.seen.is_subset_of(ledger_.far[kind]) ||
          (is_near && !walk.recent.is_subset_of(ledger_.near[kind]));
 }
 
 // Takes the idle rows that are the second row of a new pair, or may be the first row of one.
-void SpotPlan::take_idle_rows(Walk& walk) {
-  const RowGraph::Local& here = graph_.locals[walk.trial.edges.back()->to];
+void SpotPlan::take_idle_steps(Walk& walk) {
+  const TransitionGraph::Local& here = graph_.locals[walk.trial.edges.back()->to];
   Kinds before_all = ~Kinds(walk.seen.size());
   for (const Edge* edge : here.changing) before_all &= ledger_.near[edge->kind];
   std::set<std::size_t> taken;
   for (const Edge* edge : shuffled(here.idle)) {
-    const std::size_t bit = bit_of_row(edge->kind);
+    const std::size_t bit = bit_of_transition(edge->kind);
     const bool is_first_of_pair = !walk.recent[bit] && !before_all[bit];
-    if (!is_first_of_pair && !is_news(walk, edge->kind, true)) continue;
+    if (!is_first_of_pair && !makes_new_pair(walk, edge->kind, true)) continue;
     if (taken.insert(edge->kind).second) (void)append(walk, *edge);
   }
 }
 
 // Returns a shortest way on that makes a new pair, or that leads to an idle row which does.
-SpotPlan::Edges SpotPlan::way_to_news(const Walk& walk) {
+SpotPlan::Edges SpotPlan::path_to_new_pair(const Walk& walk) {
   const std::size_t start = walk.trial.edges.back()->to;
-  std::unordered_map<std::size_t, const Edge*> ways_in = {{start, nullptr}};
-  const auto way_with = [&](const Edge* last) {
-    Edges way;
-    for (; last != nullptr; last = ways_in[last->from]) way.insert(way.begin(), last);
-    return way;
+  std::unordered_map<std::size_t, const Edge*> incoming = {{start, nullptr}};
+  const auto path_with = [&](const Edge* last) {
+    Edges path;
+    for (; last != nullptr; last = incoming[last->from]) path.insert(path.begin(), last);
+    return path;
   };
-  const auto is_far_news = [&](const Edge* edge) { return is_news(walk, edge->kind, false); };
+  const auto makes_far_pair = [&](const Edge* edge) {
+    return makes_new_pair(walk, edge->kind, false);
+  };
   std::vector<std::size_t> queue = {start};
   for (std::size_t k = 0; k < std::min(queue.size(), lookahead_states); ++k) {
-    const RowGraph::Local& here = graph_.locals[queue[k]];
-    if (k > 0 && std::ranges::any_of(here.idle, is_far_news)) return way_with(ways_in[queue[k]]);
+    const TransitionGraph::Local& here = graph_.locals[queue[k]];
+    if (k > 0 && std::ranges::any_of(here.idle, makes_far_pair))
+      return path_with(incoming[queue[k]]);
     // A node that has jumped to the last term has little left to do.
     Edges changing = shuffled(here.changing);
-    std::ranges::stable_sort(changing, {}, [](const Edge* one) { return one->row->answer->term; });
+    std::ranges::stable_sort(changing, {},
+                             [](const Edge* one) { return one->transition->answer->term; });
     for (const Edge* edge : changing) {
       if (!may_append(walk, *edge) && k == 0) continue;
-      if (is_news(walk, edge->kind, k == 0)) return way_with(edge);
-      if (edge->to != RowGraph::nowhere && ways_in.emplace(edge->to, edge).second) {
+      if (makes_new_pair(walk, edge->kind, k == 0)) return path_with(edge);
+      if (edge->to != TransitionGraph::nowhere && incoming.emplace(edge->to, edge).second) {
         queue.push_back(edge->to);
       }
     }
@@ -195,14 +202,14 @@ SpotPlan::Edges SpotPlan::way_to_news(const Walk& walk) {
 }
 
 void SpotPlan::walk_on(Walk& walk) {
-  for (std::size_t moves = 0; walk.trial.edges.back()->to != RowGraph::nowhere;) {
-    take_idle_rows(walk);
-    const Edges way = moves < walk_moves_max ? way_to_news(walk) : Edges();
-    if (way.empty()) return;
-    for (const Edge* edge : way) {
+  for (std::size_t moves = 0; walk.trial.edges.back()->to != TransitionGraph::nowhere;) {
+    take_idle_steps(walk);
+    const Edges path = moves < walk_moves_max ? path_to_new_pair(walk) : Edges();
+    if (path.empty()) return;
+    for (const Edge* edge : path) {
       if (!append(walk, *edge)) return;
     }
-    moves += way.size();
+    moves += path.size();
   }
 }
 
@@ -212,7 +219,7 @@ bool SpotPlan::add_walk(std::size_t kind) {
   const Edge* first = all[below(all.size())];
   for (std::size_t tries = below(8); tries > 0; --tries) {
     const Edge* const other = all[below(all.size())];
-    if (other->row->answer->term < first->row->answer->term) first = other;
+    if (other->transition->answer->term < first->transition->answer->term) first = other;
   }
   Walk walk = replay_to(first->from);
   // A counter may need a few steps before it shows, and a replay costs little.
@@ -221,13 +228,13 @@ bool SpotPlan::add_walk(std::size_t kind) {
   if (!append(walk, *first) && !is_repeated) return false;
   if (walk.trial.edges.empty()) return false;
   walk_on(walk);
-  return walk.has_news && keep(std::move(walk));
+  return walk.has_new_pair && keep(std::move(walk));
 }
 
 // Returns whether the walks have stopped finding new pairs.
 bool SpotPlan::add_walks(std::uint64_t until) {
   constexpr int tries = 4;  // from other rows of the kind, since not all lead to the same places
-  std::vector<std::size_t> open = kinds_by_chance();
+  std::vector<std::size_t> open = shuffled_kinds();
   while (!open.empty() && cost_ < until) {
     std::erase_if(open, [&](std::size_t kind) {
       for (int k = 0; k < tries; ++k) {
@@ -249,7 +256,7 @@ SpotPlan::Edges SpotPlan::beginnings_of_series(std::size_t kind) {
   std::map<std::map<std::string, std::uint64_t>, std::size_t> views;
   std::vector<std::tuple<std::size_t, bool, std::uint64_t, std::size_t>> order;
   for (std::size_t k = 0; k < all.size(); ++k) {
-    const Answer& before = *all[k]->row->before->answer;
+    const Answer& before = *all[k]->transition->before->answer;
     const bool has_done_little = graph_.locals[all[k]->from].depth == 1 && before.disk == 0;
     order.emplace_back(views[before.view]++, has_done_little || before.term == 0, before.term, k);
   }
@@ -263,33 +270,33 @@ SpotPlan::Edges SpotPlan::beginnings_of_series(std::size_t kind) {
 // A later round returns to a state, replays its series, and walks on in another way.
 void SpotPlan::add_series(const Edges& beginnings, std::size_t round) {
   const Edge& first = *beginnings[round % beginnings.size()];
-  const bool is_message = first.row->request.kind == Request::Kind::deliver;
+  const bool is_message = first.transition->request.kind == Request::Kind::deliver;
   if (is_message && round >= beginnings.size()) return;
   Walk walk = replay_to(first.from);
-  const std::size_t way = walk.trial.edges.size();
+  const std::size_t path = walk.trial.edges.size();
   const std::size_t most = is_message ? series_of_message : series_of_input;
   for (const Edge* edge = &first;
-       edge != nullptr && walk.trial.edges.size() < way + most && append(walk, *edge, false);) {
+       edge != nullptr && walk.trial.edges.size() < path + most && append(walk, *edge, false);) {
     edge = graph_.repeated(*edge);
   }
-  const std::size_t length = walk.trial.edges.size() - way;
+  const std::size_t length = walk.trial.edges.size() - path;
   if (length < 2) return;
   std::size_t& rounds = ledger_.series[{first.kind, length}];
   if (rounds > round) return;
   rounds = round + 1;
   const bool is_known = round >= beginnings.size();
-  if (!is_known) walk.trial.replayed = way;
+  if (!is_known) walk.trial.replayed = path;
   walk.seen.set(bit_of_series(first.kind));
   walk.recent.set(bit_of_series(first.kind));
   walk_on(walk);
-  if (walk.has_news || !is_known) (void)keep(std::move(walk));
+  if (walk.has_new_pair || !is_known) (void)keep(std::move(walk));
 }
 
 // Timers are the usual counters, so inputs and ticks come before messages.
 void SpotPlan::add_all_series(std::size_t first_round, std::size_t end_round, std::uint64_t until) {
-  std::vector<std::size_t> kinds = kinds_by_chance();
+  std::vector<std::size_t> kinds = shuffled_kinds();
   std::stable_partition(kinds.begin(), kinds.end(), [&](std::size_t kind) {
-    return graph_.by_kind[kind][0]->row->request.kind != Request::Kind::deliver;
+    return graph_.by_kind[kind][0]->transition->request.kind != Request::Kind::deliver;
   });
   for (std::size_t round = first_round; round < end_round; ++round) {
     for (const std::size_t kind : kinds) {
@@ -305,21 +312,21 @@ void SpotPlan::add_all_series(std::size_t first_round, std::size_t end_round, st
 
 // Tries the state's new idle rows, and one new row that changes it. Returns whether there was any.
 bool SpotPlan::add_neighbour(std::size_t local, unsigned variant) {
-  const RowGraph::Local& here = graph_.locals[local];
-  if (here.ways_in.size() < (variant == idle_rows ? 1U : 2U)) return false;
-  if (here.idle.empty() && variant != other_way) return false;
-  const auto key_of = [&](const Edge* edge) { return ledger_key(edge->row, variant); };
+  const TransitionGraph::Local& here = graph_.locals[local];
+  if (here.incoming.size() < (variant == idle_steps ? 1U : 2U)) return false;
+  if (here.idle.empty() && variant != other_path) return false;
+  const auto key_of = [&](const Edge* edge) { return ledger_key(edge->transition, variant); };
   const auto is_open = [&](const Edge* edge) { return !ledger_.done.contains(key_of(edge)); };
   const Edges changing = shuffled(here.changing);
   const auto last = std::ranges::find_if(changing, is_open);
-  const bool has_open_idle = variant != other_way && std::ranges::any_of(here.idle, is_open);
+  const bool has_open_idle = variant != other_path && std::ranges::any_of(here.idle, is_open);
   if (last == changing.end() && !has_open_idle) return false;
 
-  const Edge& in = *here.ways_in[variant == idle_rows ? 0 : 1 + below(here.ways_in.size() - 1)];
+  const Edge& in = *here.incoming[variant == idle_steps ? 0 : 1 + below(here.incoming.size() - 1)];
   Walk walk = replay_to(in.from);
   (void)append(walk, in, false);
   // The program was asked its idle rows in their order, so the reverse shows more.
-  for (auto edge = here.idle.rbegin(); edge != here.idle.rend() && variant != other_way; ++edge) {
+  for (auto edge = here.idle.rbegin(); edge != here.idle.rend() && variant != other_path; ++edge) {
     (void)append(walk, **edge, has_open_idle);
     ledger_.done.insert(key_of(*edge));
   }
@@ -350,31 +357,31 @@ void SpotPlan::add_neighbours(std::uint64_t until) {
 // ---- aimed
 
 // The shortest ways come first: they have the plainest values.
-std::vector<Trial> SpotPlan::aimed(const std::vector<Trial>& tried,
-                                   const std::vector<std::vector<std::uint64_t>>& whole_states,
-                                   std::uint64_t budget) {
-  std::set<std::tuple<std::size_t, std::size_t, std::uint64_t>> ways;  // length, trial and value
+std::vector<SpotTrial> SpotPlan::aimed(const std::vector<SpotTrial>& tried,
+                                       const std::vector<std::vector<std::uint64_t>>& whole_states,
+                                       std::uint64_t budget) {
+  std::set<std::tuple<std::size_t, std::size_t, std::uint64_t>> paths;  // length, trial and value
   for (std::size_t t = 0; t < tried.size(); ++t) {
     for (std::size_t k = 0; k < whole_states[t].size(); ++k) {
-      if (whole_states[t][k] != 0) ways.emplace(tried[t].replayed + k + 1, t, whole_states[t][k]);
+      if (whole_states[t][k] != 0) paths.emplace(tried[t].replayed + k + 1, t, whole_states[t][k]);
     }
   }
   const std::uint64_t until = cost_ + budget;
-  for (const auto& [length, t, value] : ways) {
+  for (const auto& [length, t, value] : paths) {
     if (cost_ >= until) break;
     const Edge& last = *tried[t].edges[length - 1];
-    if (last.to == RowGraph::nowhere) continue;
-    if (!ledger_.done.insert(ledger_key(last.row->local, value)).second) continue;
-    Walk way = replay_to(0);
-    for (std::size_t k = 0; k < length; ++k) (void)append(way, *tried[t].edges[k], false);
-    const RowGraph::Local& here = graph_.locals[last.to];
+    if (last.to == TransitionGraph::nowhere) continue;
+    if (!ledger_.done.insert(ledger_key(last.transition->local, value)).second) continue;
+    Walk path = replay_to(0);
+    for (std::size_t k = 0; k < length; ++k) (void)append(path, *tried[t].edges[k], false);
+    const TransitionGraph::Local& here = graph_.locals[last.to];
     std::set<std::size_t> kinds;
     for (const Edge* edge : shuffled(here.changing)) {
-      Walk one = way;
+      Walk one = path;
       if (kinds.insert(edge->kind).second && append(one, *edge)) (void)keep(std::move(one));
     }
-    for (const Edge* edge : here.idle) (void)append(way, *edge);
-    (void)keep(std::move(way));
+    for (const Edge* edge : here.idle) (void)append(path, *edge);
+    (void)keep(std::move(path));
   }
   return std::exchange(trials_, {});
 }

@@ -29,8 +29,8 @@
 namespace scrutineer::node {
 
 /// A history from a start on. The answers from `replayed` on are compared with their rows.
-struct Trial {
-  RowGraph::Edges edges;
+struct SpotTrial {
+  TransitionGraph::Edges edges;
   std::size_t replayed = 0;
 
   [[nodiscard]] std::size_t compared() const { return edges.size() - replayed; }
@@ -43,7 +43,7 @@ struct PlanLedger {
   /// A set of kinds: bit 2k for a row of kind k, and the next bit for a series of such rows.
   using Kinds = boost::dynamic_bitset<>;
 
-  RowGraph::KindNumbers kinds;
+  TransitionGraph::KindNumbers kinds;
   /// By kind: what has come before such a row at any distance, and in the same local state.
   std::vector<Kinds> far, near;
   std::map<std::pair<std::size_t, std::size_t>, std::size_t> series;  // by kind and length
@@ -53,46 +53,46 @@ struct PlanLedger {
 class SpotPlan {
  public:
   /// The histories keep to the budgets of inputs in `bounds`. The plan enters them in `ledger`.
-  SpotPlan(const std::vector<const History*>& rows, const kit::Bounds& bounds, PlanLedger& ledger,
-           std::uint64_t seed);
+  SpotPlan(const std::vector<const Transition*>& transitions, const kit::Bounds& bounds,
+           PlanLedger& ledger, std::uint64_t seed);
 
   struct Effort {
-    std::uint64_t budget;     // in answers; the last history may overdraw it
-    std::uint64_t for_again;  // the part that walks may use once they have had all pairs
-    std::size_t series_max;   // of one kind
+    std::uint64_t budget;              // in answers; the last history may overdraw it
+    std::uint64_t extra_walks_budget;  // the part that walks may use once they have had all pairs
+    std::size_t series_max;            // of one kind
   };
-  [[nodiscard]] std::vector<Trial> trials(const Effort& effort);
+  [[nodiscard]] std::vector<SpotTrial> trials(const Effort& effort);
 
   /// `whole_states`: by trial and compared answer, the hash of the state with all its members.
-  [[nodiscard]] std::vector<Trial> aimed(
-      const std::vector<Trial>& tried, const std::vector<std::vector<std::uint64_t>>& whole_states,
-      std::uint64_t budget);
+  [[nodiscard]] std::vector<SpotTrial> aimed(
+      const std::vector<SpotTrial>& tried,
+      const std::vector<std::vector<std::uint64_t>>& whole_states, std::uint64_t budget);
 
  private:
-  using Edge = RowGraph::Edge;
-  using Edges = RowGraph::Edges;
+  using Edge = TransitionGraph::Edge;
+  using Edges = TransitionGraph::Edges;
   using Kinds = PlanLedger::Kinds;
 
   // A trial in the making.
   struct Walk {
-    Trial trial;
+    SpotTrial trial;
     Kinds seen, recent;  // its kinds; `recent` from the last change of state on
-    bool has_news = false;
+    bool has_new_pair = false;
   };
 
   [[nodiscard]] std::size_t below(std::size_t count) { return random_() % count; }
   template <class T>
   [[nodiscard]] std::vector<T> shuffled(std::vector<T> all);
-  [[nodiscard]] std::vector<std::size_t> kinds_by_chance();
+  [[nodiscard]] std::vector<std::size_t> shuffled_kinds();
 
   [[nodiscard]] Walk replay_to(std::size_t local);
   [[nodiscard]] bool may_append(const Walk& walk, const Edge& edge) const;
   bool append(Walk& walk, const Edge& edge, bool is_compared = true);
   bool keep(Walk walk);
 
-  [[nodiscard]] bool is_news(const Walk& walk, std::size_t kind, bool is_near) const;
-  void take_idle_rows(Walk& walk);
-  [[nodiscard]] Edges way_to_news(const Walk& walk);
+  [[nodiscard]] bool makes_new_pair(const Walk& walk, std::size_t kind, bool is_near) const;
+  void take_idle_steps(Walk& walk);
+  [[nodiscard]] Edges path_to_new_pair(const Walk& walk);
   void walk_on(Walk& walk);
   bool add_walk(std::size_t kind);
   bool add_walks(std::uint64_t until);
@@ -105,11 +105,11 @@ class SpotPlan {
   void add_neighbours(std::uint64_t until);
 
   PlanLedger& ledger_;
-  RowGraph graph_;
+  TransitionGraph graph_;
   std::mt19937_64 random_;  // its sequence is the same everywhere, unlike a distribution's
   std::map<std::uint64_t, std::ptrdiff_t> input_budgets_;  // by the datum of an input's name
   std::map<std::size_t, Edges> beginnings_;                // of series, by kind
-  std::vector<Trial> trials_;
+  std::vector<SpotTrial> trials_;
   std::uint64_t cost_ = 0;
 };
 

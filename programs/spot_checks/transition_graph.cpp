@@ -39,36 +39,40 @@ Outline outline_of(const Request& request) {
   return outline;
 }
 
-std::uint64_t hash_of_kind(const History& row, const Outline& outline) {
-  if (row.before == nullptr) return kit::hash_of_text(outline.text);
-  const Answer &before = *row.before->answer, &after = *row.answer;
+std::uint64_t hash_of_kind(const Transition& transition, const Outline& outline) {
+  if (transition.before == nullptr) return kit::hash_of_text(outline.text);
+  const Answer &before = *transition.before->answer, &after = *transition.answer;
   const std::uint64_t term = outline.term.value_or(before.term);
   const bool is_older = term<before.term, is_newer = term> before.term;
-  const std::string detour =
-      fmt::format("{}{}", row.request.choice > 0, fault_names[row.request.detour]);
+  const std::string step_variant = fmt::format("{}{}", transition.request.choice > 0,
+                                               fault_names[transition.request.step_variant]);
   std::set<std::string> sent;
   for (const Sent& one : after.sent) sent.insert(one.type);
   return kit::hash_of_text(fmt::format("{} {} {} {} {} {} {} {} {} {}", before.role,
-                                       static_cast<int>(row.request.kind), outline.text, detour,
-                                       is_older, is_newer, row.is_idle(), after.role,
-                                       after.term != before.term, sent));
+                                       static_cast<int>(transition.request.kind), outline.text,
+                                       step_variant, is_older, is_newer, transition.is_idle(),
+                                       after.role, after.term != before.term, sent));
 }
 
 }  // namespace
 
-RowGraph::RowGraph(const std::vector<const History*>& rows, KindNumbers& numbers) {
+TransitionGraph::TransitionGraph(const std::vector<const Transition*>& transitions,
+                                 KindNumbers& numbers) {
   std::unordered_map<std::uint64_t, std::size_t> places = {{0, 0}};
   const auto place_of = [&](std::uint64_t local) {
     return places.try_emplace(local, places.size()).first->second;
   };
   std::map<std::pair<Request::Kind, std::uint64_t>, Outline> outlines;
-  for (const History* row : rows) {
-    if (row->answer->is_end) continue;  // each try would cost a process
-    const auto [outline, is_new] = outlines.try_emplace({row->request.kind, row->request.what});
-    if (is_new) outline->second = outline_of(row->request);
-    const auto kind = numbers.try_emplace(hash_of_kind(*row, outline->second), numbers.size());
-    edges.push_back({row, place_of(row->before == nullptr ? 0 : row->before->local),
-                     row->local == 0 ? nowhere : place_of(row->local), kind.first->second});
+  for (const Transition* transition : transitions) {
+    if (transition->answer->is_end) continue;  // each try would cost a process
+    const auto [outline, is_new] =
+        outlines.try_emplace({transition->request.kind, transition->request.what});
+    if (is_new) outline->second = outline_of(transition->request);
+    const auto kind =
+        numbers.try_emplace(hash_of_kind(*transition, outline->second), numbers.size());
+    edges.push_back(
+        {transition, place_of(transition->before == nullptr ? 0 : transition->before->local),
+         transition->local == 0 ? nowhere : place_of(transition->local), kind.first->second});
   }
   locals.resize(places.size());
   by_kind.resize(numbers.size());
@@ -84,7 +88,7 @@ RowGraph::RowGraph(const std::vector<const History*>& rows, KindNumbers& numbers
       by_kind[edge->kind].push_back(edge);
       if (edge->to == nowhere) continue;
       Local& there = locals[edge->to];
-      there.ways_in.push_back(edge);
+      there.incoming.push_back(edge);
       if (there.depth != nowhere) continue;
       there.depth = here.depth + 1;
       queue.push_back(edge->to);
@@ -92,10 +96,12 @@ RowGraph::RowGraph(const std::vector<const History*>& rows, KindNumbers& numbers
   }
 }
 
-const RowGraph::Edge* RowGraph::repeated(const Edge& edge) const {
+const TransitionGraph::Edge* TransitionGraph::repeated(const Edge& edge) const {
   if (edge.is_idle()) return &edge;
   if (edge.to == nowhere) return nullptr;
-  const auto is_same = [&](const Edge* other) { return other->row->request == edge.row->request; };
+  const auto is_same = [&](const Edge* other) {
+    return other->transition->request == edge.transition->request;
+  };
   for (const Edges* some : {&locals[edge.to].idle, &locals[edge.to].changing}) {
     if (const auto found = std::ranges::find_if(*some, is_same); found != some->end())
       return *found;

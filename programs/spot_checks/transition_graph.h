@@ -16,11 +16,11 @@
 
 namespace scrutineer::node {
 
-struct RowGraph {
+struct TransitionGraph {
   static constexpr std::size_t nowhere = SIZE_MAX;
 
   struct Edge {
-    const History* row;
+    const Transition* transition;
     std::size_t from, to;  // places in `locals`; after a panic, `to` is nowhere
     std::size_t kind;
 
@@ -30,7 +30,7 @@ struct RowGraph {
 
   struct Local {
     Edges idle = {}, changing = {};  // by request
-    Edges ways_in = {};
+    Edges incoming = {};
     std::size_t depth = nowhere;  // the length of its shortest history
   };
 
@@ -38,9 +38,9 @@ struct RowGraph {
   using KindNumbers = std::map<std::uint64_t, std::size_t>;
 
   /// `rows` are in the order of `Program::rows`. New kinds get the next numbers in `numbers`.
-  RowGraph(const std::vector<const History*>& rows, KindNumbers& numbers);
-  RowGraph(const RowGraph&) = delete;
-  RowGraph& operator=(const RowGraph&) = delete;
+  TransitionGraph(const std::vector<const Transition*>& transitions, KindNumbers& numbers);
+  TransitionGraph(const TransitionGraph&) = delete;
+  TransitionGraph& operator=(const TransitionGraph&) = delete;
 
   /// The edge that repeats the request of this one in the state after it; null if there is none.
   [[nodiscard]] const Edge* repeated(const Edge& edge) const;

@@ -7,11 +7,11 @@
 
 #include "checks/check.h"
 #include "model/packed/known.h"
+#include "programs/cache/coverage.h"
 #include "programs/directed/directed_hunt.h"
 #include "programs/properties/lease_properties.h"
 #include "programs/properties/view_properties.h"
 #include "programs/recovery/program_nodes.h"
-#include "programs/cache/coverage.h"
 #include "programs/subject/basis.h"
 #include "programs/subject/first_exchanges.h"
 #include "programs/subject/remarks.h"
@@ -24,8 +24,8 @@ namespace {
 
 // Rows of tables, at most. Without `state`, every delivery leads somewhere new. With a service,
 // most rows ask the program nothing.
-constexpr std::size_t history_rows = 8192;
-constexpr std::size_t service_rows = std::size_t{1} << 22U;
+constexpr std::size_t table_rows_without_state = 8192;
+constexpr std::size_t table_rows_with_service = std::size_t{1} << 22U;
 // The default limit where the local states have no end.
 constexpr std::uint64_t endless_states = 100'000;
 
@@ -109,9 +109,9 @@ void ProgramSubject::confirm(const served::Settings& here, const Trace& trace) c
 
 void ProgramSubject::count_calls(const Values& values, SearchOptions& options) const {
   if (!options.on_progress) return;
-  options.on_progress = [rows = program_->program_for(values),
+  options.on_progress = [cache = program_->program_for(values),
                          show = options.on_progress](Progress progress) {
-    const kit::CallCounts counts = rows->counts();
+    const kit::CallCounts counts = cache->counts();
     progress.calls = counts.calls;
     progress.local_states = counts.local_states;
     show(progress);
@@ -127,12 +127,12 @@ std::string ProgramSubject::fit_options(const Values& values, CheckOptions& opti
   // Without `state` every delivery leads somewhere new, so most rows would be asked in vain.
   if (!rules->program().has_state()) {
     options.closure_rows_max = 0;
-    options.table_rows_max = options.table_rows_max.value_or(history_rows);
+    options.table_rows_max = options.table_rows_max.value_or(table_rows_without_state);
   }
   // A closure would bring each node the replies of all states of the service, and most never come.
   if (program_->environment().has_service()) {
     options.closure_rows_max = 0;
-    options.table_rows_max = options.table_rows_max.value_or(service_rows);
+    options.table_rows_max = options.table_rows_max.value_or(table_rows_with_service);
   }
   if (rules->abilities().glances != nullptr) options.guesses = false;  // it has no tables
   if (growth.empty()) return growth;
@@ -207,14 +207,14 @@ CheckOutcome ProgramSubject::check_in_stages(const Values& values, const Propert
   const bool is_cut_short = is_limit(second.stop) && second.stop != StopReason::constraint;
   const std::vector<CheckedProperty> known = std::exchange(outcome.properties, {});
   for (const auto& one : rulebook()->chosen(choice, rulebook()->configured(values))) {
-    CheckedProperty& told = outcome.properties.emplace_back(CheckedProperty{summary_of(one)});
+    CheckedProperty& merged = outcome.properties.emplace_back(CheckedProperty{summary_of(one)});
     if (!asks_for_handover(one.name)) {
-      told = *std::ranges::find(known, one.name, &CheckedProperty::name);
+      merged = *std::ranges::find(known, one.name, &CheckedProperty::name);
     } else if (!second.properties.empty()) {
-      told = second.properties[0];
-      told.name = one.name;
+      merged = second.properties[0];
+      merged.name = one.name;
     }
-    if (is_cut_short && !told.trace) told.verdict = PropertyVerdict::undecided;
+    if (is_cut_short && !merged.trace) merged.verdict = PropertyVerdict::undecided;
   }
   return outcome;
 }
@@ -272,10 +272,10 @@ WalkOutcome ProgramSubject::simulate(const Values& values, const PropertyChoice&
 HuntOutcome ProgramSubject::direct_runs(const Values& values, const PropertyChoice& choice,
                                         const SearchOptions& options) const {
   const served::Settings here = rulebook()->configured(values, choice.names_and_witnesses());
-  const auto way = served::path_after(served::Model(here), start_);
-  DirectedHunt done(*program_, here, served::end_of(way), choice, options, options.deadline(),
+  const auto prefix = served::path_after(served::Model(here), start_);
+  DirectedHunt done(*program_, here, served::end_of(prefix), choice, options, options.deadline(),
                     true);
-  done.outcome.properties = with_traces(here, way, std::move(done.found));
+  done.outcome.properties = with_traces(here, prefix, std::move(done.found));
   return std::move(done.outcome);
 }
 

@@ -30,7 +30,7 @@ class ProgramSubject final : public served::KitSubject {
   void fit_to_progress(Values& values) const override { program_->fit_to_progress(values); }
 
   [[nodiscard]] std::shared_ptr<void> limit_rules(const Deadline& deadline) const override {
-    return program_->copies().overtime.add_budget(deadline);
+    return program_->pool().overtime.add_budget(deadline);
   }
   [[nodiscard]] CheckOutcome check(const Values& values, const PropertyChoice& choice,
                                    const CheckOptions& options,

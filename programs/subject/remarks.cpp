@@ -121,8 +121,9 @@ void remark_on_events(const Rules& rules, const Check& check, CheckOutcome& outc
                                      &kit::failed_write_bound, &kit::failed_dial_bound}) {
     const bool is_set = bounds.has_budget(one->budget);
     if (is_set == rules.program().has_event(one->budget)) continue;
-    const Setting* const row = kit::event_row(check.settings.table(), *one);
-    const std::string key(row == nullptr ? kit::event_setting(*one).stored_key() : row->key);
+    const Setting* const setting = kit::event_row(check.settings.table(), *one);
+    const std::string key(setting == nullptr ? kit::event_setting(*one).stored_key()
+                                             : setting->key);
     outcome.remarks.push_back(
         is_set ? Remark{key, fmt::format("{} tests nothing: {}", key, one->unseen), true}
                : notice(key, fmt::format("{} 0 leaves out {}", key, one->left_out)));
@@ -130,12 +131,12 @@ void remark_on_events(const Rules& rules, const Check& check, CheckOutcome& outc
 }
 
 bool awaits_renewal(const Rules& rules, const kit::World& world) {
-  const History* const service = rules.history_in(no_server, world.service[0]);
+  const Transition* const service = rules.history_in(no_server, world.service[0]);
   for (ServerId i = 1; i <= rules.servers(); ++i) {
     for (const OpenCall& call : rules.pending_in(world.node[at(i)]).slots) {
       if (call.phase != OpenCall::Phase::asked) continue;
       const Request request{Request::Kind::deliver, i, call.body, 0, 0, 0, call.age};
-      if (rules.program().row(service, request)->answer->renews == true) return true;
+      if (rules.program().transition_for(service, request)->answer->renews == true) return true;
     }
   }
   return false;
@@ -145,7 +146,7 @@ bool awaits_renewal(const Rules& rules, const kit::World& world) {
 void remark_on_renewals(const std::shared_ptr<const Rules>& rules, const Check& check,
                         const CheckOptions& options, CheckOutcome& outcome) {
   const Program& program = rules->program();
-  if (outcome.stop != StopReason::exhausted || !program.tells_renewals()) return;
+  if (outcome.stop != StopReason::exhausted || !program.reports_renewals()) return;
   const kit::Machine machine(rules, kit::bounds_of(check.settings));
   const auto is_renewing = [&](const kit::World& world) { return awaits_renewal(*rules, world); };
   served::Sought sought = served::Sought::impossible;
@@ -169,11 +170,11 @@ void remark_on_settings(const Rules& rules, const Check& check, const SpotCheckC
   std::vector<Remark>& remarks = outcome.remarks;
   for (const auto& [name, most] : kit::bounds_of(check.settings).max_inputs) {
     if (!kit::own_budget_key(name).empty()) continue;
-    const Setting& row = setting_named(check.settings.table(), kit::budget_key(name));
-    if (rules.words().inputs.contains(name) || most == row.usual) continue;
-    remarks.push_back({"max_inputs",
-                       fmt::format("{} bounds nothing: no node has offered this input", row.key),
-                       true});
+    const Setting& setting = setting_named(check.settings.table(), kit::budget_key(name));
+    if (rules.words().inputs.contains(name) || most == setting.usual) continue;
+    remarks.push_back(
+        {"max_inputs",
+         fmt::format("{} bounds nothing: no node has offered this input", setting.key), true});
   }
   if (rules.environment().has_service() && !rules.environment().has_time()) {
     remarks.push_back({"tick",

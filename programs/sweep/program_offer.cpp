@@ -64,7 +64,7 @@ class ProgramOffer : public sweep::Offer {
   [[nodiscard]] std::uint64_t calls(const Check& check) const override {
     return rows_of(check).counts().calls;
   }
-  void limit_preparation(const Deadline& end) const override { program_->copies().walks_end = end; }
+  void limit_preparation(const Deadline& end) const override { program_->pool().walks_end = end; }
 
   [[nodiscard]] Assignments asked_settings(const Check& check) const override {
     Assignments asked;
@@ -123,9 +123,9 @@ class ProgramOffer : public sweep::Offer {
                                                const sweep::Target& target) const {
     const std::shared_ptr<const Rules> rules = program_->rules(check.settings);
     std::map<std::string, bool> is_of_others;
-    for (const History* row : rules->program().rows()) {
-      const bool leads = rules->words().leads(row->answer->role);
-      for (const std::string& input : row->answer->inputs) is_of_others[input] |= !leads;
+    for (const Transition* transition : rules->program().transitions()) {
+      const bool leads = rules->words().leads(transition->answer->role);
+      for (const std::string& input : transition->answer->inputs) is_of_others[input] |= !leads;
     }
     Assignments all;
     for (const auto& [input, is_of_other] : is_of_others) {
@@ -208,13 +208,13 @@ class LeaseOffer final : public ProgramOffer {
     PropertyChoice choice = check.properties;
     std::erase_if(choice.names, asks_for_handover);
     SearchOptions options;
-    options.limits.memory_bytes_max = program().copies().memory_bytes_max;
+    options.limits.memory_bytes_max = program().pool().memory_bytes_max;
     Runs runs;
     program().with_all_words(check.settings, options, [&] {
       const auto here = check.protocol->rulebook()->configured(check.settings, choice.names);
       const DirectedHunt hunt(program(), here, here.machine->initial(), choice, options, end,
                               false);
-      runs = {hunt.runs, hunt.is_telling};
+      runs = {hunt.runs, hunt.is_conclusive};
       for (const auto& one : hunt.found) {
         if (one.verdict != PropertyVerdict::violated) continue;
         runs.violated = one.name;

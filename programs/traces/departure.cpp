@@ -44,7 +44,7 @@ std::optional<Departure> departure_from(const Run& run, Program& program) {
     }
     return !found;
   };
-  program.play(again, prepare, compare);
+  program.execute(again, prepare, compare);
   return found;
 }
 

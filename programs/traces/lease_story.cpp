@@ -39,12 +39,12 @@ class LeaseStory {
         rules_(rules),
         last_(trace.path.steps.size()) {}
 
-  void tell(std::string_view property) {
+  void describe(std::string_view property) {
     for (std::size_t k = 0; k <= last_; ++k) {
       ticks_.push_back((k == 0 ? 0 : ticks_.back()) + (is_tick(k) ? 1 : 0));
       follow_calls(k);
-      if (is_tick(k)) tell_tick(k);
-      if (k > 0) tell_changes(k);
+      if (is_tick(k)) describe_tick(k);
+      if (k > 0) describe_changes(k);
     }
     Sentences& proof = story_.explanation.proof;
     if (proof.empty() || last_ == 0) return;
@@ -93,8 +93,8 @@ class LeaseStory {
     std::string label = has_type ? message.type : to == store_lane() ? "call" : "reply";
     if (message.term > 0) label += fmt::format(" t{}", message.term);
     if (!rest.empty()) label += " " + rest;
-    const std::string way = story_.lanes[from].name + ">" + story_.lanes[to].name;
-    story_.transits.push_back({label + " " + way, label, from, to, k, {}, {}, {}});
+    const std::string route = story_.lanes[from].name + ">" + story_.lanes[to].name;
+    story_.transits.push_back({label + " " + route, label, from, to, k, {}, {}, {}});
     story_.moments[k].sent.push_back(story_.transits.size() - 1);
     return story_.transits.size() - 1;
   }
@@ -187,7 +187,7 @@ class LeaseStory {
     return before != nullptr && !before->due.empty();
   }
 
-  void tell_tick(std::size_t k) {
+  void describe_tick(std::size_t k) {
     Moment& moment = story_.moments[k];
     moment.action += " to " + time_at(k);
     for (ServerId i = 1; i <= rules_.servers(); ++i) {
@@ -206,7 +206,7 @@ class LeaseStory {
 
   // Calls and ticks change hidden members all the time, which is not worth a cell. A row has the
   // changes of the ticks that it folds.
-  void tell_changes(std::size_t k) {
+  void describe_changes(std::size_t k) {
     std::size_t first = k - 1;
     while (story_.moments[first].is_folded && !story_.moments[k].is_folded) --first;
     for (std::size_t lane = 0; lane < story_.lanes.size(); ++lane) {
@@ -304,14 +304,14 @@ class LeaseStory {
   }
 
   // The last stretch of steps at which something was so; nothing if it never was.
-  template <class IsSo>
+  template <class Predicate>
   [[nodiscard]] std::optional<std::pair<std::size_t, std::size_t>> last_stretch(
-      const IsSo& is_so) const {
+      const Predicate& predicate) const {
     std::size_t end = last_ + 1;
-    while (end > 0 && !is_so(end - 1)) --end;
+    while (end > 0 && !predicate(end - 1)) --end;
     if (end == 0) return std::nullopt;
     std::size_t begin = end - 1;
-    while (begin > 0 && is_so(begin - 1)) --begin;
+    while (begin > 0 && predicate(begin - 1)) --begin;
     return std::pair(begin, end);
   }
 
@@ -419,9 +419,9 @@ class LeaseStory {
     add_first("a crash", [&](std::size_t k) { return kinds_.is_crash[action(k).kind]; });
     add_first("a signal",
               [&](std::size_t k) { return machine_.spends(action(k).kind, kit::signal_budget); });
-    for (const kit::Detour one : kit::detours) {
-      add_first(kit::detour_bounds[one]->need,
-                [&](std::size_t k) { return kinds_.detour[action(k).kind] == one; });
+    for (const kit::StepVariant one : kit::step_variants) {
+      add_first(kit::step_variant_bounds[one]->need,
+                [&](std::size_t k) { return kinds_.step_variant[action(k).kind] == one; });
     }
     return cite_.sentence(
         fmt::format("This run has {}.",
@@ -442,8 +442,9 @@ class LeaseStory {
 
 }  // namespace
 
-void tell_lease(Story& story, const served::KitTrace& trace, const Rules& rules, const Run& run) {
-  LeaseStory(story, trace, rules, run).tell(trace.property);
+void add_lease_story(Story& story, const served::KitTrace& trace, const Rules& rules,
+                     const Run& run) {
+  LeaseStory(story, trace, rules, run).describe(trace.property);
 }
 
 }  // namespace scrutineer::node

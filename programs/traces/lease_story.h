@@ -10,6 +10,7 @@
 namespace scrutineer::node {
 
 /// `story` is the kit's story of `trace`, which has these rules and these exchanges.
-void tell_lease(Story& story, const served::KitTrace& trace, const Rules& rules, const Run& run);
+void add_lease_story(Story& story, const served::KitTrace& trace, const Rules& rules,
+                     const Run& run);
 
 }  // namespace scrutineer::node

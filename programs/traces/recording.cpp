@@ -21,10 +21,11 @@ json words_json(const Vocabulary& words, bool is_timed) {
               {"members", words.members},      {"start_points", words.start_points},
               {"roles", words.roles},          {"leads_in_term_0", words.leads_in_term_0},
               {"is_literal", words.is_literal}};
-  const Choices& delays = words.choices[kit::Detour::delay];
+  const Choices& delays = words.choices[kit::StepVariant::delay];
   if (!delays.of_inputs.empty()) all["choices"] = delays.of_inputs;
   if (delays.of_start > 0) all["start_choices"] = delays.of_start;
-  for (const kit::Detour one : {kit::Detour::failed_write, kit::Detour::failed_dial}) {
+  for (const kit::StepVariant one :
+       {kit::StepVariant::failed_write, kit::StepVariant::failed_dial}) {
     const Choices& some = words.choices[one];
     if (some == Choices()) continue;
     all["faults"][fault_names[one]] = {
@@ -48,10 +49,11 @@ Vocabulary words_in(const json& all) {
       all.at("inputs"), all.at("types"),           all.at("start_points"),       all.at("members"),
       all.at("roles"),  all.at("leads_in_term_0"), all.value("is_literal", true)};
   words.keeps_announced = all.value("keeps_announced", false);
-  Choices& delays = words.choices[kit::Detour::delay];
+  Choices& delays = words.choices[kit::StepVariant::delay];
   delays.of_inputs = all.value("choices", delays.of_inputs);
   delays.of_start = all.value("start_choices", delays.of_start);
-  for (const kit::Detour one : {kit::Detour::failed_write, kit::Detour::failed_dial}) {
+  for (const kit::StepVariant one :
+       {kit::StepVariant::failed_write, kit::StepVariant::failed_dial}) {
     const json some = all.value("faults", json::object()).value(fault_names[one], json());
     if (!some.is_null())
       words.choices[one] = {some.at("inputs"), some.at("reply"), some.at("start")};
@@ -66,7 +68,7 @@ Vocabulary words_in(const json& all) {
     words.draws_later = service->value("draws_later", false);
     words.exits = service->value("exits", false);
   }
-  for (const kit::Detour one : kit::detours) {
+  for (const kit::StepVariant one : kit::step_variants) {
     std::size_t choices = std::max(words.choices[one].of_reply, words.choices[one].of_start);
     for (const auto& [name, most] : words.choices[one].of_inputs) choices = std::max(choices, most);
     if (choices > choices_max[one]) throw std::invalid_argument("it has too many choices");
@@ -83,10 +85,10 @@ Vocabulary words_in(const json& all) {
 
 }  // namespace
 
-void teach(Program& program, Run& run, const std::vector<std::string>& answers) {
-  std::array<const History*, servers_max + 1> last{};
+void load_answers(Program& program, Run& run, const std::vector<std::string>& answers) {
+  std::array<const Transition*, servers_max + 1> last{};
   for (std::size_t k = 0; k < run.size(); ++k) {
-    const History*& history = last.at(at(run[k].server));
+    const Transition*& history = last.at(at(run[k].server));
     const bool is_start = run[k].request.kind == Request::Kind::start;
     if (!is_start && (history == nullptr || history->local == 0)) {
       throw std::invalid_argument("a request goes to a node that does not run");
@@ -122,19 +124,19 @@ nlohmann::ordered_json recording_json(CheckedProgram& program, const served::Set
   json exchanges = json::array();
   json sources = json::object();
   for (const Exchange& one : run_of(program, settings, path)) {
-    json& told = exchanges.emplace_back(json{{"step", one.step},
-                                             {"server", one.server},
-                                             {"request", json::parse(one.request.line())},
-                                             {"answer", rules->program().recorded(*one.answer)}});
-    if (one.is_preview) told["is_preview"] = true;
-    if (one.crash_point > 0) told["crash_point"] = one.crash_point;
-    if (!one.log.empty()) told["log"] = one.log;
-    if (!one.line.empty()) told["line"] = one.line;
-    if (!one.note.empty()) told["note"] = one.note;
-    if (!one.pause.empty()) told["pause"] = one.pause;
-    if (!one.changes.empty()) told["changes"] = one.changes;
-    if (!one.sites.empty()) told["places"] = sites_json(one.sites, sources);
-    if (!one.reasons.empty()) told["why"] = one.reasons;
+    json& entry = exchanges.emplace_back(json{{"step", one.step},
+                                              {"server", one.server},
+                                              {"request", json::parse(one.request.line())},
+                                              {"answer", rules->program().recorded(*one.answer)}});
+    if (one.is_preview) entry["is_preview"] = true;
+    if (one.crash_point > 0) entry["crash_point"] = one.crash_point;
+    if (!one.log.empty()) entry["log"] = one.log;
+    if (!one.line.empty()) entry["line"] = one.line;
+    if (!one.note.empty()) entry["note"] = one.note;
+    if (!one.pause.empty()) entry["pause"] = one.pause;
+    if (!one.changes.empty()) entry["changes"] = one.changes;
+    if (!one.sites.empty()) entry["places"] = sites_json(one.sites, sources);
+    if (!one.reasons.empty()) entry["why"] = one.reasons;
   }
   json all = {{"wire", 1},
               {"hello", json::parse(program.greeting())},
@@ -194,7 +196,7 @@ std::shared_ptr<CheckedProgram> recorded_program(const json& document) {
              one.value("why", std::vector<std::string>())});
         answers.push_back(text_of_json(one.at("answer")));
       }
-      teach(*program, run, answers);
+      load_answers(*program, run, answers);
       checked->keep(program, words_in(recording.at("words")), std::move(run));
     }
     return checked;

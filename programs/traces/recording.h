@@ -31,7 +31,7 @@ namespace scrutineer::node {
 [[nodiscard]] std::set<std::string> setting_keys(const nlohmann::json& document);
 
 /// Gives the run's answers to a program that is not live; the run then has that program's copies.
-void teach(Program& program, Run& run, const std::vector<std::string>& answers);
+void load_answers(Program& program, Run& run, const std::vector<std::string>& answers);
 
 /// The lines that take one node through the run, `hello` first.
 [[nodiscard]] std::string requests_text(const std::string& hello, const Run& run, ServerId server);

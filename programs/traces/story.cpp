@@ -28,7 +28,7 @@ std::vector<std::string> lines_in(const std::string& text) {
 }
 
 // The text of a panic may be a whole stack, and the log has what an exit leaves behind.
-void tell_panic(const Exchange& one, Story& story) {
+void describe_panic(const Exchange& one, Story& story) {
   constexpr std::size_t lines_max = 6;
   std::vector<std::string> text = lines_in(*one.answer->panic);
   std::vector<std::string> log = lines_in(one.log);
@@ -60,11 +60,12 @@ Sentence needs_sentence(const CheckedProgram& checked, const served::KitTrace& t
                         const Run& run) {
   const served::Uses uses = served::uses_of(trace.settings, trace.path);
   std::vector<std::pair<std::string_view, std::size_t>> all = {
-      {"preemption", uses.detour[kit::Detour::delay]}, {"duplicate message", uses.duplicate}};
+      {"preemption", uses.step_variant[kit::StepVariant::delay]},
+      {"duplicate message", uses.duplicate}};
   // Few runs have one of these, so a run without them does not say so.
   for (const auto& rare : {std::pair("signal", uses.signal),
-                           {"failed write", uses.detour[kit::Detour::failed_write]},
-                           {"failed dial", uses.detour[kit::Detour::failed_dial]}}) {
+                           {"failed write", uses.step_variant[kit::StepVariant::failed_write]},
+                           {"failed dial", uses.step_variant[kit::StepVariant::failed_dial]}}) {
     if (rare.second > 0) all.emplace_back(rare);
   }
   if (checked.reports_pauses()) {
@@ -89,7 +90,7 @@ Sentence needs_sentence(const CheckedProgram& checked, const served::KitTrace& t
 }
 
 // The name of such an action is for typing: "DelayIn_timeout_2(n1)".
-void tell_event(const Exchange& one, Moment& moment) {
+void describe_event(const Exchange& one, Moment& moment) {
   const Request& request = one.request;
   if (request.kind == Request::Kind::start) moment.event = "starts";
   if (request.kind == Request::Kind::deliver) moment.event = "a call fails";  // or it has a message
@@ -98,14 +99,15 @@ void tell_event(const Exchange& one, Moment& moment) {
         printable(nlohmann::json::parse(kit::datum_of(request.what).json).get<std::string>());
   }
   if (request.choice > 0)
-    moment.twists.push_back(fmt::format("with {}", kit::detour_bounds[request.detour]->need));
+    moment.twists.push_back(
+        fmt::format("with {}", kit::step_variant_bounds[request.step_variant]->need));
   if (!one.pause.empty()) moment.twists.emplace_back("after a pause");
   if (one.crash_point > 0) moment.twists.emplace_back("crashes inside");
   if (one.answer->panic) moment.twists.emplace_back("panics");
   if (!one.answer->exit.empty() && one.crash_point == 0) moment.twists.emplace_back("exits");
 }
 
-void tell_exchange(const Exchange& one, const Environment& environment, Story& story) {
+void describe_exchange(const Exchange& one, const Environment& environment, Story& story) {
   Moment& moment = story.moments.at(one.step);
   const bool is_of_all = one.step == 0 || one.request.kind == Request::Kind::tick;
   const std::string who = is_of_all ? environment.name_of(one.server) + ": " : "";
@@ -115,14 +117,14 @@ void tell_exchange(const Exchange& one, const Environment& environment, Story& s
         "a start may fail or race, so each Restart of a new node is its first start");
   }
   if (one.is_preview) return;
-  if (!is_of_all) tell_event(one, moment);
+  if (!is_of_all) describe_event(one, moment);
   for (const std::string& line : lines_in(one.log)) moment.log.push_back(who + line);
   const auto place = is_of_all ? moment.remarks.end() : moment.remarks.begin();
   std::vector<std::string> notes = lines_in(one.note);
   if (!one.pause.empty()) notes.push_back("this step needs a pause: " + printable(one.pause));
   for (std::string& line : notes) line.insert(0, who);
   moment.remarks.insert(place, notes.begin(), notes.end());
-  if (one.answer->panic) tell_panic(one, story);
+  if (one.answer->panic) describe_panic(one, story);
   if (!one.answer->exit.empty() && one.crash_point == 0) {
     moment.remarks.push_back(
         fmt::format("n{} ends, and may start again: {}", one.server, one.answer->exit));
@@ -136,14 +138,14 @@ void tell_exchange(const Exchange& one, const Environment& environment, Story& s
 }
 
 // The short list of steps has no notes, so the last few that explain the run move into the proof.
-void tell_reasons(const Run& run, const Environment& environment, Story& story) {
+void add_reasons(const Run& run, const Environment& environment, Story& story) {
   constexpr std::size_t reasons_max = 3;
   Sentences& proof = story.explanation.proof;
   const auto end = std::ssize(proof);
-  std::set<std::string> told;
+  std::set<std::string> quoted;
   for (auto one = run.rbegin(); one != run.rend(); ++one) {
     for (auto text = one->reasons.rbegin(); text != one->reasons.rend(); ++text) {
-      if (told.size() == reasons_max || !told.insert(*text).second) continue;
+      if (quoted.size() == reasons_max || !quoted.insert(*text).second) continue;
       Citations cite;
       proof.insert(proof.begin() + end,
                    cite.sentence(fmt::format("At {}, in {}: {}.", cite.step(one->step),
@@ -168,28 +170,28 @@ Story story_of(CheckedProgram& checked, served::KitTrace trace) {
     answers.push_back(text_of_json(rules.program().recorded(*one.answer)));
     for (const Sent& sent : one.answer->sent) bodies.insert(sent.body);
   }
-  Run taught = run;
-  teach(*program, taught, answers);
-  const auto told_rules = rules.with(program, body_texts(bodies, checked.hidden()));
-  trace.settings.rules = told_rules;
+  Run loaded = run;
+  load_answers(*program, loaded, answers);
+  const auto story_rules = rules.with(program, body_texts(bodies, checked.hidden()));
+  trace.settings.rules = story_rules;
   trace.settings.machine =
       std::make_shared<const kit::Machine>(trace.settings.rules, trace.settings.machine->bounds());
   Story story = tell_explained(trace);
   for (std::string* key : {&story.key, &story.brief_key}) {
     if (rules.words().has("log")) *key += "; 1:x an entry of term 1 with the value x";
   }
-  for (const Exchange& one : run) tell_exchange(one, dialect.environment, story);
+  for (const Exchange& one : run) describe_exchange(one, dialect.environment, story);
   const bool says_needs = checked.reports_pauses() ||
-                          rules.words().choices != kit::ByDetour<Choices>() ||
+                          rules.words().choices != kit::ByStepVariant<Choices>() ||
                           trace.settings.machine->bounds().has_budget(kit::signal_budget);
   if (dialect.environment != Environment{}) {
-    tell_lease(story, trace, *told_rules, run);
+    add_lease_story(story, trace, *story_rules, run);
   } else if (says_needs && !story.explanation.proof.empty() && story.length() > 0) {
     story.explanation.proof.push_back(needs_sentence(checked, trace, run));
   }
   story.is_of_code = true;
   const bool has_finding = trace.property != no_property || trace.sequel.has_value();
-  if (has_finding) tell_reasons(run, dialect.environment, story);
+  if (has_finding) add_reasons(run, dialect.environment, story);
   add_sites(story, run, has_finding);
   return story;
 }

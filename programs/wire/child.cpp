@@ -173,43 +173,45 @@ void Process::take_lines(std::size_t scanned, std::vector<std::string>& lines) {
       line_bytes_max >> 20U));
 }
 
-Process::Heard Process::ask(std::string_view text, milliseconds timeout, const Deadline& deadline) {
+Process::Response Process::ask(std::string_view text, milliseconds timeout,
+                               const Deadline& deadline) {
   return ask(text, 1, timeout, timeout, [&] { deadline.heed(before_ready); });
 }
 
-Process::Heard Process::ask(std::string_view text, std::size_t count, milliseconds first_timeout,
-                            milliseconds timeout, FunctionRef<void()> heed_limits) {
-  constexpr int glance = 20;  // milliseconds; a child may hold the pipe of a program that has ended
-  Heard heard;
+Process::Response Process::ask(std::string_view text, std::size_t count, milliseconds first_timeout,
+                               milliseconds timeout, FunctionRef<void()> heed_limits) {
+  constexpr int poll_milliseconds =
+      20;  // milliseconds; a child may hold the pipe of a program that has ended
+  Response response;
   Clock::time_point due = Clock::now() + first_timeout;
   bool was_over = false;  // before the poll, so the poll sees all that the program has written
-  while (heard.lines.size() < count && heard.end.empty()) {
+  while (response.lines.size() < count && response.end.empty()) {
     const ssize_t written = text.empty() ? 0 : write(input_, text.data(), text.size());
     text.remove_prefix(static_cast<std::size_t>(std::max<ssize_t>(written, 0)));
     std::array<pollfd, 3> ends = {
         {{output_, POLLIN, 0}, {errors_, POLLIN, 0}, {text.empty() ? -1 : input_, POLLOUT, 0}}};
     const Clock::time_point now = Clock::now();
     heed_limits();
-    if (poll(ends.data(), ends.size(), now < due && !was_over ? glance : 0) < 0)
+    if (poll(ends.data(), ends.size(), now < due && !was_over ? poll_milliseconds : 0) < 0)
       continue;  // a signal
     if (ends[1].revents != 0 && read_some(errors_, log_) > 0) keep_end(log_);
     const std::size_t scanned = unread_.size();
-    const std::size_t known = heard.lines.size();
+    const std::size_t known = response.lines.size();
     const bool is_silent = ends[0].revents == 0 || read_some(output_, unread_) == 0;
-    take_lines(scanned, heard.lines);
-    if (heard.lines.size() > known) due = Clock::now() + timeout;
+    take_lines(scanned, response.lines);
+    if (response.lines.size() > known) due = Clock::now() + timeout;
     if (output_ < 0 || (was_over && is_silent)) {
-      heard.end = end_text();
+      response.end = end_text();
     } else if (now >= due) {
-      heard.has_hung = true;
-      const Deadline::Seconds waited = heard.lines.empty() ? first_timeout : timeout;
-      heard.end = fmt::format("did not answer within {:g} s", waited.count());
+      response.has_hung = true;
+      const Deadline::Seconds waited = response.lines.empty() ? first_timeout : timeout;
+      response.end = fmt::format("did not answer within {:g} s", waited.count());
     } else if (is_silent) {
       was_over = has_exited();
     }
   }
-  if (!heard.end.empty()) stop();
-  return heard;
+  if (!response.end.empty()) stop();
+  return response;
 }
 
 std::string Process::stray_output(milliseconds wait) {

@@ -56,7 +56,7 @@ class Process {
   Process& operator=(const Process&) = delete;
   ~Process();
 
-  struct Heard {
+  struct Response {
     std::vector<std::string> lines;  // whole ones; there may be more than were asked for
     std::string end = {};  // why there are fewer: "ended with status 1". The process is gone then.
     bool has_hung = false;
@@ -64,24 +64,24 @@ class Process {
   /// Writes the text, and reads until `count` lines have come. The first may take `first_timeout`,
   /// and each other `timeout`. Meanwhile it calls `heed_limits`, which may throw. Throws
   /// kit::Refusal for a line without end.
-  [[nodiscard]] Heard ask(std::string_view text, std::size_t count,
-                          std::chrono::milliseconds first_timeout,
-                          std::chrono::milliseconds timeout, FunctionRef<void()> heed_limits);
+  [[nodiscard]] Response ask(std::string_view text, std::size_t count,
+                             std::chrono::milliseconds first_timeout,
+                             std::chrono::milliseconds timeout, FunctionRef<void()> heed_limits);
   /// Reads one line, as a tool answers. Throws WorkStopped at the deadline.
-  [[nodiscard]] Heard ask(std::string_view text, std::chrono::milliseconds timeout,
-                          const Deadline& deadline = {});
+  [[nodiscard]] Response ask(std::string_view text, std::chrono::milliseconds timeout,
+                             const Deadline& deadline = {});
   /// Returns what the program has written beyond the lines that `ask` returned.
   [[nodiscard]] std::string stray_output(std::chrono::milliseconds wait);
   /// Returns the end of what it has written to standard error since the last call.
   [[nodiscard]] std::string take_log();
 
-  int exit_status = -1;      // once it has ended by itself
-  std::string greeting;      // the last `hello` that it has answered
-  bool has_stepped = false;  // it has been asked for a step
-  bool was_doubted = false;  // we have waited whether a line of its was an answer
+  int exit_status = -1;                 // once it has ended by itself
+  std::string greeting;                 // the last `hello` that it has answered
+  bool has_stepped = false;             // it has been asked for a step
+  bool has_awaited_extra_line = false;  // we have waited whether a line of its was an answer
   std::uint64_t reader = 0;  // the user that knows the digests which it has given since `hello`
   Claim claim;
-  std::any stand;  // where its node stands, in the words of the claim's user; empty: nowhere
+  std::any position;  // where its node stands, in the words of the claim's user; empty: nowhere
 
  private:
   void spawn(const Command& command);

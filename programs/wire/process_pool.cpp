@@ -36,32 +36,33 @@ bool is_foreign(const std::string& line) {
 
 }  // namespace
 
-void require_no_more(Process& process, const Process::Heard& heard, std::size_t count,
+void require_no_more(Process& process, const Process::Response& response, std::size_t count,
                      milliseconds wait) {
-  for (const std::string& line : heard.lines) {
-    if (heard.lines.size() > count) (void)object_in(line);
+  for (const std::string& line : response.lines) {
+    if (response.lines.size() > count) (void)object_in(line);
   }
   // The wire allows such an answer, so we wait for the real one only once.
-  const auto odd = std::ranges::find_if(heard.lines, is_foreign);
-  if (odd != heard.lines.end() && !std::exchange(process.was_doubted, true)) {
+  const auto odd = std::ranges::find_if(response.lines, is_foreign);
+  if (odd != response.lines.end() && !std::exchange(process.has_awaited_extra_line, true)) {
     wait = milliseconds(200);
   }
-  std::string more = heard.lines.size() > count ? heard.lines[count] : process.stray_output(wait);
-  if (more.empty() && heard.lines.size() <= count) return;
+  std::string more =
+      response.lines.size() > count ? response.lines[count] : process.stray_output(wait);
+  if (more.empty() && response.lines.size() <= count) return;
   (void)object_in(more.substr(0, more.find('\n')));
   throw kit::Refusal(fmt::format(
       "the node program wrote {} to standard output, and more lines than it got requests; "
       "accepted: one answer a request, each with its newline, and all else on standard error",
-      quoted_line(odd != heard.lines.end() ? *odd : more)));
+      quoted_line(odd != response.lines.end() ? *odd : more)));
 }
 
-Copies::Caveats Copies::caveats(const std::string& hello) {
+ProcessPool::Caveats ProcessPool::caveats(const std::string& hello) {
   const std::lock_guard lock(mutex_);
   return caveats_[hello];
 }
 
-Process::Heard Copies::ask(Process& process, std::string_view text, std::size_t count,
-                           milliseconds first_timeout, Purpose purpose) {
+Process::Response ProcessPool::ask(Process& process, std::string_view text, std::size_t count,
+                                   milliseconds first_timeout, Purpose purpose) {
   // Preparation has no result to lose, so only its quick requests outlast the limit.
   const Deadline last_moment =
       Deadline(deadline.end()).not_before(Deadline::Clock::now()).with_grace();
@@ -78,8 +79,8 @@ Process::Heard Copies::ask(Process& process, std::string_view text, std::size_t 
   });
 }
 
-Process::Heard Copies::ask_steps(Process& process, std::string_view text, std::size_t count,
-                                 Purpose purpose) {
+Process::Response ProcessPool::ask_steps(Process& process, std::string_view text, std::size_t count,
+                                         Purpose purpose) {
   // A process may load its code at its first step, as a JVM does. With the usual timeout, that step
   // gets as long as a `hello`.
   constexpr int timeouts_of_first_step = 15;
@@ -91,27 +92,27 @@ Process::Heard Copies::ask_steps(Process& process, std::string_view text, std::s
   return ask(process, text, count, first_timeout, purpose);
 }
 
-Process::Heard Copies::ask_patiently(Process& process, const std::string& request,
-                                     Purpose purpose) {
+Process::Response ProcessPool::ask_patiently(Process& process, const std::string& request,
+                                             Purpose purpose) {
   return ask(process, request + '\n', 1, std::max(patience, command.timeout), purpose);
 }
 
-std::string Copies::greet(Process& process, const std::string& hello, Purpose purpose) {
-  const Process::Heard heard = ask_patiently(process, hello, purpose);
-  if (heard.lines.empty()) {
+std::string ProcessPool::greet(Process& process, const std::string& hello, Purpose purpose) {
+  const Process::Response response = ask_patiently(process, hello, purpose);
+  if (response.lines.empty()) {
     const std::string_view hint =
-        heard.has_hung ? " (does it flush its output after each line?)" : "";
+        response.has_hung ? " (does it flush its output after each line?)" : "";
     const std::string name = command.python_file.empty()
                                  ? fmt::to_string(fmt::join(command.words, " "))
                                  : command.python_file;
     throw kit::Refusal(fmt::format("the node program '{}' {} when it was started{}{}", name,
-                                   heard.end, hint, log_note(process.take_log())));
+                                   response.end, hint, log_note(process.take_log())));
   }
-  const nlohmann::json answer = object_in(heard.lines[0]);
+  const nlohmann::json answer = object_in(response.lines[0]);
   if (answer.value("version", nlohmann::json()) != 1) {
     throw kit::Refusal(fmt::format(
         R"(the node program answered hello with {}; accepted: {{"version": 1, "name": ...}})",
-        quoted_line(heard.lines[0])));
+        quoted_line(response.lines[0])));
   }
   if (!first_greeting.empty() &&
       Environment::of(answer) != Environment::of(object_in(first_greeting))) {
@@ -120,31 +121,32 @@ std::string Copies::greet(Process& process, const std::string& hello, Purpose pu
         "accepted: the same under all settings",
         quoted_line(hello)));
   }
-  require_no_more(process, heard, 1);
+  require_no_more(process, response, 1);
   process.greeting = hello;
   process.reader = 0;
-  process.stand.reset();
+  process.position.reset();
   (void)process.take_log();  // what it printed so far belongs to no step
   const std::lock_guard lock(mutex_);
   caveats_[hello].assumptions = texts_in(answer, "assumes");
   if (answer.value("events", nlohmann::json()) == true)
     caveats_[hello].warnings = texts_in(answer, "warns");
-  return heard.lines[0];
+  return response.lines[0];
 }
 
 // Null if a new copy should be started.
-std::unique_ptr<Process> Copies::idle_one(const Claim& claim, std::size_t replays) {
+std::unique_ptr<Process> ProcessPool::idle_one(const Claim& claim, std::size_t replays) {
   constexpr std::size_t spares_max = 12;
   // What we have built ourselves starts in milliseconds; an interpreter may take a second.
   const std::size_t replays_of_start = command.go_package.empty() ? 2000 : 100;
   const std::lock_guard lock(mutex_);
   if (idle_.empty()) return nullptr;
-  const auto last_with = [&](const auto& is_so) {
-    return std::find_if(idle_.rbegin(), idle_.rend(), [&](const auto& one) { return is_so(*one); });
+  const auto last_with = [&](const auto& predicate) {
+    return std::find_if(idle_.rbegin(), idle_.rend(),
+                        [&](const auto& one) { return predicate(*one); });
   };
   auto best = last_with([&](const Process& one) { return one.claim == claim; });
   if (best == idle_.rend()) {
-    best = last_with([&](const Process& one) { return !one.stand.has_value(); });
+    best = last_with([&](const Process& one) { return !one.position.has_value(); });
   }
   if (best == idle_.rend()) {
     --best;
@@ -160,23 +162,23 @@ std::unique_ptr<Process> Copies::idle_one(const Claim& claim, std::size_t replay
   return process;
 }
 
-std::unique_ptr<Process> Copies::take(const std::string& hello) { return take(hello, {}, 0); }
+std::unique_ptr<Process> ProcessPool::take(const std::string& hello) { return take(hello, {}, 0); }
 
-std::unique_ptr<Process> Copies::take(const std::string& hello, const Claim& claim,
-                                      std::size_t replays) {
+std::unique_ptr<Process> ProcessPool::take(const std::string& hello, const Claim& claim,
+                                           std::size_t replays) {
   std::unique_ptr<Process> process = idle_one(claim, replays);
   if (process == nullptr) process = std::make_unique<Process>(command);
-  if (std::exchange(process->claim, claim) != claim) process->stand.reset();
+  if (std::exchange(process->claim, claim) != claim) process->position.reset();
   if (process->greeting != hello) (void)greet(*process, hello);
   return process;
 }
 
-void Copies::give_back(std::unique_ptr<Process> process) {
+void ProcessPool::give_back(std::unique_ptr<Process> process) {
   const std::lock_guard lock(mutex_);
   idle_.push_back(std::move(process));
 }
 
-void Copies::end_all() {
+void ProcessPool::end_all() {
   const std::lock_guard lock(mutex_);
   idle_.clear();
   spares_ = 0;

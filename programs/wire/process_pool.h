@@ -21,9 +21,9 @@ namespace scrutineer::node {
 
 /// The copies of one command. A thread that needs one takes an idle one, or starts another. Any
 /// thread.
-class Copies {
+class ProcessPool {
  public:
-  explicit Copies(Command its_command) : command(std::move(its_command)) {}
+  explicit ProcessPool(Command its_command) : command(std::move(its_command)) {}
 
   /// The purpose of a request decides how long it may outlast the limits (`overtime.h`).
   enum class Purpose : std::uint8_t { preparation, search, replay };
@@ -35,11 +35,11 @@ class Copies {
   std::string greet(Process& process, const std::string& hello,
                     Purpose purpose = Purpose::preparation);
   /// Sends the `count` lines of the text, each of which asks for a step.
-  [[nodiscard]] Process::Heard ask_steps(Process& process, std::string_view text, std::size_t count,
-                                         Purpose purpose);
+  [[nodiscard]] Process::Response ask_steps(Process& process, std::string_view text,
+                                            std::size_t count, Purpose purpose);
   /// Sends a request that is not a step, and so may take longer.
-  [[nodiscard]] Process::Heard ask_patiently(Process& process, const std::string& request,
-                                             Purpose purpose);
+  [[nodiscard]] Process::Response ask_patiently(Process& process, const std::string& request,
+                                                Purpose purpose);
 
   /// Returns a copy that has answered this `hello`, and counts as standing nowhere. Throws as
   /// `greet`.
@@ -66,8 +66,8 @@ class Copies {
   std::optional<std::uint64_t> memory_bytes_max;  // of the work before any search
 
  private:
-  [[nodiscard]] Process::Heard ask(Process& process, std::string_view text, std::size_t count,
-                                   std::chrono::milliseconds first_timeout, Purpose purpose);
+  [[nodiscard]] Process::Response ask(Process& process, std::string_view text, std::size_t count,
+                                      std::chrono::milliseconds first_timeout, Purpose purpose);
   [[nodiscard]] std::unique_ptr<Process> idle_one(const Claim& claim, std::size_t replays);
 
   std::mutex mutex_;
@@ -79,7 +79,7 @@ class Copies {
 
 /// Throws kit::Refusal if the process has written more than `count` lines, or does so within
 /// `wait`. A line too many would be taken for the answer to the next request.
-void require_no_more(Process& process, const Process::Heard& heard, std::size_t count,
+void require_no_more(Process& process, const Process::Response& response, std::size_t count,
                      std::chrono::milliseconds wait = {});
 
 }  // namespace scrutineer::node

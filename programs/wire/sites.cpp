@@ -137,7 +137,9 @@ json sites_json(const std::vector<Site>& sites, json& sources) {
     json callers = json::array();
     for (const SourceLine& one : site.callers) callers.push_back(source_line_json(one, sources));
     all.emplace_back(source_line_json(site, sources))
-        .update({{"text", site.deed}, {"changes", site.changes}, {"callers", std::move(callers)}});
+        .update({{"text", site.source_event},
+                 {"changes", site.changes},
+                 {"callers", std::move(callers)}});
   }
   return all;
 }

@@ -154,7 +154,8 @@ DrawnToken token_in(const json& one) {
 void read_events(const json& all, const Dialect& dialect, Answer& answer) {
   const json& faults = member_of(all, "faults");
   if (!faults.is_null() && !faults.is_object()) reject("faults", faults, R"({"write": NUMBER})");
-  for (const kit::Detour one : {kit::Detour::failed_write, kit::Detour::failed_dial}) {
+  for (const kit::StepVariant one :
+       {kit::StepVariant::failed_write, kit::StepVariant::failed_dial}) {
     answer.choices[one] = count_in(member_of(faults, fault_names[one]), "a member of faults");
   }
   for (const std::string& name : names_in(all, "signals")) {
@@ -171,7 +172,7 @@ void read_events(const json& all, const Dialect& dialect, Answer& answer) {
 
 std::string events_text(const Answer& answer) {
   std::string text;
-  for (const kit::Detour one : kit::detours) {
+  for (const kit::StepVariant one : kit::step_variants) {
     if (answer.choices[one] > 0)
       text += fmt::format(" {}?{}", fault_names[one], answer.choices[one]);
   }
@@ -181,9 +182,9 @@ std::string events_text(const Answer& answer) {
 }
 
 void add_events(const Answer& answer, json& part) {
-  for (const kit::Detour one : kit::detours) {
+  for (const kit::StepVariant one : kit::step_variants) {
     if (answer.choices[one] == 0) continue;
-    (one == kit::Detour::delay ? part["choices"] : part["faults"][fault_names[one]]) =
+    (one == kit::StepVariant::delay ? part["choices"] : part["faults"][fault_names[one]]) =
         answer.choices[one];
   }
   for (const std::string& input : answer.signals) {
@@ -213,7 +214,7 @@ void read_members(const json& all, const Dialect& dialect, Answer& answer) {
   answer.bound = printable(beginning_of(text_in(all, "bound").value_or(""), 400));
   // A program of release de478f2 may have any value under this name.
   if (const json& choices = member_of(all, "choices"); choices.is_number_unsigned()) {
-    answer.choices[kit::Detour::delay] = count_in(choices, "choices");
+    answer.choices[kit::StepVariant::delay] = count_in(choices, "choices");
   }
   if (dialect.has_events) read_events(all, dialect, answer);
   if (!dialect.coverage.empty()) answer.ran = number_of_json(member_of(all, "ran"));
@@ -358,9 +359,9 @@ std::string Request::line(bool is_replay, std::string_view text) const {
   if (text.empty()) text = kit::datum_of(what).json;
   std::string end = is_replay ? R"(,"replay":true})" : "}";
   if (choice > 0) {
-    end.insert(0, detour == kit::Detour::delay
+    end.insert(0, step_variant == kit::StepVariant::delay
                       ? fmt::format(R"(,"choice":{})", choice)
-                      : fmt::format(R"(,"fail":"{}","at":{})", fault_names[detour], choice));
+                      : fmt::format(R"(,"fail":"{}","at":{})", fault_names[step_variant], choice));
   }
   if (taken != 0) end.insert(0, fmt::format(R"(,"taken":[{}])", fmt::join(taken_numbers(), ",")));
   if (age != 0) end.insert(0, fmt::format(R"(,"age":{})", age));
@@ -384,9 +385,9 @@ std::vector<std::size_t> Request::taken_numbers() const {
 Request Request::of(const json& all) {
   if (all.at("type") == "tick") return {Kind::tick};
   Request request{.kind = Kind::input, .choice = all.value("choice", std::size_t{0})};
-  for (const kit::Detour one : kit::detours) {
+  for (const kit::StepVariant one : kit::step_variants) {
     if (member_of(all, "fail") != fault_names[one]) continue;
-    request.detour = one;
+    request.step_variant = one;
     request.choice = all.at("at");
   }
   for (const std::size_t number : member_of(all, "taken")) {

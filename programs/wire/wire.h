@@ -68,7 +68,7 @@ struct Request {
   std::uint64_t service = 0;    // the datum of its name, if it starts or has sent
   std::uint64_t call = 0;       // of a reply: the datum of the call's name
   int age = 0;                  // of a call or a reply
-  kit::Detour detour = kit::Detour::delay;
+  kit::StepVariant step_variant = kit::StepVariant::delay;
   std::uint8_t taken = 0;  // a bit for each token of the node that still exists
 
   /// The name of whoever starts, or has sent.
@@ -95,10 +95,10 @@ struct CrashPoint {
 };
 inline constexpr std::size_t crash_points_max = 15;
 /// How many detours of one step a search tries.
-inline constexpr kit::ByDetour<std::size_t> choices_max = {{32, 8, 8}};
+inline constexpr kit::ByStepVariant<std::size_t> choices_max = {{32, 8, 8}};
 /// What the wire calls a detour other than a delay: the members of `faults`, and the value of
 /// `fail`.
-inline constexpr kit::ByDetour<const char*> fault_names = {{"", "write", "dial"}};
+inline constexpr kit::ByStepVariant<const char*> fault_names = {{"", "write", "dial"}};
 
 /// See `tokens.h`.
 struct DrawnToken {
@@ -150,9 +150,9 @@ struct Answer {
   std::set<std::string> due = {};
   std::uint64_t disk = 0;
   std::vector<CrashPoint> crash_points = {};
-  kit::ByDetour<std::size_t> choices = {};  // how many detours the step could have taken
-  std::string bound = {};                   // what the adapter has cut in this step
-  std::set<std::string> signals = {};       // as inputs
+  kit::ByStepVariant<std::size_t> choices = {};  // how many detours the step could have taken
+  std::string bound = {};                        // what the adapter has cut in this step
+  std::set<std::string> signals = {};            // as inputs
   std::string exit = {};  // how the process has ended, as it may; there is no state or view then
   std::vector<DrawnToken> tokens = {};
   std::uint64_t recorded_tokens = 0;  // in a trace file: the ones that its state and disk hold

@@ -36,7 +36,7 @@ class FakeLease final : public FakeSearches {
 };
 
 sweep::Target lease_within(const sweep::Assignments& users) {
-  sweep::Target target = fake_target(node::CallBounds::rows(store));
+  sweep::Target target = fake_target(node::CallBounds::settings(store));
   for (const auto& [key, value] : users) target.fixed.insert(key);
   target.check_with = [users, plain = target.check_with](sweep::Assignments more) {
     more.insert(more.begin(), users.begin(), users.end());

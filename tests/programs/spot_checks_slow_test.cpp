@@ -37,14 +37,14 @@ class Searched {
     REQUIRE(run_searches(check_, {}).stop == StopReason::exhausted);  // it sees nothing wrong
   }
 
-  [[nodiscard]] node::Program& rows() const { return *program_->program_for(check_.settings); }
+  [[nodiscard]] node::Program& cache() const { return *program_->program_for(check_.settings); }
   [[nodiscard]] kit::Bounds bounds() const { return kit::bounds_of(check_.settings); }
 
   [[nodiscard]] std::uint64_t spot_checks(std::uint64_t seed = 1, unsigned factor = 1) const {
     const auto in_turn = [](std::size_t count, FunctionRef<void(std::size_t)> body) {
       for (std::size_t k = 0; k < count; ++k) body(k);
     };
-    return node::spot_check(rows(), bounds(), in_turn, seed, factor).all;
+    return node::spot_check(cache(), bounds(), in_turn, seed, factor).all;
   }
 
  private:
@@ -55,7 +55,8 @@ class Searched {
     std::set<std::string> keys;
     for (const std::string& word : words_of(settings)) keys.insert(word.substr(0, word.find('=')));
     return node::CheckedProgram::started(
-        std::make_shared<node::Copies>(node::Command{words, "", std::chrono::seconds(60)}), keys);
+        std::make_shared<node::ProcessPool>(node::Command{words, "", std::chrono::seconds(60)}),
+        keys);
   }
 
   std::shared_ptr<node::CheckedProgram> program_;
@@ -87,7 +88,7 @@ TEST_CASE("spot checks: each forgetful program is refused with each seed") {
     const Searched searched(one.first, one.second);
     for (std::uint64_t seed = 1; seed <= sized<std::uint64_t>(2, 100); ++seed) {
       CAPTURE(seed);
-      searched.rows().keep_spot_ledger(nullptr);
+      searched.cache().keep_spot_ledger(nullptr);
       CHECK_THROWS_WITH_AS((void)searched.spot_checks(seed),
                            doctest::Contains("its state lacks something"), kit::Refusal);
     }
@@ -102,7 +103,7 @@ TEST_CASE("spot checks: a larger rung finds what a smaller one could not show") 
     CHECK_THROWS_AS((void)more_terms.spot_checks(seed), kit::Refusal);
     CHECK_THROWS_AS((void)more_terms.spot_checks(seed), kit::Refusal);  // in the next run too
 
-    // More ticks bring no new row.
+    // More ticks bring no new transition.
     Searched more_ticks("slips.py expiry=9 forgets=ticks", "max_term=1 max_inputs.tick=2");
     CHECK(more_ticks.spot_checks(seed) > 0);
     more_ticks.search("max_inputs.tick=12");
@@ -110,7 +111,7 @@ TEST_CASE("spot checks: a larger rung finds what a smaller one could not show") 
   }
 }
 
-TEST_CASE("spot checks: the same rows get none again, unless more are asked for") {
+TEST_CASE("spot checks: the same transitions get none again, unless more are asked for") {
   const Searched searched("hidden.py writes=leader:Vote reads=*:timeout shown=true", "max_term=3");
   const std::uint64_t usual = searched.spot_checks();
   CHECK(usual > 1000);
@@ -121,25 +122,26 @@ TEST_CASE("spot checks: the same rows get none again, unless more are asked for"
 TEST_CASE("spot checks: plans keep to their budgets, and never have one history twice") {
   Searched searched("raft.py", "max_term=1 max_crashes=1 max_inputs.heartbeat=5");
   node::PlanLedger ledger;
-  std::set<std::pair<std::vector<const node::History*>, std::size_t>> histories;
+  std::set<std::pair<std::vector<const node::Transition*>, std::size_t>> histories;
   constexpr std::uint64_t budget = 3000;
   for (const int terms : {1, 2, 3}) {
     searched.search(fmt::format("max_term={}", terms));
-    node::SpotPlan plan(searched.rows().rows(), searched.bounds(), ledger, 1);
+    node::SpotPlan plan(searched.cache().transitions(), searched.bounds(), ledger, 1);
     std::uint64_t cost = 0;
-    for (const node::Trial& trial : plan.trials({budget, budget, 10})) {
+    for (const node::SpotTrial& trial : plan.trials({budget, budget, 10})) {
       CHECK(cost < budget);
       cost += trial.cost();
-      std::vector<const node::History*> rows;
+      std::vector<const node::Transition*> transitions;
       int heartbeats = 0;
-      for (const node::RowGraph::Edge* edge : trial.edges) {
-        const node::History* const from = edge->row->before;
-        REQUIRE((from == nullptr ? 0 : from->local) == (rows.empty() ? 0 : rows.back()->local));
-        heartbeats += node::history_text({&edge->row->request, 1}) == "heartbeat" ? 1 : 0;
-        rows.push_back(edge->row);
+      for (const node::TransitionGraph::Edge* edge : trial.edges) {
+        const node::Transition* const from = edge->transition->before;
+        REQUIRE((from == nullptr ? 0 : from->local) ==
+                (transitions.empty() ? 0 : transitions.back()->local));
+        heartbeats += node::history_text({&edge->transition->request, 1}) == "heartbeat" ? 1 : 0;
+        transitions.push_back(edge->transition);
       }
       CHECK(heartbeats <= 5);
-      CHECK(histories.emplace(rows, trial.replayed).second);
+      CHECK(histories.emplace(transitions, trial.replayed).second);
     }
     CHECK(cost >= budget);
   }

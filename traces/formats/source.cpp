@@ -36,10 +36,11 @@ std::string place_text(const SourceLine& one) {
 }
 
 std::vector<Listing> listings_of(const Story& story, const Site& site) {
-  std::vector<Listing> all = {{fmt::format("{}: step {}, {}{}{}{}", place_text(site), site.step,
-                                           story.lanes.at(site.lane).name, in_function(site),
-                                           site.deed.empty() ? "" : ": ", site.deed),
-                               listed_rows(site)}};
+  std::vector<Listing> all = {
+      {fmt::format("{}: step {}, {}{}{}{}", place_text(site), site.step,
+                   story.lanes.at(site.lane).name, in_function(site),
+                   site.source_event.empty() ? "" : ": ", site.source_event),
+       listed_rows(site)}};
   for (const SourceLine& one : site.callers) {
     all.push_back({fmt::format("{}: called from here{}", place_text(one), in_function(one)),
                    all.size() == 1 ? listed_rows(one) : std::vector<Listing::Row>()});

@@ -55,8 +55,8 @@ Uses uses_of(const Settings& settings, const Path<Model>& path) {
     const kit::Action& action = path.steps[k].first;
     if (machine.kinds().is_crash[action.kind]) note(&Uses::crash);
     if (machine.spends(action.kind, kit::signal_budget)) note(&Uses::signal);
-    if (machine.kinds().is_detour(action.kind)) {
-      std::size_t& first = uses.detour[machine.kinds().detour[action.kind]];
+    if (machine.kinds().is_step_variant(action.kind)) {
+      std::size_t& first = uses.step_variant[machine.kinds().step_variant[action.kind]];
       if (first == 0) first = k + 1;
     }
     if (machine.kinds().is_delivery(action.kind)) {

@@ -10,7 +10,7 @@ namespace scrutineer::served {
 /// For each, the first step that has it; 0 if none has.
 struct Uses {
   std::size_t crash = 0;
-  kit::ByDetour<std::size_t> detour;
+  kit::ByStepVariant<std::size_t> step_variant;
   std::size_t signal = 0;
   std::size_t going_down = 0;  // by a crash, or as a process ends
   std::size_t duplicate = 0;

@@ -62,8 +62,8 @@ std::string step_text(const Story& story, std::size_t k, std::size_t columns) {
 // An editor needs the whole path.
 std::string site_text(const Site& site, std::size_t columns) {
   const std::string place = place_text(site);
-  const bool has_room = !site.deed.empty() && columns_of(place) + 10 < columns;
-  return has_room ? cut_to(place + ": " + with_short_ids(site.deed), columns) : place;
+  const bool has_room = !site.source_event.empty() && columns_of(place) + 10 < columns;
+  return has_room ? cut_to(place + ": " + with_short_ids(site.source_event), columns) : place;
 }
 
 }  // namespace
