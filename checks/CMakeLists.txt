@@ -15,9 +15,9 @@ target_sources(scrutineer_analyses PRIVATE
   liveness/later_terms.cpp liveness/loop_judge.cpp liveness/possible.cpp liveness/sequel_story.cpp
   liveness/settle.cpp liveness/situations.cpp liveness/term_classes.cpp liveness/trap_judge.cpp
   protocols/raft/search.cpp
-  recovery/calm.cpp recovery/calm_runs.cpp recovery/examiner.cpp recovery/finding.cpp
-  recovery/nodes.cpp recovery/real_runs.cpp recovery/sampling.cpp recovery/standing.cpp
-  recovery/tick_runs.cpp recovery/walks.cpp
+  recovery/examiner.cpp recovery/fault_free_cluster.cpp recovery/fault_free_runs.cpp
+  recovery/finding.cpp recovery/node_status.cpp recovery/nodes.cpp recovery/real_runs.cpp
+  recovery/sampling.cpp recovery/tick_runs.cpp recovery/walks.cpp
   safety/kit_check.cpp safety/learner.cpp safety/limited_work.cpp safety/outlook.cpp
   safety/tidiest_trace.cpp)
 
@@ -36,9 +36,9 @@ target_sources(scrutineer_words PRIVATE
   suite/reports/github.cpp suite/reports/html.cpp suite/reports/json.cpp suite/reports/junit.cpp
   suite/reports/markdown.cpp suite/reports/sarif.cpp suite/reports/source_place.cpp
   suite/reports/suite_report.cpp suite/reports/text.cpp
-  sweep/climbing.cpp sweep/ladder.cpp sweep/ladder_maker.cpp sweep/offer.cpp sweep/proofs_worth.cpp
+  sweep/offer.cpp sweep/pairs.cpp sweep/plan.cpp sweep/plan_builder.cpp sweep/proof_evidence.cpp
   sweep/proved_runs.cpp sweep/proving.cpp sweep/real_searches.cpp sweep/recovering.cpp
-  sweep/pairs.cpp sweep/refining.cpp
-  sweep/report.cpp sweep/results.cpp sweep/scheduler.cpp sweep/target.cpp sweep/violations.cpp
+  sweep/refining.cpp sweep/report.cpp sweep/results.cpp sweep/rising_bounds.cpp sweep/scheduler.cpp
+  sweep/target.cpp sweep/violations.cpp
   vacuity/cuts.cpp vacuity/idle_guards.cpp vacuity/small_searches.cpp vacuity/twins.cpp
   vacuity/vacuity.cpp)

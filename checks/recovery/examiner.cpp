@@ -5,7 +5,7 @@
 
 #include <fmt/format.h>
 
-#include "checks/recovery/calm_runs.h"
+#include "checks/recovery/fault_free_runs.h"
 #include "checks/recovery/real_runs.h"
 
 namespace scrutineer::recovery {

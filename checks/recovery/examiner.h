@@ -6,7 +6,7 @@
 #include <optional>
 #include <string>
 
-#include "checks/recovery/ending.h"
+#include "checks/recovery/run_outcome.h"
 #include "checks/recovery/nodes.h"
 #include "explorer/deadline.h"
 

@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "checks/recovery/real_node.h"
-#include "checks/recovery/standing.h"
+#include "checks/recovery/node_status.h"
 #include "traces/kit/rulebook.h"
 
 namespace scrutineer::recovery {

@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "checks/recovery/standing.h"
+#include "checks/recovery/node_status.h"
 
 namespace scrutineer::recovery {
 

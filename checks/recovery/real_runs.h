@@ -7,7 +7,7 @@
 
 #include <cstdint>
 
-#include "checks/recovery/ending.h"
+#include "checks/recovery/run_outcome.h"
 #include "checks/recovery/nodes.h"
 #include "explorer/deadline.h"
 

@@ -4,7 +4,7 @@
 //   1. A random walk causes faults (`walks.h`). One of its states, with all messages lost, is a
 //      *situation*.
 //   2. The examiner (`examiner.h`) tries each *scenario* from there: all nodes up, or a minority
-//      down. It lets calm runs (`calm_runs.h`) and runs with real timers (`real_runs.h`) seek a
+//      down. It lets calm runs (`fault_free_runs.h`) and runs with real timers (`real_runs.h`) seek a
 //      goal.
 //   3. If they all fail, the walk becomes a short trace (`finding.h`).
 //

@@ -4,7 +4,7 @@
 #include <array>
 
 #include "checks/cover/cover_check.h"
-#include "checks/sweep/climbing.h"
+#include "checks/sweep/rising_bounds.h"
 #include "model/contract.h"
 #include "properties/ready_premises.h"
 

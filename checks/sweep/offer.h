@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "checks/sweep/ladder_maker.h"
+#include "checks/sweep/plan_builder.h"
 #include "checks/sweep/strategy.h"
 #include "traces/kit/rulebook.h"
 
@@ -19,7 +19,7 @@ class Offer {
  public:
   virtual ~Offer() = default;
 
-  /// By default the climb of the ladder (`climbing.h`).
+  /// By default the climb of the ladder (`rising_bounds.h`).
   [[nodiscard]] virtual Strategies strategies() const;
   /// Whether a sweep goes on after a finding, to see how much the subject survives.
   [[nodiscard]] virtual bool finds_margins() const { return false; }

@@ -4,7 +4,7 @@
 #include <map>
 #include <utility>
 
-#include "checks/sweep/proofs_worth.h"
+#include "checks/sweep/proof_evidence.h"
 #include "checks/sweep/violations.h"
 
 namespace scrutineer::sweep {

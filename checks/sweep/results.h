@@ -12,7 +12,7 @@
 #include <nlohmann/json_fwd.hpp>
 
 #include "checks/subject/evidence.h"
-#include "checks/sweep/ladder.h"
+#include "checks/sweep/plan.h"
 
 namespace scrutineer::sweep {
 

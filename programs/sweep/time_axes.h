@@ -3,7 +3,7 @@
 
 #include <string>
 
-#include "checks/sweep/ladder_maker.h"
+#include "checks/sweep/plan_builder.h"
 #include "programs/wire/wire.h"
 
 namespace scrutineer::node {

@@ -3,7 +3,7 @@
 
 #include <doctest/doctest.h>
 
-#include "checks/sweep/ladder.h"
+#include "checks/sweep/plan.h"
 #include "model/packed/known.h"
 
 namespace scrutineer::test {

@@ -4,7 +4,7 @@
 
 #include <doctest/doctest.h>
 
-#include "checks/sweep/climbing.h"
+#include "checks/sweep/rising_bounds.h"
 #include "checks/sweep/proved_runs.h"
 #include "checks/sweep/report.h"
 #include "tests/checks/sweep/fake_searches.h"

@@ -1,4 +1,4 @@
-#include "checks/sweep/ladder.h"
+#include "checks/sweep/plan.h"
 
 #include <algorithm>
 #include <functional>

@@ -1,4 +1,4 @@
-#include "checks/sweep/proofs_worth.h"
+#include "checks/sweep/proof_evidence.h"
 
 #include <algorithm>
 #include <map>

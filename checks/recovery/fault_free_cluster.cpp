@@ -1,4 +1,4 @@
-#include "checks/recovery/calm.h"
+#include "checks/recovery/fault_free_cluster.h"
 
 #include <algorithm>
 #include <utility>

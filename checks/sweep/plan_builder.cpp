@@ -1,4 +1,4 @@
-#include "checks/sweep/ladder_maker.h"
+#include "checks/sweep/plan_builder.h"
 
 #include <algorithm>
 #include <array>

@@ -1,9 +1,9 @@
-#include "checks/sweep/climbing.h"
+#include "checks/sweep/rising_bounds.h"
 
 #include <algorithm>
 
 #include "checks/sweep/pairs.h"
-#include "checks/sweep/proofs_worth.h"
+#include "checks/sweep/proof_evidence.h"
 #include "checks/sweep/proving.h"
 #include "checks/sweep/violations.h"
 

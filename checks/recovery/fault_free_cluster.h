@@ -1,5 +1,5 @@
 // A cluster once the faults have stopped: each message arrives, and nobody crashes. The runs of
-// `calm_runs.h` decide which timers fire in it.
+// `fault_free_runs.h` decide which timers fire in it.
 #pragma once
 
 #include <deque>
@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "checks/recovery/ending.h"
+#include "checks/recovery/run_outcome.h"
 #include "checks/recovery/nodes.h"
 #include "explorer/deadline.h"
 #include "explorer/walks/random_walk.h"

@@ -7,7 +7,7 @@
 
 #include <cstdint>
 
-#include "checks/recovery/calm.h"
+#include "checks/recovery/fault_free_cluster.h"
 
 namespace scrutineer::recovery {
 

@@ -1,4 +1,4 @@
-#include "checks/recovery/standing.h"
+#include "checks/recovery/node_status.h"
 
 #include <algorithm>
 #include <string>

@@ -10,7 +10,7 @@
 #include <string_view>
 #include <vector>
 
-#include "checks/sweep/ladder.h"
+#include "checks/sweep/plan.h"
 
 namespace scrutineer::sweep {
 

@@ -3,7 +3,7 @@
 //
 // An input may have any name. So a name only says which input to try first, and the run looks at
 // what the input does.
-#include "checks/recovery/calm_runs.h"
+#include "checks/recovery/fault_free_runs.h"
 
 #include <algorithm>
 #include <tuple>
