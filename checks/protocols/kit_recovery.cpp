@@ -25,11 +25,11 @@ CheckOutcome KitSubject::sample_recovery(const Values& values, const PropertyCho
                                          recovery::Tally& tally) const {
   const auto begin = std::chrono::steady_clock::now();
   const served::Settings here = rulebook_.configured(values, choice.names);
-  const Path<Model> way = path_after(Model(here), start_);
+  const Path<Model> prefix = path_after(Model(here), start_);
   std::vector<Property<State>> watched = on_worlds(rulebook_.chosen(choice, here));
   std::erase_if(watched, [](const auto& one) { return one.kind == PropertyKind::reachable; });
   recovery::Sample sample =
-      recovery::take_sample(*nodes_in(here), way, *choice.recovery(), watched, options, tally);
+      recovery::take_sample(*nodes_in(here), prefix, *choice.recovery(), watched, options, tally);
   if (sample.path) {
     // The walks may have kept history that a trace without a property does not have.
     const Model own(rulebook_.for_traces(values, no_property));
@@ -40,7 +40,7 @@ CheckOutcome KitSubject::sample_recovery(const Values& values, const PropertyCho
     sample.answer.trace = std::move(trace);
   }
   CheckOutcome outcome;
-  outcome.properties = with_traces(here, way, std::move(sample.watched));
+  outcome.properties = with_traces(here, prefix, std::move(sample.watched));
   outcome.distinct = sample.answer.situations;
   outcome.remarks = sample.answer.remarks;
   outcome.stop = sample.path ? StopReason::violation : sample.answer.stop;

@@ -13,7 +13,7 @@ namespace {
 
 constexpr int short_rounds = 7;
 constexpr int long_rounds = 40;  // a node may have to close a gap term by term
-constexpr int runs_with_dice = 8;
+constexpr int random_runs = 8;
 constexpr int real_runs = 5;
 // One situation in so many gets a run with real timers, although its calm runs have recovered.
 constexpr std::uint64_t walks_of_real_run = 8;
@@ -22,60 +22,61 @@ constexpr std::chrono::seconds time_to_confirm{3};
 
 // The rules may fail beyond the bounds for which they were written.
 template <class Run>
-Ending guarded(const Nodes& nodes, const Run& run) try {
+RunOutcome guarded(const Nodes& nodes, const Run& run) try {
   return run();
 } catch (const kit::RuleFault& fault) {
   if (nodes.are_stale()) throw;
-  return {.doubt = fault.what()};
+  return {.inconclusive_reason = fault.what()};
 }
 
-Ending calm_run(const Nodes& nodes, const World& situation, const Scenario& scenario,
-                const Demand& demand, const CalmPlan& plan, const Deadline& deadline) {
+RunOutcome fault_free_run(const Nodes& nodes, const World& situation, const Scenario& scenario,
+                          const Demand& demand, const FaultFreePlan& plan,
+                          const Deadline& deadline) {
   return guarded(nodes, [&] {
-    return run_calmly(nodes, calmed(nodes, situation, scenario.down), scenario, demand, plan,
-                      deadline);
+    return run_fault_free(nodes, after_faults(nodes, situation, scenario.down), scenario, demand,
+                          plan, deadline);
   });
 }
 
 // Without faults, the messages of the first state are not lost either.
-Ending best_first_run(const Nodes& nodes, const Demand& demand, const Deadline& deadline) {
-  Ending best;
-  const World first = nodes.walked.machine.first_state();
-  for (int number = 0; number < nodes.calm.servers() + 2 && !best.meets(demand); ++number) {
-    Ending ending = guarded(nodes, [&] {
-      const CalmPlan plan{number, 2 * short_rounds, demand.has_commits};
-      World begin = calmed(nodes, first, {});
-      if (std::ranges::all_of(std::span(first.node).subspan(1, at(nodes.calm.servers())),
+RunOutcome best_first_run(const Nodes& nodes, const Demand& demand, const Deadline& deadline) {
+  RunOutcome best;
+  const World first = nodes.with_faults.machine.first_state();
+  for (int number = 0; number < nodes.fault_free.servers() + 2 && !best.meets(demand); ++number) {
+    RunOutcome outcome = guarded(nodes, [&] {
+      const FaultFreePlan plan{number, 2 * short_rounds, demand.has_commits};
+      World begin = after_faults(nodes, first, {});
+      if (std::ranges::all_of(std::span(first.node).subspan(1, at(nodes.fault_free.servers())),
                               [&](kit::Value one) { return nodes.settings.rules->is_up(one); })) {
-        begin = nodes.in_calm(first);
+        begin = nodes.to_fault_free(first);
       }
-      return run_calmly(nodes, begin, {}, demand, plan, deadline);
+      return run_fault_free(nodes, begin, {}, demand, plan, deadline);
     });
-    ending.has_heartbeats |= best.has_heartbeats;
-    best.has_heartbeats = ending.has_heartbeats;
-    if (ending.best >= best.best) best = std::move(ending);
+    outcome.has_heartbeats |= best.has_heartbeats;
+    best.has_heartbeats = outcome.has_heartbeats;
+    if (outcome.best >= best.best) best = std::move(outcome);
   }
   return best;
 }
 
-Demand calm_demand(const Nodes& nodes, const Deadline& deadline) {
+Demand fault_free_demand(const Nodes& nodes, const Deadline& deadline) {
   Demand demand{nodes.goes_by_ticks() ? Goal::somebody : Goal::steady};
-  Ending ending = best_first_run(nodes, demand, deadline);
-  if (ending.best < std::min(demand.goal, Goal::all)) {
+  RunOutcome outcome = best_first_run(nodes, demand, deadline);
+  if (outcome.best < std::min(demand.goal, Goal::all)) {
     demand.has_commits = false;
-    ending = best_first_run(nodes, demand, deadline);
+    outcome = best_first_run(nodes, demand, deadline);
   }
   // Without heartbeats nothing deposes a stale leader. And a node that is no member need not
   // follow.
-  const Goal most = !ending.has_heartbeats || nodes.settings.rules->has_own_quorums()
+  const Goal most = !outcome.has_heartbeats || nodes.settings.rules->has_own_quorums()
                         ? Goal::somebody
                         : Goal::steady;
-  return {std::min(ending.best, most), demand.has_commits};
+  return {std::min(outcome.best, most), demand.has_commits};
 }
 
 // Each node alone, and then as many neighbours as may be missing. One client of a store is enough.
 std::vector<ServerSet> minorities_of(const Nodes& nodes) {
-  const int servers = nodes.calm.servers();
+  const int servers = nodes.fault_free.servers();
   const int most = nodes.settings.rules->has_opaque_service() ? servers - 1 : (servers - 1) / 2;
   std::vector<ServerSet> all;
   for (int size = 1; size <= most; size = size == most ? most + 1 : most) {
@@ -98,7 +99,7 @@ bool can_do_without(const Nodes& nodes, const World& situation, ServerSet down) 
 }
 
 void note_what_is_dropped(const Nodes& nodes, Demands& demands) {
-  const Demand& demand = demands.has_real_time() ? demands.real : demands.calm;
+  const Demand& demand = demands.has_real_time() ? demands.real : demands.fault_free;
   const auto note = [&](std::string_view what, std::string_view why) {
     demands.notes.push_back(fmt::format("recovers does not demand that {}, since {}", what, why));
   };
@@ -117,25 +118,27 @@ void note_what_is_dropped(const Nodes& nodes, Demands& demands) {
 }  // namespace
 
 Demands demands_on(const Nodes& nodes, const Deadline& deadline) {
-  Demands demands{.calm = calm_demand(nodes, deadline), .minorities = minorities_of(nodes)};
-  const World first = nodes.walked.machine.first_state();
+  Demands demands{.fault_free = fault_free_demand(nodes, deadline),
+                  .minorities = minorities_of(nodes)};
+  const World first = nodes.with_faults.machine.first_state();
   if (nodes.has_real_time()) {
     (void)guarded(nodes, [&] {
-      measure_real_time(nodes, calmed(nodes, first, {}), demands, deadline);
-      return Ending();
+      measure_real_time(nodes, after_faults(nodes, first, {}), demands, deadline);
+      return RunOutcome();
     });
   }
   note_what_is_dropped(nodes, demands);
   return demands;
 }
 
-bool Examiner::fails_calmly(const World& situation, const Scenario& scenario) const {
-  if (demands.calm.goal == Goal::nothing) return false;
+bool Examiner::fails_fault_free(const World& situation, const Scenario& scenario) const {
+  if (demands.fault_free.goal == Goal::nothing) return false;
   const auto fails = [&](int number, int rounds) {
-    return !calm_run(nodes, situation, scenario, demands.calm, {number, rounds}, deadline_)
-                .meets(demands.calm);
+    return !fault_free_run(nodes, situation, scenario, demands.fault_free, {number, rounds},
+                           deadline_)
+                .meets(demands.fault_free);
   };
-  const int servers = nodes.calm.servers();
+  const int servers = nodes.fault_free.servers();
   for (int number = 0; number <= servers; ++number) {
     if (!fails(number, short_rounds)) return false;
   }
@@ -145,79 +148,81 @@ bool Examiner::fails_calmly(const World& situation, const Scenario& scenario) co
 }
 
 bool Examiner::fails_in_real_time(const World& situation, const Scenario& scenario) const {
-  const Ending ending = guarded(nodes, [&] {
-    return run_in_real_time(nodes, calmed(nodes, situation, scenario.down), scenario, demands, {},
-                            deadline_);
+  const RunOutcome outcome = guarded(nodes, [&] {
+    return run_in_real_time(nodes, after_faults(nodes, situation, scenario.down), scenario, demands,
+                            {}, deadline_);
   });
-  return !ending.meets(demands.real) && ending.doubt.empty();
+  return !outcome.meets(demands.real) && outcome.inconclusive_reason.empty();
 }
 
 // Only a run that tells notices the bounds that it meets. A report describes run 0, so that comes
 // last.
-std::optional<Failure> Examiner::judge_calmly(const World& situation,
-                                              const Scenario& scenario) const {
-  Failure failure{scenario, {}, nodes.calm.servers() + runs_with_dice};
+std::optional<Failure> Examiner::decide_fault_free(const World& situation,
+                                                   const Scenario& scenario) const {
+  Failure failure{scenario, {}, nodes.fault_free.servers() + random_runs};
   Goal late = Goal::nothing;
-  std::string doubt = nodes.has_real_time() ? "no run with real timers can confirm it" : "";
+  std::string inconclusive_reason =
+      nodes.has_real_time() ? "no run with real timers can confirm it" : "";
   for (int number = failure.runs - 1; number >= 0; --number) {
-    failure.ending =
-        calm_run(nodes, situation, scenario, demands.calm,
-                 {.number = number, .rounds = long_rounds, .tells = doubt.empty()}, deadline_);
-    if (failure.ending.meets(demands.calm)) return std::nullopt;
-    late = std::max(late, failure.ending.late);
-    if (doubt.empty()) doubt = failure.ending.doubt;
+    failure.outcome = fault_free_run(
+        nodes, situation, scenario, demands.fault_free,
+        {.number = number, .rounds = long_rounds, .explains = inconclusive_reason.empty()},
+        deadline_);
+    if (failure.outcome.meets(demands.fault_free)) return std::nullopt;
+    late = std::max(late, failure.outcome.late);
+    if (inconclusive_reason.empty()) inconclusive_reason = failure.outcome.inconclusive_reason;
   }
-  failure.ending.late = late;
-  failure.ending.doubt = std::move(doubt);
+  failure.outcome.late = late;
+  failure.outcome.inconclusive_reason = std::move(inconclusive_reason);
   return failure;
 }
 
-std::optional<Failure> Examiner::judge_in_real_time(const World& situation,
-                                                    const Scenario& scenario) const {
+std::optional<Failure> Examiner::decide_in_real_time(const World& situation,
+                                                     const Scenario& scenario) const {
   Failure failure{scenario, {}, real_runs, true};
   Goal late = Goal::nothing;
-  for (int seed = 1; seed <= real_runs && failure.ending.doubt.empty(); ++seed) {
-    failure.ending = guarded(nodes, [&] {
-      return run_in_real_time(nodes, calmed(nodes, situation, scenario.down), scenario, demands,
-                              {at(seed), seed == real_runs}, deadline_);
+  for (int seed = 1; seed <= real_runs && failure.outcome.inconclusive_reason.empty(); ++seed) {
+    failure.outcome = guarded(nodes, [&] {
+      return run_in_real_time(nodes, after_faults(nodes, situation, scenario.down), scenario,
+                              demands, {at(seed), seed == real_runs}, deadline_);
     });
-    if (failure.ending.meets(demands.real)) return std::nullopt;
-    late = std::max(late, failure.ending.late);
+    if (failure.outcome.meets(demands.real)) return std::nullopt;
+    late = std::max(late, failure.outcome.late);
   }
-  failure.ending.late = late;
+  failure.outcome.late = late;
   return failure;
 }
 
-std::optional<Failure> Examiner::judge(const World& situation, const Scenario& scenario) const {
-  return demands.has_real_time() ? judge_in_real_time(situation, scenario)
-                                 : judge_calmly(situation, scenario);
+std::optional<Failure> Examiner::decide(const World& situation, const Scenario& scenario) const {
+  return demands.has_real_time() ? decide_in_real_time(situation, scenario)
+                                 : decide_fault_free(situation, scenario);
 }
 
 std::optional<Failure> Examiner::examine(const World& situation, std::uint64_t walk) const {
   const std::size_t scenarios = demands.minorities.size() + 1;
-  const bool has_real_run = demands.has_real_time() &&
-                            (walk % walks_of_real_run == 0 || demands.calm.goal == Goal::nothing);
-  const std::uint64_t dice = scrambled(walk);
+  const bool has_real_run = demands.has_real_time() && (walk % walks_of_real_run == 0 ||
+                                                        demands.fault_free.goal == Goal::nothing);
+  const std::uint64_t bits = scrambled(walk);
   std::optional<Failure> undecided;
   for (std::size_t k = 0; k < scenarios; ++k) {
     Scenario scenario;
     if (k > 0)
-      scenario = {demands.minorities[k - 1], nodes.has_real_time() && (dice >> (32 + k)) % 2 == 0};
+      scenario = {demands.minorities[k - 1], nodes.has_real_time() && (bits >> (32 + k)) % 2 == 0};
     if (k > 0 && !can_do_without(nodes, situation, scenario.down)) continue;
-    const bool is_chosen = has_real_run && (walk == 0 || k == dice % scenarios);
-    if (!is_chosen && !fails_calmly(situation, scenario)) continue;
+    const bool is_chosen = has_real_run && (walk == 0 || k == bits % scenarios);
+    if (!is_chosen && !fails_fault_free(situation, scenario)) continue;
     const Deadline later = is_chosen ? deadline_ : deadline_.later_by(time_to_confirm);
-    const Examiner patient(nodes, demands, later);
-    std::optional<Failure> failure = patient.judge(situation, scenario);
+    const Examiner with_more_time(nodes, demands, later);
+    std::optional<Failure> failure = with_more_time.decide(situation, scenario);
     if (!failure) continue;
-    if (!failure->ending.doubt.empty()) {
+    if (!failure->outcome.inconclusive_reason.empty()) {
       if (!undecided) undecided = std::move(failure);
       continue;
     }
     // What also fails where calls end is the graver finding.
-    std::optional<Failure> graver =
-        scenario.is_silent ? patient.judge(situation, {scenario.down}) : std::nullopt;
-    return graver && graver->ending.doubt.empty() ? graver : failure;
+    std::optional<Failure> worse =
+        scenario.is_silent ? with_more_time.decide(situation, {scenario.down}) : std::nullopt;
+    return worse && worse->outcome.inconclusive_reason.empty() ? worse : failure;
   }
   return undecided;
 }

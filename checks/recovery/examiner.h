@@ -6,8 +6,8 @@
 #include <optional>
 #include <string>
 
-#include "checks/recovery/run_outcome.h"
 #include "checks/recovery/nodes.h"
+#include "checks/recovery/run_outcome.h"
 #include "explorer/deadline.h"
 
 namespace scrutineer::recovery {
@@ -15,7 +15,7 @@ namespace scrutineer::recovery {
 /// A situation from which no run has recovered.
 struct Failure {
   Scenario scenario;
-  Ending ending;  // of the run that tells; with a doubt, the situation is only undecided
+  RunOutcome outcome;  // of the run that tells; with a doubt, the situation is only undecided
   int runs = 0;
   bool is_real = false;  // these runs had real timers
 };
@@ -38,19 +38,19 @@ class Examiner {
   /// Tries each scenario. The number of the walk decides which ones also get real timers.
   [[nodiscard]] std::optional<Failure> examine(const World& situation, std::uint64_t walk) const;
   /// The last word on one scenario. `replay` asks it again.
-  [[nodiscard]] std::optional<Failure> judge(const World& situation,
-                                             const Scenario& scenario) const;
+  [[nodiscard]] std::optional<Failure> decide(const World& situation,
+                                              const Scenario& scenario) const;
 
   // ---- quick tests that a few runs fail
 
-  [[nodiscard]] bool fails_calmly(const World& situation, const Scenario& scenario) const;
+  [[nodiscard]] bool fails_fault_free(const World& situation, const Scenario& scenario) const;
   [[nodiscard]] bool fails_in_real_time(const World& situation, const Scenario& scenario) const;
 
  private:
-  [[nodiscard]] std::optional<Failure> judge_calmly(const World& situation,
-                                                    const Scenario& scenario) const;
-  [[nodiscard]] std::optional<Failure> judge_in_real_time(const World& situation,
-                                                          const Scenario& scenario) const;
+  [[nodiscard]] std::optional<Failure> decide_fault_free(const World& situation,
+                                                         const Scenario& scenario) const;
+  [[nodiscard]] std::optional<Failure> decide_in_real_time(const World& situation,
+                                                           const Scenario& scenario) const;
 
   const Deadline& deadline_;
 };

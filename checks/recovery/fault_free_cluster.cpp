@@ -11,8 +11,8 @@ namespace {
 
 // Code may answer each message with another for ever, or retry a call without a pause.
 constexpr int deliveries_max = 200;
-constexpr int duties_max = 32;
-constexpr std::size_t put_off_max = 32;
+constexpr int urgent_steps_max = 32;
+constexpr std::size_t deferred_max = 32;
 
 }  // namespace
 
@@ -22,14 +22,14 @@ std::string node_sentence(ServerId i, const std::string& view,
                      fmt::join(waits, "; "));
 }
 
-World calmed(const Nodes& nodes, const World& walked_state, ServerSet down) {
-  const kit::Machine& machine = nodes.calm.machine;
-  World world = walked_state;
+World after_faults(const Nodes& nodes, const World& state_with_faults, ServerSet down) {
+  const kit::Machine& machine = nodes.fault_free.machine;
+  World world = state_with_faults;
   world.messages.clear();
-  world = nodes.in_calm(world);
+  world = nodes.to_fault_free(world);
   world.cut = {};
   world.spent = {};
-  for (ServerId i = 1; i <= nodes.calm.servers(); ++i) {
+  for (ServerId i = 1; i <= nodes.fault_free.servers(); ++i) {
     if (machine.protocol().is_up(world.node[at(i)]) != down.contains(i)) continue;
     world.crashes = 0;
     const unsigned kind = down.contains(i) ? machine.kinds().crash : machine.kinds().restart;
@@ -39,31 +39,32 @@ World calmed(const Nodes& nodes, const World& walked_state, ServerSet down) {
   return world;
 }
 
-Calm::Calm(const Nodes& its_nodes, const World& begin, const Scenario& its_scenario,
-           std::optional<RandomSource> its_dice, bool tells)
+FaultFreeCluster::FaultFreeCluster(const Nodes& its_nodes, const World& begin,
+                                   const Scenario& its_scenario,
+                                   std::optional<RandomSource> its_rng, bool explains)
     : nodes(its_nodes),
       scenario(its_scenario),
-      dice(its_dice),
-      machine_(its_nodes.calm.machine),
-      tells_(tells) {
-  for (ServerId i = 1; i <= nodes.calm.servers(); ++i) {
+      rng(its_rng),
+      machine_(its_nodes.fault_free.machine),
+      explains_(explains) {
+  for (ServerId i = 1; i <= nodes.fault_free.servers(); ++i) {
     if (!scenario.down.contains(i)) live.push_back(i);
   }
   adopt(begin);
 }
 
-Goal Calm::goal(bool has_commits) const {
-  Standings all;
-  for (const ServerId i : live) all[at(i)] = standing(i);
-  return goal_met(all, nodes.calm.servers(), scenario.down, has_commits);
+Goal FaultFreeCluster::goal(bool has_commits) const {
+  NodeStatuses all;
+  for (const ServerId i : live) all[at(i)] = status(i);
+  return goal_met(all, nodes.fault_free.servers(), scenario.down, has_commits);
 }
 
 // ---- single steps
 
-std::vector<Action> Calm::inputs(ServerId i, Purpose purpose) const {
+std::vector<Action> FaultFreeCluster::inputs(ServerId i, Purpose purpose) const {
   const kit::Value node = world_.node[at(i)];
   std::vector<Action> all;
-  for (const Action& input : nodes.calm.inputs[at(i)]) {
+  for (const Action& input : nodes.fault_free.inputs[at(i)]) {
     const bool fits = !machine_.kinds().is_fault(input.kind) && nodes.offers(node, input) &&
                       nodes.purpose(node, input) == purpose;
     if (fits) all.push_back(input);
@@ -71,9 +72,11 @@ std::vector<Action> Calm::inputs(ServerId i, Purpose purpose) const {
   return all;
 }
 
-std::optional<World> Calm::peek(const Action& step) const { return machine_.after(world_, step); }
+std::optional<World> FaultFreeCluster::peek(const Action& step) const {
+  return machine_.after(world_, step);
+}
 
-void Calm::adopt(World next) {
+void FaultFreeCluster::adopt(World next) {
   for (const kit::Value message : next.messages) {
     if (!scenario.down.contains(machine_.envelope_of(message).to)) in_flight_.push_back(message);
   }
@@ -82,29 +85,29 @@ void Calm::adopt(World next) {
   world_.crashes = 0;
 }
 
-bool Calm::take(const Action& step) {
+bool FaultFreeCluster::take(const Action& step) {
   std::optional<World> next = peek(step);
   if (!next) return false;
-  if (tells_ && ending.doubt.empty()) {
+  if (explains_ && outcome.inconclusive_reason.empty()) {
     const std::string cut = nodes.cut_in(world_, step);
-    if (!cut.empty()) ending.doubt = fmt::format("the run meets {}", cut);
+    if (!cut.empty()) outcome.inconclusive_reason = fmt::format("the run meets {}", cut);
   }
-  if (tells_) ending.last_round.push_back(step);
+  if (explains_) outcome.last_round.push_back(step);
   adopt(*std::move(next));
   return true;
 }
 
-void Calm::note_bound(const Action& step) {
+void FaultFreeCluster::note_bound(const Action& step) {
   if (bound.empty()) bound = nodes.bound_against(world_, step);
 }
 
 // ---- messages
 
 // The oldest message of a link, since the code may count on the order of a connection.
-kit::Value Calm::next_message() {
+kit::Value FaultFreeCluster::next_message() {
   auto chosen = in_flight_.begin();
-  if (dice) {
-    const kit::Envelope link = machine_.envelope_of(in_flight_[dice->below(in_flight_.size())]);
+  if (rng) {
+    const kit::Envelope link = machine_.envelope_of(in_flight_[rng->below(in_flight_.size())]);
     chosen = std::ranges::find_if(in_flight_, [&](kit::Value one) {
       const kit::Envelope other = machine_.envelope_of(one);
       return other.from == link.from && other.to == link.to;
@@ -115,36 +118,36 @@ kit::Value Calm::next_message() {
   return message;
 }
 
-void Calm::deliver(kit::Value message) {
+void FaultFreeCluster::deliver(kit::Value message) {
   const kit::Envelope envelope = machine_.envelope_of(message);
   const Action delivery{machine_.kinds().delivery_of(envelope.type), no_server, message};
   world_.messages = {message};
   if (take(delivery)) {
-    if (standing(envelope.to).follows(standing(envelope.from))) heard.insert(envelope.to);
+    if (status(envelope.to).follows(status(envelope.from))) heard.insert(envelope.to);
     return;
   }
   note_bound(delivery);
   world_.messages.clear();
-  if (put_off_.size() < put_off_max) put_off_.push_back(message);
+  if (deferred_.size() < deferred_max) deferred_.push_back(message);
 }
 
-void Calm::drain() {
-  in_flight_.insert(in_flight_.begin(), put_off_.begin(), put_off_.end());
-  put_off_.clear();
+void FaultFreeCluster::drain() {
+  in_flight_.insert(in_flight_.begin(), deferred_.begin(), deferred_.end());
+  deferred_.clear();
   for (int k = 0; k < deliveries_max && !in_flight_.empty(); ++k) deliver(next_message());
 }
 
 // ---- what cannot wait
 
-void Calm::attend(ServerId i) {
+void FaultFreeCluster::take_urgent_steps(ServerId i) {
   const kit::ActionKinds& kinds = machine_.kinds();
-  if (standing(i).role == Role::exited) (void)take({kinds.crash, i});
+  if (status(i).role == Role::exited) (void)take({kinds.crash, i});
   if (!machine_.protocol().is_up(world_.node[at(i)])) (void)take({kinds.restart, i});
-  for (int k = 0; k < duties_max; ++k) {
+  for (int k = 0; k < urgent_steps_max; ++k) {
     drain();
     const auto takes_one = [&](Purpose purpose) {
       std::vector<Action> all = inputs(i, purpose);
-      if (dice && all.size() > 1) std::swap(all[0], all[dice->below(all.size())]);
+      if (rng && all.size() > 1) std::swap(all[0], all[rng->below(all.size())]);
       return std::ranges::any_of(all, [&](const Action& input) { return take(input); });
     };
     if (!takes_one(Purpose::reply) && !takes_one(Purpose::resume) && !takes_one(Purpose::due))
@@ -153,50 +156,50 @@ void Calm::attend(ServerId i) {
 }
 
 // Only code with real timers can tell its calls apart by their peers.
-void Calm::refuse(ServerId i, ServerSet peers) {
+void FaultFreeCluster::refuse(ServerId i, ServerSet peers) {
   if (!nodes.has_real_time()) {
     for (const Action& input : inputs(i, Purpose::failure)) (void)take(input);
     return;
   }
-  for (ServerId peer = 1; peer <= nodes.calm.servers(); ++peer) {
+  for (ServerId peer = 1; peer <= nodes.fault_free.servers(); ++peer) {
     if (peer == i || !peers.contains(peer) || inputs(i, Purpose::failure).empty()) continue;
-    const kit::Outcome outcome = nodes.refused_by(peer, i, world_.node[at(i)]);
+    const kit::Outcome refused = nodes.refused_by(peer, i, world_.node[at(i)]);
     World next = world_;
-    next.node[at(i)] = outcome.node;
-    next.messages.assign(outcome.sent.begin(), outcome.sent.end());
+    next.node[at(i)] = refused.node;
+    next.messages.assign(refused.sent.begin(), refused.sent.end());
     adopt(std::move(next));
   }
 }
 
-void Calm::break_calls() {
+void FaultFreeCluster::break_calls() {
   const std::uint32_t spared = scenario.is_silent ? scenario.down.mask() : 0;
   for (const ServerId i : live) refuse(i, ServerSet::from_mask(ServerSet::all().mask() & ~spared));
   // A call to a store may outlive its caller, and the clock waits for it.
-  for (ServerId i = 1; i <= nodes.calm.servers() && nodes.goes_by_ticks(); ++i) {
+  for (ServerId i = 1; i <= nodes.fault_free.servers() && nodes.goes_by_ticks(); ++i) {
     if (scenario.down.contains(i)) refuse(i, ServerSet::all());
   }
 }
 
-void Calm::end_calls() {
+void FaultFreeCluster::end_calls() {
   for (const ServerId i : live) {
     if (!scenario.is_silent && !scenario.down.is_empty()) refuse(i, scenario.down);
     for (const Action& input : inputs(i, Purpose::expiry)) {
-      if (!is_lucky(2)) (void)take(input);
+      if (!one_in(2)) (void)take(input);
     }
   }
   drain();
 }
 
-Ending Calm::end(std::string span) && {
-  if (!tells_) return std::move(ending);
-  ending.span = std::move(span);
+RunOutcome FaultFreeCluster::end(std::string span) && {
+  if (!explains_) return std::move(outcome);
+  outcome.span = std::move(span);
   for (const ServerId i : live) {
     const std::string view =
         kit::describe("", machine_.protocol().node_fields(), world_.node[at(i)]);
-    ending.sentences.push_back(
+    outcome.sentences.push_back(
         node_sentence(i, view.substr(view.starts_with(' ') ? 1 : 0), nodes.waits(world_, i)));
   }
-  return std::move(ending);
+  return std::move(outcome);
 }
 
 }  // namespace scrutineer::recovery

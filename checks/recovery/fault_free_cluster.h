@@ -7,8 +7,8 @@
 #include <string>
 #include <vector>
 
-#include "checks/recovery/run_outcome.h"
 #include "checks/recovery/nodes.h"
+#include "checks/recovery/run_outcome.h"
 #include "explorer/deadline.h"
 #include "explorer/walks/random_walk.h"
 
@@ -16,31 +16,32 @@ namespace scrutineer::recovery {
 
 /// Returns the state of the calm stage in which all that was in flight is lost, the links work, and
 /// exactly the nodes of `down` are down.
-[[nodiscard]] World calmed(const Nodes& nodes, const World& walked_state, ServerSet down);
+[[nodiscard]] World after_faults(const Nodes& nodes, const World& state_with_faults,
+                                 ServerSet down);
 
 /// One thread. Its functions throw what the rules throw, and WorkStopped.
-class Calm {
+class FaultFreeCluster {
  public:
   /// `begin` comes from `calmed`. With `its_dice`, the links deliver in a random order.
-  Calm(const Nodes& its_nodes, const World& begin, const Scenario& its_scenario,
-       std::optional<RandomSource> its_dice, bool tells);
+  FaultFreeCluster(const Nodes& its_nodes, const World& begin, const Scenario& its_scenario,
+                   std::optional<RandomSource> its_rng, bool explains);
 
   const Nodes& nodes;
   const Scenario scenario;
   std::vector<ServerId> live;
-  std::optional<RandomSource> dice;
+  std::optional<RandomSource> rng;
   ServerSet heard;  // the nodes that have got a message from the leader of their term
-  Ending ending;
+  RunOutcome outcome;
   std::string bound;  // that has forbidden a step
 
   [[nodiscard]] const World& world() const { return world_; }
-  [[nodiscard]] Standing standing(ServerId i) const { return standing_in(world_, i); }
-  [[nodiscard]] Standing standing_in(const World& state, ServerId i) const {
-    return nodes.standing(nodes.calm, state.node[at(i)]);
+  [[nodiscard]] NodeStatus status(ServerId i) const { return status_in(world_, i); }
+  [[nodiscard]] NodeStatus status_in(const World& state, ServerId i) const {
+    return nodes.status(nodes.fault_free, state.node[at(i)]);
   }
   [[nodiscard]] Goal goal(bool has_commits) const;
   /// True once in so many times; never without dice.
-  [[nodiscard]] bool is_lucky(std::uint64_t times) { return dice && dice->below(times) == 0; }
+  [[nodiscard]] bool one_in(std::uint64_t times) { return rng && rng->below(times) == 0; }
 
   /// The inputs of this purpose that the node offers, and that are no faults.
   [[nodiscard]] std::vector<Action> inputs(ServerId i, Purpose purpose) const;
@@ -54,13 +55,13 @@ class Calm {
   /// Delivers the messages, and what these bring about.
   void drain();
   /// Starts the node again if it has exited, and does all that cannot wait.
-  void attend(ServerId i);
+  void take_urgent_steps(ServerId i);
   /// A connection that loses a message breaks, so each run begins with this.
   void break_calls();
   /// Ends the calls to nodes that are down: they fail, or only their deadlines pass.
   void end_calls();
   /// Adds the sentences on the nodes, if the run tells.
-  [[nodiscard]] Ending end(std::string span) &&;
+  [[nodiscard]] RunOutcome end(std::string span) &&;
 
  private:
   void adopt(World next);
@@ -69,10 +70,10 @@ class Calm {
   void deliver(kit::Value message);
 
   const kit::Machine& machine_;
-  const bool tells_;
+  const bool explains_;
   World world_;  // without messages
   std::deque<kit::Value> in_flight_;
-  std::vector<kit::Value> put_off_;  // their receivers could not take them yet
+  std::vector<kit::Value> deferred_;  // their receivers could not take them yet
 };
 
 }  // namespace scrutineer::recovery

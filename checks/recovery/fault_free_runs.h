@@ -11,20 +11,21 @@
 
 namespace scrutineer::recovery {
 
-struct CalmPlan {
+struct FaultFreePlan {
   /// Each number below the count of servers prefers another node. Higher numbers throw dice.
   int number = 0;
   int rounds = 0;       // at most; a run by ticks has its own horizon
   bool writes = false;  // a client writes to the first leader, so that there is something to commit
-  bool tells = false;   // see Ending
+  bool explains = false;  // see Ending
 };
 
 /// `begin` comes from `calmed`. Throws what the rules throw, and WorkStopped.
-[[nodiscard]] Ending run_calmly(const Nodes& nodes, const World& begin, const Scenario& scenario,
-                                const Demand& demand, const CalmPlan& plan,
-                                const Deadline& deadline);
+[[nodiscard]] RunOutcome run_fault_free(const Nodes& nodes, const World& begin,
+                                        const Scenario& scenario, const Demand& demand,
+                                        const FaultFreePlan& plan, const Deadline& deadline);
 
 /// The same where `Nodes::goes_by_ticks`. Its one goal is that somebody leads again and again.
-[[nodiscard]] Ending run_by_ticks(Calm calm, const CalmPlan& plan, const Deadline& deadline);
+[[nodiscard]] RunOutcome run_by_ticks(FaultFreeCluster cluster, const FaultFreePlan& plan,
+                                      const Deadline& deadline);
 
 }  // namespace scrutineer::recovery

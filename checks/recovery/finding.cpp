@@ -45,8 +45,11 @@ void shrink(const Nodes& nodes, const World& begin, Steps& steps, Fails fails, i
 
 class Shrinker {
  public:
-  Shrinker(const Examiner& examiner, const World& begin, Steps walked, Failure judged)
-      : steps(std::move(walked)), failure(std::move(judged)), examiner_(examiner), begin_(begin) {}
+  Shrinker(const Examiner& examiner, const World& begin, Steps its_steps, Failure decided)
+      : steps(std::move(its_steps)),
+        failure(std::move(decided)),
+        examiner_(examiner),
+        begin_(begin) {}
 
   Steps steps;
   Failure failure;
@@ -54,22 +57,23 @@ class Shrinker {
 
   // Calm runs are cheap, but they may lead to a trace that real timers acquit.
   void run() {
-    constexpr int calm_trials = 1000;
+    constexpr int fault_free_trials = 1000;
     constexpr int real_trials = 120;
     const Scenario scenario = failure.scenario;
-    const auto fails_calmly = [&](const World& end) {
-      return examiner_.fails_calmly(end, scenario);
+    const auto fails_fault_free = [&](const World& end) {
+      return examiner_.fails_fault_free(end, scenario);
     };
-    const auto fails_really = [&](const World& end) {
+    const auto fails_in_real_time = [&](const World& end) {
       return examiner_.fails_in_real_time(end, scenario);
     };
-    const bool is_shrunk = fails_calmly(end_of(steps)) && shrinks(fails_calmly, calm_trials);
-    if (!is_shrunk && failure.is_real) (void)shrinks(fails_really, real_trials);
+    const bool is_shrunk =
+        fails_fault_free(end_of(steps)) && shrinks(fails_fault_free, fault_free_trials);
+    if (!is_shrunk && failure.is_real) (void)shrinks(fails_in_real_time, real_trials);
     while (!steps.empty() && !is_last_fatal) {
       const Steps before(steps.begin(), steps.end() - 1);
-      const std::optional<Failure> earlier = examiner_.judge(end_of(before), scenario);
+      const std::optional<Failure> earlier = examiner_.decide(end_of(before), scenario);
       is_last_fatal = !earlier;
-      if (!earlier || !earlier->ending.doubt.empty()) break;
+      if (!earlier || !earlier->outcome.inconclusive_reason.empty()) break;
       steps = before;
       failure = *earlier;
     }
@@ -88,14 +92,14 @@ class Shrinker {
   }
 
   bool adopts(const Steps& other, const Scenario& scenario) {
-    const std::optional<Failure> judged = examiner_.judge(end_of(other), scenario);
-    if (!judged || !judged->ending.doubt.empty()) return false;
+    const std::optional<Failure> decided = examiner_.decide(end_of(other), scenario);
+    if (!decided || !decided->outcome.inconclusive_reason.empty()) return false;
     const bool is_other_scenario = scenario != failure.scenario;
     steps = other;
-    failure = *judged;
+    failure = *decided;
     if (is_other_scenario && is_last_fatal) {
       is_last_fatal = false;
-      is_last_fatal = !examiner_.judge(end_of({steps.begin(), steps.end() - 1}), scenario);
+      is_last_fatal = !examiner_.decide(end_of({steps.begin(), steps.end() - 1}), scenario);
     }
     return true;
   }
@@ -120,17 +124,17 @@ std::string_view missed_text(Goal late) {
 std::string evidence_text(const Nodes& nodes, const Failure& failure) {
   if (failure.is_real) {
     return fmt::format("in any of {} runs of {} with real timers", failure.runs,
-                       failure.ending.span);
+                       failure.outcome.span);
   }
   if (nodes.goes_by_ticks()) {
-    return fmt::format("in {}, nor in {} other runs", failure.ending.span, failure.runs - 1);
+    return fmt::format("in {}, nor in {} other runs", failure.outcome.span, failure.runs - 1);
   }
-  return fmt::format("in any of {} runs of {}", failure.runs, failure.ending.span);
+  return fmt::format("in any of {} runs of {}", failure.runs, failure.outcome.span);
 }
 
 std::string round_sentence(const Nodes& nodes, const served::KitTrace& trace, const Steps& round) {
   constexpr std::size_t steps_max = 6;
-  const kit::Machine& machine = nodes.calm.machine;
+  const kit::Machine& machine = nodes.fault_free.machine;
   std::vector<std::string> texts;
   for (const Action& step : std::span(round).first(std::min(round.size(), steps_max))) {
     texts.push_back(machine.kinds().is_delivery(step.kind)
@@ -147,7 +151,7 @@ Setback setback_of(const Nodes& nodes, const Path<served::Model>& path, const Sh
   const std::size_t last = path.steps.size();
   Setback setback{
       failure.scenario.down, failure.scenario.is_silent,
-      fmt::format("{} {}", missed_text(failure.ending.late), evidence_text(nodes, failure))};
+      fmt::format("{} {}", missed_text(failure.outcome.late), evidence_text(nodes, failure))};
   const auto say = [&](std::string text, std::vector<std::size_t> steps = {}) {
     setback.why.push_back({std::move(text), std::move(steps)});
   };
@@ -166,26 +170,26 @@ Setback setback_of(const Nodes& nodes, const Path<served::Model>& path, const Sh
     say("Calls to a silent node hang, as if its process were frozen. The cluster needs that to "
         "fail: a call to a dead host ends with the keep-alive of its connection.");
   }
-  if (!failure.ending.last_round.empty() && !nodes.goes_by_ticks()) {
-    say(round_sentence(nodes, {"", "", nodes.settings, "", path}, failure.ending.last_round));
+  if (!failure.outcome.last_round.empty() && !nodes.goes_by_ticks()) {
+    say(round_sentence(nodes, {"", "", nodes.settings, "", path}, failure.outcome.last_round));
   }
-  for (const std::string& text : failure.ending.sentences) say(text);
+  for (const std::string& text : failure.outcome.sentences) say(text);
   return setback;
 }
 
 }  // namespace
 
-Finding finding_of(const Examiner& examiner, const Path<served::Model>& way, Steps steps,
+Finding finding_of(const Examiner& examiner, const Path<served::Model>& prefix, Steps steps,
                    Failure failure) {
   const Nodes& nodes = examiner.nodes;
-  Shrinker shrinker(examiner, state_after(way, way.steps.size()), std::move(steps),
+  Shrinker shrinker(examiner, state_after(prefix, prefix.steps.size()), std::move(steps),
                     std::move(failure));
   try {
     shrinker.run();
   } catch (const WorkStopped&) {
     // The walk stays as short as it has become.
   }
-  Finding finding{way,
+  Finding finding{prefix,
                   {.question = std::string(recovers_name),
                    .name = std::string(recovers_name),
                    .loses_all = true}};
@@ -201,9 +205,9 @@ Finding finding_of(const Examiner& examiner, const Path<served::Model>& way, Ste
   return finding;
 }
 
-std::string doubt_about(const Nodes& nodes, const Path<served::Model>& path) {
+std::string unrealistic_step_in(const Nodes& nodes, const Path<served::Model>& path) {
   for (std::size_t k = 0; k < path.steps.size(); ++k) {
-    if (!nodes.is_faithful(state_after(path, k), path.steps[k].first))
+    if (!nodes.is_realistic(state_after(path, k), path.steps[k].first))
       return fmt::format("step {} panics, or drops a call or a thread that would go on", k + 1);
   }
   return "";
@@ -217,12 +221,16 @@ std::optional<std::string> objection_to_setback(const Nodes& nodes, const Path<s
   if (!setback.down.is_empty() && std::ranges::count(demands.minorities, setback.down) == 0) {
     return "too many nodes stay down";
   }
-  if (std::string doubt = doubt_about(nodes, path); !doubt.empty()) return doubt;
+  if (std::string inconclusive_reason = unrealistic_step_in(nodes, path);
+      !inconclusive_reason.empty())
+    return inconclusive_reason;
   const World end = state_after(path, path.steps.size());
   const auto failure =
-      Examiner(nodes, demands, never).judge(end, {setback.down, setback.is_silent});
+      Examiner(nodes, demands, never).decide(end, {setback.down, setback.is_silent});
   if (!failure) return "the cluster recovers";
-  return failure->ending.doubt.empty() ? std::nullopt : std::optional(failure->ending.doubt);
+  return failure->outcome.inconclusive_reason.empty()
+             ? std::nullopt
+             : std::optional(failure->outcome.inconclusive_reason);
 }
 
 }  // namespace scrutineer::recovery

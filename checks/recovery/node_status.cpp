@@ -14,10 +14,10 @@ Role role_of(std::string_view word, bool leads) {
   return small.find("candidate") != std::string::npos ? Role::candidate : Role::follower;
 }
 
-Goal goal_met(const Standings& nodes, int servers, ServerSet down, bool has_commits) {
+Goal goal_met(const NodeStatuses& nodes, int servers, ServerSet down, bool has_commits) {
   Goal best = Goal::nothing;
   for (ServerId i = 1; i <= servers; ++i) {
-    const Standing& leader = nodes[at(i)];
+    const NodeStatus& leader = nodes[at(i)];
     if (down.contains(i) || !leader.leads()) continue;
     // An entry of an earlier term commits only with a new one, and no client has to write.
     bool is_caught_up = leader.commit >= leader.entries || leader.last_term < leader.term;

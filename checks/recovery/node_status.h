@@ -20,7 +20,7 @@ enum class Role : std::uint8_t {
 [[nodiscard]] Role role_of(std::string_view word, bool leads);
 
 /// A number that a node does not show is 0.
-struct Standing {
+struct NodeStatus {
   Role role = Role::absent;
   std::uint64_t term = 0;
   std::uint64_t entries = 0;
@@ -29,18 +29,19 @@ struct Standing {
   bool has_open_calls = false;
 
   [[nodiscard]] bool leads() const { return role == Role::leader; }
-  [[nodiscard]] bool follows(const Standing& other) const {
+  [[nodiscard]] bool follows(const NodeStatus& other) const {
     return role == Role::follower && other.leads() && term == other.term;
   }
-  [[nodiscard]] bool has_office_of(const Standing& other) const {
+  [[nodiscard]] bool has_role_and_term_of(const NodeStatus& other) const {
     return role == other.role && term == other.term;
   }
 };
 
 /// By server.
-using Standings = std::array<Standing, servers_max + 1>;
+using NodeStatuses = std::array<NodeStatus, servers_max + 1>;
 
 /// The highest goal below `steady` that these nodes meet now.
-[[nodiscard]] Goal goal_met(const Standings& nodes, int servers, ServerSet down, bool has_commits);
+[[nodiscard]] Goal goal_met(const NodeStatuses& nodes, int servers, ServerSet down,
+                            bool has_commits);
 
 }  // namespace scrutineer::recovery

@@ -26,7 +26,7 @@ bool shows_roles(const kit::Protocol& rules) {
 }
 
 // An input that the user has ruled out stays so.
-kit::Machine calm_machine(std::shared_ptr<const kit::Protocol> rules, kit::Bounds bounds) {
+kit::Machine fault_free_machine(std::shared_ptr<const kit::Protocol> rules, kit::Bounds bounds) {
   bounds.network = kit::Network::fifo;
   bounds.max_queue = bounds.max_crashes = 255;
   bounds.max_cuts = 0;
@@ -47,10 +47,10 @@ Nodes::Nodes(const served::Settings& its_settings)
 Nodes::Nodes(const served::Settings& its_settings,
              std::shared_ptr<const kit::Protocol> beyond_bounds)
     : settings(its_settings),
-      walked(*its_settings.machine),
-      calm(calm_machine(std::move(beyond_bounds), its_settings.machine->bounds())) {}
+      with_faults(*its_settings.machine),
+      fault_free(fault_free_machine(std::move(beyond_bounds), its_settings.machine->bounds())) {}
 
-Standing Nodes::standing(const Stage& stage, kit::Value node) const {
+NodeStatus Nodes::status(const Stage& stage, kit::Value node) const {
   using kit::FieldKind;
   const kit::Protocol& rules = stage.machine.protocol();
   const auto number = [&](std::string_view name, FieldKind kind) -> std::uint64_t {
@@ -65,12 +65,12 @@ Standing Nodes::standing(const Stage& stage, kit::Value node) const {
           log.last_term(), number("commit", FieldKind::number)};
 }
 
-World Nodes::in_calm(const World& walked_state) const {
-  return served::moved(walked.machine, walked_state, calm.machine);
+World Nodes::to_fault_free(const World& state_with_faults) const {
+  return served::moved(with_faults.machine, state_with_faults, fault_free.machine);
 }
 
-std::vector<Action> Nodes::other_ways(const Action& step, kit::StepVariant step_variant) const {
-  const kit::ActionKinds& kinds = walked.machine.kinds();
+std::vector<Action> Nodes::variants_of(const Action& step, kit::StepVariant step_variant) const {
+  const kit::ActionKinds& kinds = with_faults.machine.kinds();
   std::vector<Action> all;
   for (unsigned kind = kinds.torn; kind < kinds.count && kinds.is_delivery(step.kind); ++kind) {
     if (kinds.step_variant[kind] == step_variant) all.push_back({kind, no_server, step.message});
@@ -84,10 +84,11 @@ std::string Nodes::bound_against(const World& world, const Action& step) const {
     const Setting* const row = find_setting(settings.values.table(), one.setting);
     return one.setting.starts_with("max_") && (row == nullptr || settings.values.get(*row) != 0);
   };
-  for (const auto& [i, event] : calm.machine.events_of(world, step)) {
+  for (const auto& [i, event] : fault_free.machine.events_of(world, step)) {
     kit::TurnNotes notes;
     notes.has_texts = false;
-    if (calm.machine.protocol().turn(i, world.node[at(i)], event, &notes).is_possible) continue;
+    if (fault_free.machine.protocol().turn(i, world.node[at(i)], event, &notes).is_possible)
+      continue;
     std::erase_if(notes.needs, [](const kit::Condition& one) { return one.is_met(); });
     const bool is_only_bound = !notes.needs.empty() && std::ranges::all_of(notes.needs, is_bound);
     return is_only_bound ? std::string(notes.needs.front().setting) : "";
@@ -96,9 +97,9 @@ std::string Nodes::bound_against(const World& world, const Action& step) const {
 }
 
 std::string Nodes::cut_in(const World& before, const Action& step) const {
-  const kit::Protocol& rules = calm.machine.protocol();
+  const kit::Protocol& rules = fault_free.machine.protocol();
   if (rules.abilities().cut_log == nullptr) return "";
-  for (const auto& [i, event] : calm.machine.events_of(before, step)) {
+  for (const auto& [i, event] : fault_free.machine.events_of(before, step)) {
     kit::TurnNotes notes;
     (void)rules.turn(i, before.node[at(i)], event, &notes);
     if (!notes.cut.empty()) return rules.abilities().cut_log->name_of_bound(notes.cut);
@@ -107,9 +108,9 @@ std::string Nodes::cut_in(const World& before, const Action& step) const {
 }
 
 std::vector<std::string> Nodes::waits(const World& world, ServerId i) const {
-  const kit::Machine& machine = calm.machine;
-  for (const Action& input : calm.inputs[at(i)]) {
-    if (!calm.is_timeout(input) || !bound_against(world, input).empty()) continue;
+  const kit::Machine& machine = fault_free.machine;
+  for (const Action& input : fault_free.inputs[at(i)]) {
+    if (!fault_free.is_timeout(input) || !bound_against(world, input).empty()) continue;
     const std::string refusal = kit::conditions_of(machine, world, input).refusal();
     const std::string place =
         settings.rulebook->catalogue.place_of_step(machine.kinds().names[input.kind]);

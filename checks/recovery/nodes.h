@@ -9,8 +9,8 @@
 #include <string>
 #include <vector>
 
-#include "checks/recovery/real_node.h"
 #include "checks/recovery/node_status.h"
+#include "checks/recovery/real_node.h"
 #include "traces/kit/rulebook.h"
 
 namespace scrutineer::recovery {
@@ -39,11 +39,11 @@ struct Stage {
   [[nodiscard]] const kit::InputText& text_of(const Action& input) const {
     return machine.protocol().inputs()[machine.kinds().input_of(input.kind)];
   }
-  [[nodiscard]] bool is_called(const Action& input, std::string_view word) const {
+  [[nodiscard]] bool name_contains(const Action& input, std::string_view word) const {
     return kit::lower(text_of(input).name).find(word) != std::string::npos;
   }
   [[nodiscard]] bool is_timeout(const Action& input) const {
-    return text_of(input).waits_for_silence || is_called(input, "timeout");
+    return text_of(input).waits_for_silence || name_contains(input, "timeout");
   }
 };
 
@@ -58,12 +58,12 @@ class Nodes {
   const served::Settings settings;
   /// Walks stay within the bounds of the check. Calm runs have the most terms that the rules take,
   /// and a network that keeps the order of each link.
-  const Stage walked, calm;
+  const Stage with_faults, fault_free;
 
   /// Whether time is a step of its own. Calm runs then go tick by tick.
-  [[nodiscard]] virtual bool goes_by_ticks() const { return !calm.inputs[no_server].empty(); }
-  [[nodiscard]] virtual Standing standing(const Stage& stage, kit::Value node) const;
-  [[nodiscard]] virtual World in_calm(const World& walked_state) const;
+  [[nodiscard]] virtual bool goes_by_ticks() const { return !fault_free.inputs[no_server].empty(); }
+  [[nodiscard]] virtual NodeStatus status(const Stage& stage, kit::Value node) const;
+  [[nodiscard]] virtual World to_fault_free(const World& state_with_faults) const;
 
   // ---- inputs
 
@@ -76,13 +76,13 @@ class Nodes {
   }
   /// The same step with each of its crash points (for `StepVariant::none`) or step variants, in
   /// their order.
-  [[nodiscard]] virtual std::vector<Action> other_ways(const Action& step,
-                                                       kit::StepVariant step_variant) const;
+  [[nodiscard]] virtual std::vector<Action> variants_of(const Action& step,
+                                                        kit::StepVariant step_variant) const;
 
   // ---- doubts
 
   /// Whether a walk may take this step, which is possible in `walked`.
-  [[nodiscard]] virtual bool is_faithful(const World& /*before*/, const Action& /*step*/) const {
+  [[nodiscard]] virtual bool is_realistic(const World& /*before*/, const Action& /*step*/) const {
     return true;
   }
   /// The bound that forbids this step of `calm`; else "".

@@ -31,19 +31,19 @@ struct Stimulus {
 };
 
 struct Reaction {
-  struct Letter {
+  struct Message {
     ServerId to;
     std::string body;
   };
-  Standing standing = {};
+  NodeStatus status = {};
   std::string view = {};  // "candidate t7"
-  std::vector<Letter> sent = {};
+  std::vector<Message> sent = {};
   bool takes_write = false;
   std::optional<Time> next = {};  // when its next timer fires
   Time longest{};                 // of the timers that it waits for, up to an hour
   std::string fired = {};         // the long timers, by their places in the code
   std::string panic = {};
-  std::string doubt = {};  // why the step is not like real code; that voids the run
+  std::string inconclusive_reason = {};  // why the step is not like real code; that voids the run
 };
 
 /// One thread at a time.

@@ -34,35 +34,35 @@ class RealRun {
  public:
   RealRun(const Nodes& nodes, const World& begin, const Scenario& scenario, Time election,
           std::uint64_t seed, const Deadline& deadline)
-      : servers_(nodes.calm.servers()),
+      : servers_(nodes.fault_free.servers()),
         scenario_(scenario),
         election_(election),
-        dice_(seed, 0),
+        rng_(seed, 0),
         deadline_(deadline) {
     // Real clocks are never in step. Nodes that have drawn equal timeouts rely on that.
     const Time slot = election / (2 * servers_);
-    const auto first = static_cast<int>(dice_.below(at(servers_)));
+    const auto first = static_cast<int>(rng_.below(at(servers_)));
     for (ServerId i = 1; i <= servers_; ++i) {
       if (scenario.down.contains(i)) continue;
       Member& member = members_[at(i)];
       member.node = nodes.real_node(i, begin.node[at(i)]);
       member.lag = slot * ((i + first) % servers_) + span_below(slot / 2);
       if (member.node != nullptr)
-        tell(i, {.kind = Kind::begin, .seed = 1 + dice_.below(1U << 30U)});
+        stimulate(i, {.kind = Kind::begin, .seed = 1 + rng_.below(1U << 30U)});
       for (ServerId peer = 1; peer <= servers_; ++peer) {
         const bool stays_open = scenario.is_silent && scenario.down.contains(peer);
-        if (peer != i && !stays_open) tell(i, {Kind::refuse, peer});
+        if (peer != i && !stays_open) stimulate(i, {Kind::refuse, peer});
       }
     }
   }
 
-  Ending ending;
+  RunOutcome outcome;
   int steps = 0;
 
   [[nodiscard]] Time now() const { return now_; }
   [[nodiscard]] Time longest() const { return longest_; }
   [[nodiscard]] Goal goal(bool has_commits) const {
-    return goal_met(standings_, servers_, scenario_.down, has_commits);
+    return goal_met(statuses_, servers_, scenario_.down, has_commits);
   }
 
   // Takes the next step before `end`. Returns false if there is none, or the run is void.
@@ -74,17 +74,17 @@ class RealRun {
       next = members_[at(i)].wake;
       woken = i;
     }
-    if (!ending.doubt.empty()) return false;
+    if (!outcome.inconclusive_reason.empty()) return false;
     if (next > end || next == Time::max()) {
       if (end != Time::max()) now_ = std::max(now_, end);
       return false;
     }
     now_ = std::max(now_, next);
     if (woken != no_server) {
-      tell(woken, {Kind::wait});
+      stimulate(woken, {Kind::wait});
     } else {
       auto arrival = arrivals_.extract(arrivals_.begin());
-      tell(arrival.mapped().first, std::move(arrival.mapped().second));
+      stimulate(arrival.mapped().first, std::move(arrival.mapped().second));
     }
     if (++steps % 256 == 0) deadline_.heed();
     return true;
@@ -97,20 +97,20 @@ class RealRun {
     const auto end = [&] {
       return begin + std::max(whole_span * election_, longest_timers * longest_);
     };
-    while (now_ < end() && steps < last_step && ending.doubt.empty()) {
+    while (now_ < end() && steps < last_step && outcome.inconclusive_reason.empty()) {
       Goal met = goal(demand.has_commits);
       const Time quiet_at = changed_at_ + quiet_span * election_;
       if (met == Goal::all && now_ >= quiet_at) met = Goal::steady;
-      ending.best = std::max(ending.best, met);
-      if (2 * (now_ - begin) >= whole_span * election_) ending.late = std::max(ending.late, met);
+      outcome.best = std::max(outcome.best, met);
+      if (2 * (now_ - begin) >= whole_span * election_) outcome.late = std::max(outcome.late, met);
       if (met >= demand.goal) return true;
       if (met == Goal::majority && now_ >= quiet_at) write();
       (void)advance(now_ < quiet_at ? std::min(quiet_at, end()) : end());
     }
-    ending.late = std::max(ending.late, goal(demand.has_commits));
-    if (now_ - begin < whole_span * election_ && ending.doubt.empty()) {
-      ending.doubt = fmt::format("a run with real timers takes {} steps for {}",
-                                 count_text(at(steps_max)), time_text(now_ - begin));
+    outcome.late = std::max(outcome.late, goal(demand.has_commits));
+    if (now_ - begin < whole_span * election_ && outcome.inconclusive_reason.empty()) {
+      outcome.inconclusive_reason = fmt::format("a run with real timers takes {} steps for {}",
+                                                count_text(at(steps_max)), time_text(now_ - begin));
     }
     return false;
   }
@@ -118,23 +118,23 @@ class RealRun {
   // Some code brings a follower up to date only with the next entry.
   void write() {
     for (ServerId i = 1; i <= servers_; ++i) {
-      const Standing& one = standings_[at(i)];
+      const NodeStatus& one = statuses_[at(i)];
       if (!one.leads() || !members_[at(i)].takes_write || written_in_ == one.term) continue;
       written_in_ = one.term;
-      tell(i, {Kind::write});
+      stimulate(i, {Kind::write});
     }
   }
 
   // Returns false if the others would be no majority.
   bool lose_leader() {
     for (ServerId i = 1; i <= servers_; ++i) {
-      if (!standings_[at(i)].leads()) continue;
+      if (!statuses_[at(i)].leads()) continue;
       scenario_.down.insert(i);
       members_[at(i)] = {};
     }
     for (ServerId i = 1; i <= servers_; ++i) {
       for (ServerId peer = 1; peer <= servers_; ++peer) {
-        if (scenario_.down.contains(peer)) tell(i, {Kind::refuse, peer});
+        if (scenario_.down.contains(peer)) stimulate(i, {Kind::refuse, peer});
       }
     }
     return 2 * scenario_.down.size() < servers_;
@@ -142,23 +142,23 @@ class RealRun {
 
   // Returns their places; "" if there is none.
   std::string fire_long_timers() {
-    for (ServerId i = 1; i <= servers_; ++i) tell(i, {Kind::long_timers});
+    for (ServerId i = 1; i <= servers_; ++i) stimulate(i, {Kind::long_timers});
     return fired_;
   }
 
   void describe() {
-    ending.span = time_text(now_);
+    outcome.span = time_text(now_);
     if (elections_ > 1) {
-      ending.sentences.push_back(fmt::format(
+      outcome.sentences.push_back(fmt::format(
           "In that time the nodes went through {}, and {} took office.",
           count_text(elections_, "term", "terms"), count_text(leaders_, "leader", "leaders")));
     }
     for (ServerId i = 1; i <= servers_; ++i) {
       Member& member = members_[at(i)];
       if (!member.panic.empty()) {
-        ending.sentences.push_back(fmt::format("n{} panics: \"{}\".", i, member.panic));
+        outcome.sentences.push_back(fmt::format("n{} panics: \"{}\".", i, member.panic));
       } else if (member.node != nullptr) {
-        ending.sentences.push_back(node_sentence(i, member.view, member.node->waits()));
+        outcome.sentences.push_back(node_sentence(i, member.view, member.node->waits()));
       }
     }
   }
@@ -174,31 +174,32 @@ class RealRun {
   };
 
   [[nodiscard]] Time span_below(Time most) {
-    return Time(dice_.below(static_cast<std::uint64_t>(most.count()) + 1));
+    return Time(rng_.below(static_cast<std::uint64_t>(most.count()) + 1));
   }
 
-  void tell(ServerId i, Stimulus stimulus) {
+  void stimulate(ServerId i, Stimulus stimulus) {
     Member& member = members_[at(i)];
     if (member.node == nullptr) return;
     stimulus.now = std::max(now_ - member.lag, Time());
     Reaction reaction = member.node->take(stimulus);
-    if (ending.doubt.empty()) ending.doubt = reaction.doubt;
+    if (outcome.inconclusive_reason.empty())
+      outcome.inconclusive_reason = reaction.inconclusive_reason;
     if (fired_.empty()) fired_ = reaction.fired;
-    const Standing before = std::exchange(standings_[at(i)], reaction.standing);
-    note_office(before, reaction.standing);
-    ending.has_heartbeats |= stimulus.kind == Kind::wait && !reaction.sent.empty() &&
-                             before.leads() && reaction.standing.leads();
+    const NodeStatus before = std::exchange(statuses_[at(i)], reaction.status);
+    note_role_change(before, reaction.status);
+    outcome.has_heartbeats |= stimulus.kind == Kind::wait && !reaction.sent.empty() &&
+                              before.leads() && reaction.status.leads();
     longest_ = std::max(longest_, reaction.longest);
     member.wake = reaction.next ? *reaction.next + member.lag : Time::max();
     member.takes_write = reaction.takes_write;
     member.view = std::move(reaction.view);
     member.panic = std::move(reaction.panic);
-    for (Reaction::Letter& letter : reaction.sent) post(i, std::move(letter));
-    if (!member.panic.empty() || !reaction.doubt.empty()) member.node = nullptr;
+    for (Reaction::Message& message : reaction.sent) post(i, std::move(message));
+    if (!member.panic.empty() || !reaction.inconclusive_reason.empty()) member.node = nullptr;
   }
 
-  void note_office(const Standing& before, const Standing& after) {
-    if (after.has_office_of(before)) return;
+  void note_role_change(const NodeStatus& before, const NodeStatus& after) {
+    if (after.has_role_and_term_of(before)) return;
     changed_at_ = now_;
     if (before.role == Role::absent) top_term_ = std::max(top_term_, after.term);
     if (after.leads() && before.role != Role::absent) ++leaders_;
@@ -206,25 +207,25 @@ class RealRun {
   }
 
   // A call to a dead node takes a while to fail, or else a retry without a pause would stop time.
-  void post(ServerId from, Reaction::Letter letter) {
-    Time& last = members_[at(from)].last_arrival[at(letter.to)];
-    if (!scenario_.down.contains(letter.to)) {
+  void post(ServerId from, Reaction::Message message) {
+    Time& last = members_[at(from)].last_arrival[at(message.to)];
+    if (!scenario_.down.contains(message.to)) {
       last = std::max(last, now_ + latency_min + span_below(latency_max - latency_min));
       arrivals_.emplace(
-          last, std::pair(letter.to, Stimulus{Kind::deliver, from, std::move(letter.body)}));
+          last, std::pair(message.to, Stimulus{Kind::deliver, from, std::move(message.body)}));
     } else if (!scenario_.is_silent && last <= now_) {
       last = now_ + election_ / 16;
-      arrivals_.emplace(last, std::pair(from, Stimulus{Kind::refuse, letter.to}));
+      arrivals_.emplace(last, std::pair(from, Stimulus{Kind::refuse, message.to}));
     }
   }
 
   const int servers_;
   Scenario scenario_;
   const Time election_;
-  RandomSource dice_;
+  RandomSource rng_;
   const Deadline& deadline_;
   std::array<Member, servers_max + 1> members_;
-  Standings standings_;
+  NodeStatuses statuses_;
   std::multimap<Time, std::pair<ServerId, Stimulus>> arrivals_;  // equal times keep their order
   Time now_{}, changed_at_{}, longest_{};
   std::uint64_t top_term_ = 0, elections_ = 0, leaders_ = 0;
@@ -251,37 +252,40 @@ void measure_real_time(const Nodes& nodes, const World& begin, Demands& demands,
   RealRun run(nodes, begin, {}, election_min, 1, deadline);
   const std::optional<Time> first = time_until(run, Goal::majority, false);
   if (!first) {
-    demands.notes.push_back(
-        "runs with real timers confirm nothing, since " +
-        (run.ending.doubt.empty() ? "they elect nobody even without faults" : run.ending.doubt));
+    demands.notes.push_back("runs with real timers confirm nothing, since " +
+                            (run.outcome.inconclusive_reason.empty()
+                                 ? "they elect nobody even without faults"
+                                 : run.outcome.inconclusive_reason));
     return;
   }
-  const Time patience = quiet_span * std::max({*first, run.longest(), election_min});
-  const bool has_all = time_until(run, Goal::all, false, run.now() + patience).has_value();
+  const Time wait_max = quiet_span * std::max({*first, run.longest(), election_min});
+  const bool has_all = time_until(run, Goal::all, false, run.now() + wait_max).has_value();
   run.write();
-  const Time settled = run.now() + patience;
+  const Time settled = run.now() + wait_max;
   for (int k = 0; k < steps_of_measure / 8 && run.advance(settled);) ++k;
-  const bool has_commits = time_until(run, Goal::all, true, run.now() + patience).has_value();
+  const bool has_commits = time_until(run, Goal::all, true, run.now() + wait_max).has_value();
   const Goal goal = has_all ? Goal::steady : Goal::majority;
-  demands.real = {run.ending.has_heartbeats ? goal : Goal::somebody, has_commits};
+  demands.real = {run.outcome.has_heartbeats ? goal : Goal::somebody, has_commits};
   const std::optional<Time> second =
       run.lose_leader() ? time_until(run, Goal::majority, false) : std::nullopt;
   demands.election = std::max({*first, second.value_or(run.longest()), election_min});
 }
 
-Ending run_in_real_time(const Nodes& nodes, const World& begin, const Scenario& scenario,
-                        const Demands& demands, const RealPlan& plan, const Deadline& deadline) {
+RunOutcome run_in_real_time(const Nodes& nodes, const World& begin, const Scenario& scenario,
+                            const Demands& demands, const RealPlan& plan,
+                            const Deadline& deadline) {
   RealRun run(nodes, begin, scenario, demands.election, plan.seed, deadline);
-  if (run.reaches(demands.real) || !plan.tells || !run.ending.doubt.empty()) return run.ending;
+  if (run.reaches(demands.real) || !plan.explains || !run.outcome.inconclusive_reason.empty())
+    return run.outcome;
   run.describe();
   // The user may have put a timer out of the way, on which the code relies.
-  Ending ending = run.ending;
+  RunOutcome outcome = run.outcome;
   const std::string fired = run.fire_long_timers();
   if (!fired.empty() && run.reaches(demands.real)) {
-    ending.doubt =
+    outcome.inconclusive_reason =
         fmt::format("the cluster recovers only after {}, which lasts over an hour", fired);
   }
-  return ending;
+  return outcome;
 }
 
 }  // namespace scrutineer::recovery

@@ -7,15 +7,15 @@
 
 #include <cstdint>
 
-#include "checks/recovery/run_outcome.h"
 #include "checks/recovery/nodes.h"
+#include "checks/recovery/run_outcome.h"
 #include "explorer/deadline.h"
 
 namespace scrutineer::recovery {
 
 struct RealPlan {
   std::uint64_t seed = 1;
-  bool tells = false;  // see Ending
+  bool explains = false;  // see Ending
 };
 
 // `begin` comes from `calmed`. Both throw what the nodes throw, and WorkStopped.
@@ -24,8 +24,8 @@ struct RealPlan {
 void measure_real_time(const Nodes& nodes, const World& begin, Demands& demands,
                        const Deadline& deadline);
 
-[[nodiscard]] Ending run_in_real_time(const Nodes& nodes, const World& begin,
-                                      const Scenario& scenario, const Demands& demands,
-                                      const RealPlan& plan, const Deadline& deadline);
+[[nodiscard]] RunOutcome run_in_real_time(const Nodes& nodes, const World& begin,
+                                          const Scenario& scenario, const Demands& demands,
+                                          const RealPlan& plan, const Deadline& deadline);
 
 }  // namespace scrutineer::recovery

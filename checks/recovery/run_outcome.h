@@ -9,10 +9,10 @@
 
 namespace scrutineer::recovery {
 
-struct Ending {
+struct RunOutcome {
   Goal best = Goal::nothing;  // that the run has met
   Goal late = Goal::nothing;  // the same in its second half, when stale leaders have gone
-  std::string doubt = {};     // why a missed goal shows nothing; usually empty
+  std::string inconclusive_reason = {};  // why a missed goal shows nothing; usually empty
   bool has_heartbeats = false;
 
   // ---- only if the run was asked to tell

@@ -37,16 +37,17 @@ struct Trial {
   std::exception_ptr error = nullptr;  // it counts only if no earlier walk ends the sample
 
   [[nodiscard]] bool ends_sample() const {
-    return error != nullptr || walk.violated || (failure && failure->ending.doubt.empty());
+    return error != nullptr || walk.violated ||
+           (failure && failure->outcome.inconclusive_reason.empty());
   }
 };
 
 class Sampler {
  public:
-  Sampler(const Nodes& nodes, const Path<served::Model>& way, const LivenessQuestion& question,
+  Sampler(const Nodes& nodes, const Path<served::Model>& prefix, const LivenessQuestion& question,
           const std::vector<Property<World>>& watched, const SearchOptions& options, Tally& tally)
       : nodes_(nodes),
-        way_(way),
+        prefix_(prefix),
         question_(question),
         watched_(watched),
         options_(options),
@@ -109,20 +110,20 @@ class Sampler {
       if (!trials[k].is_new || tally_.demands->is_empty()) return;
       trials[k].failure =
           Examiner(nodes_, *tally_.demands, deadline_).examine(trials[k].walk.end, walks_ + k);
-      if (trials[k].failure && !doubt_of_way_.empty())
-        trials[k].failure->ending.doubt = doubt_of_way_;
+      if (trials[k].failure && !unrealistic_prefix_.empty())
+        trials[k].failure->outcome.inconclusive_reason = unrealistic_prefix_;
     });
     for (std::size_t k = 0; k < trials.size() && (goes_on() || walks_ == 0); ++k, ++walks_) {
       stale_walks_ = stale_[k] ? stale_walks_ + 1 : 0;
       count(trials[k]);
     }
     stale_.clear();
-    tell_progress();
+    report_progress();
   }
 
   // A rare shape seldom lasts until the end of a walk.
   void end_at_new_shape(Walk& walk) {
-    for (Stop& stop : walk.stops) {
+    for (Waypoint& stop : walk.waypoints) {
       if (!shapes_.insert(stop.shape).second) continue;
       walk.steps.resize(stop.steps);
       walk.end = std::move(stop.state);
@@ -136,13 +137,14 @@ class Sampler {
     if (!trial.is_new || tally_.demands->is_empty()) return;
     if (trial.ends_sample()) return take_failure(trial);
     ++tally_.situations;
-    if (trial.failure && tally_.undecided++ == 0) tally_.doubt = trial.failure->ending.doubt;
+    if (trial.failure && tally_.undecided++ == 0)
+      tally_.inconclusive_reason = trial.failure->outcome.inconclusive_reason;
   }
 
   void take_failure(const Trial& trial) {
     const Deadline later = deadline_.later_by(time_to_shrink);
-    Finding finding = finding_of(Examiner(nodes_, *tally_.demands, later), way_, trial.walk.steps,
-                                 *trial.failure);
+    Finding finding = finding_of(Examiner(nodes_, *tally_.demands, later), prefix_,
+                                 trial.walk.steps, *trial.failure);
     sample_.path = std::move(finding.path);
     sample_.answer.sequel = std::move(finding.sequel);
     sample_.answer.stop = StopReason::witnessed;
@@ -150,7 +152,7 @@ class Sampler {
 
   void take_violation(const Walk& walk) {
     const kit::ReadableModel model(
-        nodes_.walked.machine.with(nodes_.walked.machine.bounds(), begin_));
+        nodes_.with_faults.machine.with(nodes_.with_faults.machine.bounds(), begin_));
     Path<kit::ReadableModel> path{{begin_, {}}};
     for (const Action& step : walk.steps) {
       path.steps.emplace_back(
@@ -165,11 +167,11 @@ class Sampler {
     sample_.answer.stop = StopReason::violation;
   }
 
-  void tell_progress() {
+  void report_progress() {
     const std::uint64_t bytes = nodes_.settings.rules->bytes();
     if (bytes > options_.limits.memory_bytes_max.value_or(UINT64_MAX) && goes_on())
       throw std::bad_alloc();
-    std::optional<Progress> progress = due_progress(options_, begun_, told_);
+    std::optional<Progress> progress = due_progress(options_, begun_, last_progress_);
     if (!progress) return;
     progress->situations = tally_.situations;
     progress->memory_bytes = bytes;
@@ -195,9 +197,9 @@ class Sampler {
       answer.remarks.push_back(notice(name, note));
     }
     if (tally_.undecided == 0) return;
-    const std::string text =
-        fmt::format("the cluster may not recover from {}, but that is not confirmed: {}",
-                    count_text(tally_.undecided, "situation", "situations"), tally_.doubt);
+    const std::string text = fmt::format(
+        "the cluster may not recover from {}, but that is not confirmed: {}",
+        count_text(tally_.undecided, "situation", "situations"), tally_.inconclusive_reason);
     answer.remarks.push_back({name, text});
     if (2 * tally_.undecided < tally_.situations || sample_.path || is_limit(answer.stop)) return;
     if (answer.stop == StopReason::exhausted) answer.stop = StopReason::max_term;
@@ -205,16 +207,16 @@ class Sampler {
   }
 
   const Nodes& nodes_;
-  const Path<served::Model>& way_;
-  const World begin_ = state_after(way_, way_.steps.size());
-  const std::string doubt_of_way_ = doubt_about(nodes_, way_);
+  const Path<served::Model>& prefix_;
+  const World begin_ = state_after(prefix_, prefix_.steps.size());
+  const std::string unrealistic_prefix_ = unrealistic_step_in(nodes_, prefix_);
   const LivenessQuestion& question_;
   const std::vector<Property<World>>& watched_;
   const SearchOptions& options_;
   Tally& tally_;
   const std::uint64_t known_ = tally_.situations;
   const Deadline::Clock::time_point begun_ = Deadline::Clock::now();
-  Deadline::Clock::time_point told_ = begun_;
+  Deadline::Clock::time_point last_progress_ = begun_;
   const Deadline deadline_ = options_.deadline(begun_);
   Workers workers_{options_.threads};
   std::unordered_set<std::size_t> seen_;
@@ -226,7 +228,7 @@ class Sampler {
 
 }  // namespace
 
-Sample take_sample(const Nodes& nodes, const Path<served::Model>& way,
+Sample take_sample(const Nodes& nodes, const Path<served::Model>& prefix,
                    const LivenessQuestion& question, const std::vector<Property<World>>& watched,
                    const SearchOptions& options, Tally& tally) {
   const Deadline deadline = options.deadline();
@@ -236,7 +238,7 @@ Sample take_sample(const Nodes& nodes, const Path<served::Model>& way,
   for (std::vector<Property<World>> open = watched;;) {
     SearchOptions left = options;
     left.limits.time_max = deadline.time_max();
-    Sample sample = Sampler(nodes, way, question, open, left, tally).run();
+    Sample sample = Sampler(nodes, prefix, question, open, left, tally).run();
     for (auto& one : sample.watched) {
       if (!one.trace) continue;
       std::erase_if(open, [&](const Property<World>& other) { return other.name == one.name; });

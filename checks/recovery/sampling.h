@@ -4,8 +4,8 @@
 //   1. A random walk causes faults (`walks.h`). One of its states, with all messages lost, is a
 //      *situation*.
 //   2. The examiner (`examiner.h`) tries each *scenario* from there: all nodes up, or a minority
-//      down. It lets calm runs (`fault_free_runs.h`) and runs with real timers (`real_runs.h`) seek a
-//      goal.
+//      down. It lets calm runs (`fault_free_runs.h`) and runs with real timers (`real_runs.h`) seek
+//      a goal.
 //   3. If they all fail, the walk becomes a short trace (`finding.h`).
 //
 // This samples, so it finds bugs and proves nothing. `checks/liveness/` has the proofs, but they
@@ -34,7 +34,7 @@ struct Sample {
 /// Walks from the end of `way` until the tally has the question's situations, or the walks bring no
 /// new ones. The first walk that violates `recovers` or a watched property ends it. The answer is
 /// the same for any number of threads. Throws what the rules throw.
-[[nodiscard]] Sample take_sample(const Nodes& nodes, const Path<served::Model>& way,
+[[nodiscard]] Sample take_sample(const Nodes& nodes, const Path<served::Model>& prefix,
                                  const LivenessQuestion& question,
                                  const std::vector<Property<World>>& watched,
                                  const SearchOptions& options, Tally& tally);

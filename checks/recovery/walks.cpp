@@ -13,7 +13,7 @@ namespace {
 
 // A step that the rules refuse is for the searches to report. They stay within smaller bounds.
 std::optional<World> state_after(const Nodes& nodes, const World& before, const Action& step) try {
-  return nodes.walked.machine.after(before, step);
+  return nodes.with_faults.machine.after(before, step);
 } catch (const kit::RuleFault&) {
   if (nodes.are_stale()) throw;
   return std::nullopt;
@@ -27,68 +27,69 @@ void add_sent(const kit::Machine& machine, const World& before, const Action& st
   }
 }
 
-std::tuple<unsigned, ServerId, ServerId> way_of(const kit::Machine& machine, kit::Value message) {
+std::tuple<unsigned, ServerId, ServerId> type_and_link_of(const kit::Machine& machine,
+                                                          kit::Value message) {
   const kit::Envelope envelope = machine.envelope_of(message);
   return {envelope.type, envelope.from, envelope.to};
 }
 
 // Chances are in percent.
-struct Mood {
-  std::uint64_t loss, crash, delivery, disorder, race, ambush;
+struct FaultProfile {
+  std::uint64_t loss, crash, delivery, reordering, preemption, leader_isolation;
   std::uint64_t length, terms;
 };
 
 class Walker {
  public:
-  Walker(const Nodes& nodes, const World& begin, RandomSource dice,
+  Walker(const Nodes& nodes, const World& begin, RandomSource rng,
          const std::vector<Property<World>>& watched)
       : nodes_(nodes),
-        machine_(nodes.walked.machine),
+        machine_(nodes.with_faults.machine),
         watched_(watched),
-        dice_(dice),
+        rng_(rng),
         walk_{.end = begin},
         pending_(begin.messages),
-        last_term_(top_term(begin) + mood_.terms) {}
+        last_term_(top_term(begin) + profile_.terms) {}
 
   Walk run(const Deadline& deadline) && {
-    const std::uint64_t length = nodes_.goes_by_ticks() ? 2 * mood_.length : mood_.length;
+    const std::uint64_t length = nodes_.goes_by_ticks() ? 2 * profile_.length : profile_.length;
     for (std::uint64_t k = 0; k < 3 * length && walk_.steps.size() < length && !walk_.violated;
          ++k) {
       deadline.heed();
-      if (has_luck(nodes_.goes_by_ticks() || is_ambush_ ? 3 : 8)) {
-        away_ = any_node(2);
-        is_ambush_ = false;
+      if (has_chance(nodes_.goes_by_ticks() || is_leader_isolated_ ? 3 : 8)) {
+        isolated_ = any_node(2);
+        is_leader_isolated_ = false;
       }
       if (machine_.bounds().has_queues()) pending_ = machine_.next_messages(walk_.end);
-      if (last_inputs_ > 0) {
-        --last_inputs_;
-        take_own_input(away_);
-      } else if (!pending_.empty() && has_luck(mood_.delivery)) {
+      if (inputs_after_isolation_ > 0) {
+        --inputs_after_isolation_;
+        take_own_input(isolated_);
+      } else if (!pending_.empty() && has_chance(profile_.delivery)) {
         deliver();
       } else {
         act();
       }
     }
-    std::ranges::reverse(walk_.stops);
+    std::ranges::reverse(walk_.waypoints);
     return std::move(walk_);
   }
 
  private:
   [[nodiscard]] std::uint64_t one_of(std::initializer_list<std::uint64_t> all) {
-    return all.begin()[dice_.below(all.size())];
+    return all.begin()[rng_.below(all.size())];
   }
-  [[nodiscard]] bool has_luck(std::uint64_t percent) { return dice_.below(100) < percent; }
+  [[nodiscard]] bool has_chance(std::uint64_t percent) { return rng_.below(100) < percent; }
   // With a `spread` of 2, every second result is no node.
   [[nodiscard]] ServerId any_node(int spread = 1) {
-    return 1 + static_cast<ServerId>(dice_.below(at(spread * nodes_.walked.servers())));
+    return 1 + static_cast<ServerId>(rng_.below(at(spread * nodes_.with_faults.servers())));
   }
-  [[nodiscard]] Standing standing(const World& world, ServerId i) const {
-    return nodes_.standing(nodes_.walked, world.node[at(i)]);
+  [[nodiscard]] NodeStatus status(const World& world, ServerId i) const {
+    return nodes_.status(nodes_.with_faults, world.node[at(i)]);
   }
   [[nodiscard]] std::uint64_t top_term(const World& world) const {
     std::uint64_t top = 0;
-    for (ServerId i = 1; i <= nodes_.walked.servers(); ++i)
-      top = std::max(top, standing(world, i).term);
+    for (ServerId i = 1; i <= nodes_.with_faults.servers(); ++i)
+      top = std::max(top, status(world, i).term);
     return top;
   }
 
@@ -96,49 +97,49 @@ class Walker {
 
   // To lose a message is never to deliver it. A queue cannot skip one, so there it only waits.
   void deliver() {
-    const std::size_t k = has_luck(mood_.disorder) ? dice_.below(pending_.size()) : 0;
+    const std::size_t k = has_chance(profile_.reordering) ? rng_.below(pending_.size()) : 0;
     const kit::Value message = pending_[k];
     const kit::Envelope envelope = machine_.envelope_of(message);
-    const bool is_copied = machine_.bounds().network == kit::Network::duplicating && has_luck(3);
+    const bool is_copied = machine_.bounds().network == kit::Network::duplicating && has_chance(3);
     if (!is_copied) pending_.erase(pending_.begin() + static_cast<std::ptrdiff_t>(k));
-    if (envelope.from == away_ || envelope.to == away_ || has_luck(mood_.loss)) return;
-    take_some_way({machine_.kinds().delivery_of(envelope.type), no_server, message});
+    if (envelope.from == isolated_ || envelope.to == isolated_ || has_chance(profile_.loss)) return;
+    take_some_variant({machine_.kinds().delivery_of(envelope.type), no_server, message});
   }
 
   void act() {
     const kit::ActionKinds& kinds = machine_.kinds();
     ServerId i = any_node();
     for (int k = 0;
-         k < 2 && !nodes_.goes_by_ticks() && has_leader() && !standing(walk_.end, i).leads(); ++k) {
+         k < 2 && !nodes_.goes_by_ticks() && has_leader() && !status(walk_.end, i).leads(); ++k) {
       i = any_node();  // a leader needs time to work
     }
-    if (!machine_.protocol().is_up(walk_.end.node[at(i)]) && has_luck(60)) {
-      return take_some_way({kinds.restart, i});
+    if (!machine_.protocol().is_up(walk_.end.node[at(i)]) && has_chance(60)) {
+      return take_some_variant({kinds.restart, i});
     }
-    if (has_luck(mood_.crash) && (take_link_fault() || take({kinds.crash, i}))) return;
-    std::vector<Action> urn;
+    if (has_chance(profile_.crash) && (take_link_fault() || take({kinds.crash, i}))) return;
+    std::vector<Action> choices;
     for (const ServerId owner : {i, no_server}) {
-      for (const Action& input : nodes_.walked.inputs[at(owner)]) {
-        urn.insert(urn.end(), weight_of(i, input), input);
+      for (const Action& input : nodes_.with_faults.inputs[at(owner)]) {
+        choices.insert(choices.end(), weight_of(i, input), input);
       }
     }
-    if (!urn.empty()) take_some_way(urn[dice_.below(urn.size())]);
+    if (!choices.empty()) take_some_variant(choices[rng_.below(choices.size())]);
   }
 
   void take_own_input(ServerId i) {
-    if (i > nodes_.walked.servers()) return;
-    std::vector<Action> urn = nodes_.walked.inputs[at(i)];
+    if (i > nodes_.with_faults.servers()) return;
+    std::vector<Action> choices = nodes_.with_faults.inputs[at(i)];
     const kit::Value node = walk_.end.node[at(i)];
-    std::erase_if(urn, [&](const Action& input) {
+    std::erase_if(choices, [&](const Action& input) {
       return !nodes_.offers(node, input) || nodes_.purpose(node, input) != Purpose::other ||
-             nodes_.walked.is_timeout(input);
+             nodes_.with_faults.is_timeout(input);
     });
-    if (!urn.empty()) take_some_way(urn[dice_.below(urn.size())]);
+    if (!choices.empty()) take_some_variant(choices[rng_.below(choices.size())]);
   }
 
   [[nodiscard]] bool has_leader() const {
-    ServerId i = nodes_.walked.servers();
-    while (i != no_server && (i == away_ || !standing(walk_.end, i).leads())) --i;
+    ServerId i = nodes_.with_faults.servers();
+    while (i != no_server && (i == isolated_ || !status(walk_.end, i).leads())) --i;
     return i != no_server;
   }
 
@@ -149,10 +150,10 @@ class Walker {
     if (!nodes_.offers(node, input)) return 0;
     switch (nodes_.purpose(node, input)) {
       case Purpose::due: return 12;
-      case Purpose::reply: return i == away_ ? 0 : 12;
+      case Purpose::reply: return i == isolated_ ? 0 : 12;
       case Purpose::resume: return is_held(i) ? 0 : 12;
       case Purpose::expiry: return 1;
-      case Purpose::failure: return i == away_ ? 6 : 1 + mood_.loss / 10;
+      case Purpose::failure: return i == isolated_ ? 6 : 1 + profile_.loss / 10;
       case Purpose::other: break;
     }
     return kinds.is_fault(input.kind) ? 1 : 3;
@@ -160,41 +161,41 @@ class Walker {
 
   // A race hurts if the thread comes back to a node that has changed its role or its term.
   [[nodiscard]] bool is_held(ServerId i) const {
-    const std::optional<Standing>& then = preempted_in_[at(i)];
-    return then && then->has_office_of(standing(walk_.end, i));
+    const std::optional<NodeStatus>& then = preempted_in_[at(i)];
+    return then && then->has_role_and_term_of(status(walk_.end, i));
   }
 
   bool take_link_fault() {
-    if (machine_.bounds().max_cuts == 0 || has_luck(50)) return false;
+    if (machine_.bounds().max_cuts == 0 || has_chance(50)) return false;
     std::vector<Action> all = machine_.actions_to_try(walk_.end);
     std::erase_if(all, [&](const Action& one) { return !machine_.kinds().is_of_links(one.kind); });
-    return !all.empty() && take(all[dice_.below(all.size())]);
+    return !all.empty() && take(all[rng_.below(all.size())]);
   }
 
-  void take_some_way(const Action& step) {
+  void take_some_variant(const Action& step) {
     const ServerId i = machine_.actor_of(step);
-    const Standing before = i == no_server ? Standing() : standing(walk_.end, i);
-    if (has_luck(mood_.race) && take_other_way(step, kit::StepVariant::delay)) {
+    const NodeStatus before = i == no_server ? NodeStatus() : status(walk_.end, i);
+    if (has_chance(profile_.preemption) && take_variant(step, kit::StepVariant::delay)) {
       preempted_in_[at(i)].reset();
-      if (has_luck(75)) preempted_in_[at(i)] = has_luck(50) ? before : standing(walk_.end, i);
+      if (has_chance(75)) preempted_in_[at(i)] = has_chance(50) ? before : status(walk_.end, i);
       return;
     }
-    for (const kit::StepVariant way :
+    for (const kit::StepVariant variant :
          {kit::StepVariant::none, kit::StepVariant::failed_write, kit::StepVariant::failed_dial}) {
-      if (has_luck(mood_.crash / 4) && take_other_way(step, way)) return;
+      if (has_chance(profile_.crash / 4) && take_variant(step, variant)) return;
     }
     (void)take(step);
   }
 
   // A step has only the first few of the ways that the rules know, and the others cost nothing.
-  bool take_other_way(const Action& step, kit::StepVariant step_variant) {
+  bool take_variant(const Action& step, kit::StepVariant step_variant) {
     constexpr int tries = 32;
-    RandomSource own(dice_.bits(), 0);
-    const std::vector<Action> ways = nodes_.other_ways(step, step_variant);
+    RandomSource own(rng_.bits(), 0);
+    const std::vector<Action> variants = nodes_.variants_of(step, step_variant);
     std::uint64_t count = tries;
     while (count > 0) {
       count = own.below(count);
-      if (count < ways.size() && take(ways[count])) return true;
+      if (count < variants.size() && take(variants[count])) return true;
     }
     return false;
   }
@@ -207,60 +208,61 @@ class Walker {
     for (std::size_t p = 0; p < watched_.size() && !walk_.violated; ++p) {
       if (is_decided(watched_[p], &walk_.end, *next)) walk_.violated = p;
     }
-    const bool fits = top_term(*next) <= last_term_ && nodes_.is_faithful(walk_.end, step);
+    const bool fits = top_term(*next) <= last_term_ && nodes_.is_realistic(walk_.end, step);
     if (!fits && !walk_.violated) return false;
     add_sent(machine_, walk_.end, step, pending_);
     const ServerId i = machine_.actor_of(step);
     const bool is_elected =
-        i != no_server && standing(*next, i).leads() && !standing(walk_.end, i).leads();
+        i != no_server && status(*next, i).leads() && !status(walk_.end, i).leads();
     walk_.steps.push_back(step);
     walk_.end = *std::move(next);
-    note_stop();
-    if (is_elected && has_luck(is_ambush_ ? mood_.ambush / 3 : mood_.ambush)) {
-      away_ = i;
-      is_ambush_ = true;
-      last_inputs_ = dice_.below(4);
+    note_waypoint();
+    if (is_elected && has_chance(is_leader_isolated_ ? profile_.leader_isolation / 3
+                                                     : profile_.leader_isolation)) {
+      isolated_ = i;
+      is_leader_isolated_ = true;
+      inputs_after_isolation_ = rng_.below(4);
     }
     return true;
   }
 
-  void note_stop() {
-    Standings all;
-    for (ServerId i = 1; i <= nodes_.walked.servers(); ++i) all[at(i)] = standing(walk_.end, i);
+  void note_waypoint() {
+    NodeStatuses all;
+    for (ServerId i = 1; i <= nodes_.with_faults.servers(); ++i) all[at(i)] = status(walk_.end, i);
     std::uint64_t shape = 0;
-    for (ServerId i = 1; i <= nodes_.walked.servers(); ++i) {
-      const Standing& one = all[at(i)];
+    for (ServerId i = 1; i <= nodes_.with_faults.servers(); ++i) {
+      const NodeStatus& one = all[at(i)];
       std::uint64_t own = 2 * static_cast<std::uint64_t>(one.role) + (one.has_open_calls ? 1 : 0);
       for (const auto member :
-           {&Standing::term, &Standing::entries, &Standing::last_term, &Standing::commit}) {
-        const auto is_behind = [&](const Standing& other) { return other.*member < one.*member; };
+           {&NodeStatus::term, &NodeStatus::entries, &NodeStatus::last_term, &NodeStatus::commit}) {
+        const auto is_behind = [&](const NodeStatus& other) { return other.*member < one.*member; };
         own = 16 * own + static_cast<std::uint64_t>(std::ranges::count_if(all, is_behind));
       }
       shape += scrambled(own + 1);
     }
-    std::erase_if(walk_.stops, [&](const Stop& one) { return one.shape == shape; });
-    walk_.stops.push_back({shape, walk_.steps.size(), walk_.end});
+    std::erase_if(walk_.waypoints, [&](const Waypoint& one) { return one.shape == shape; });
+    walk_.waypoints.push_back({shape, walk_.steps.size(), walk_.end});
   }
 
   const Nodes& nodes_;
   const kit::Machine& machine_;
   const std::vector<Property<World>>& watched_;
-  RandomSource dice_;
-  const Mood mood_{.loss = one_of({0, 10, 30}),
-                   .crash = one_of({0, 0, 10, 30}),
-                   .delivery = one_of({60, 90, 97}),
-                   .disorder = one_of({0, 30, 100}),
-                   .race = one_of({0, 0, 5, 20}),
-                   .ambush = one_of({0, 0, 50, 90}),
-                   .length = one_of({8, 16, 32, 64, 128}),
-                   .terms = one_of({1, 2, 3, 4, 5})};
+  RandomSource rng_;
+  const FaultProfile profile_{.loss = one_of({0, 10, 30}),
+                              .crash = one_of({0, 0, 10, 30}),
+                              .delivery = one_of({60, 90, 97}),
+                              .reordering = one_of({0, 30, 100}),
+                              .preemption = one_of({0, 0, 5, 20}),
+                              .leader_isolation = one_of({0, 0, 50, 90}),
+                              .length = one_of({8, 16, 32, 64, 128}),
+                              .terms = one_of({1, 2, 3, 4, 5})};
   Walk walk_;
   std::vector<kit::Value> pending_;  // neither delivered nor lost, in the order of their sending
   const std::uint64_t last_term_;
-  ServerId away_ = no_server;
-  bool is_ambush_ = false;         // `away_` has led when it was cut off
-  std::uint64_t last_inputs_ = 0;  // that it takes before anything else happens
-  std::array<std::optional<Standing>, servers_max + 1> preempted_in_;
+  ServerId isolated_ = no_server;
+  bool is_leader_isolated_ = false;           // `away_` has led when it was cut off
+  std::uint64_t inputs_after_isolation_ = 0;  // that it takes before anything else happens
+  std::array<std::optional<NodeStatus>, servers_max + 1> preempted_in_;
 };
 
 }  // namespace
@@ -277,18 +279,18 @@ Walk take_walk(const Nodes& nodes, const World& begin, std::uint64_t seed, std::
 
 Walk walk_again(const Nodes& nodes, const World& begin, const Steps& steps) {
   Walk walk{.end = begin};
-  const kit::Machine& machine = nodes.walked.machine;
+  const kit::Machine& machine = nodes.with_faults.machine;
   std::vector<kit::Value> sent;
   for (Action step : steps) {
     if (machine.kinds().is_delivery(step.kind) &&
         std::ranges::count(walk.end.messages, step.message) == 0) {
       const auto like = std::find_if(sent.rbegin(), sent.rend(), [&](kit::Value one) {
-        return way_of(machine, one) == way_of(machine, step.message);
+        return type_and_link_of(machine, one) == type_and_link_of(machine, step.message);
       });
       if (like != sent.rend()) step.message = *like;
     }
     std::optional<World> next = state_after(nodes, walk.end, step);
-    if (!next || !nodes.is_faithful(walk.end, step)) continue;
+    if (!next || !nodes.is_realistic(walk.end, step)) continue;
     add_sent(machine, walk.end, step, sent);
     walk.steps.push_back(step);
     walk.end = *std::move(next);

@@ -23,7 +23,7 @@ using Steps = std::vector<Action>;
 
 /// A state of a walk. Its *shape* says how the nodes stand to each other, whatever their names and
 /// numbers: who leads, who has the later term, and who has the longer log.
-struct Stop {
+struct Waypoint {
   std::uint64_t shape;
   std::size_t steps;  // that lead there
   World state;
@@ -33,7 +33,7 @@ struct Walk {
   Steps steps = {};
   World end = {};
   std::optional<std::size_t> violated = {};  // the watched property that its last step violates
-  std::vector<Stop> stops = {};              // the last one of each shape, the latest first
+  std::vector<Waypoint> waypoints = {};      // the last one of each shape, the latest first
 };
 
 /// Walk 0 has no step. Throws what the rules throw, and WorkStopped.

@@ -52,7 +52,7 @@ PropertyVerdict earned_verdict(const LivenessResult& answer) {
 
 Verdict earned_verdict(const SweepEvidence& evidence) {
   if (!evidence.can_ask) return Verdict::expectation_not_met;
-  if (evidence.has_proof && !evidence.has_doubts) return Verdict::holds;
+  if (evidence.has_proof && !evidence.is_inconclusive) return Verdict::holds;
   return evidence.has_work_left ? Verdict::incomplete : Verdict::expectation_not_met;
 }
 

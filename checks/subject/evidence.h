@@ -22,10 +22,10 @@ namespace scrutineer {
 
 /// What a sweep has in hand for one choice of its varied settings. At first it has nothing.
 struct SweepEvidence {
-  bool can_ask = true;        // else no search of these rules could answer the question
-  bool has_proof = false;     // a judged search that has come to its end, and is large enough
-  bool has_doubts = false;    // a remark or a property that no proof has put to the test
-  bool has_work_left = true;  // a search that might settle both has not come to its end
+  bool can_ask = true;           // else no search of these rules could answer the question
+  bool has_proof = false;        // a judged search that has come to its end, and is large enough
+  bool is_inconclusive = false;  // a remark or a property that no proof has put to the test
+  bool has_work_left = true;     // a search that might settle both has not come to its end
 };
 [[nodiscard]] Verdict earned_verdict(const SweepEvidence& evidence);
 /// Returns *holds* for a whole sweep only if it has no finding, and every choice holds.

@@ -39,7 +39,7 @@ struct Demand {
 
 /// Recovery demands only what the same nodes achieve without any fault.
 struct Demands {
-  Demand calm = {};
+  Demand fault_free = {};
   Demand real = {Goal::nothing};  // with real timers; nothing if there are no such runs
   /// How long an election takes with real timers. The spans of such runs are multiples of it.
   std::chrono::microseconds election{};
@@ -47,13 +47,15 @@ struct Demands {
   std::vector<std::string> notes = {};     // on what is not demanded
 
   [[nodiscard]] bool has_real_time() const { return real.goal > Goal::nothing; }
-  [[nodiscard]] bool is_empty() const { return calm.goal == Goal::nothing && !has_real_time(); }
+  [[nodiscard]] bool is_empty() const {
+    return fault_free.goal == Goal::nothing && !has_real_time();
+  }
 };
 
 struct Tally {
-  std::uint64_t situations = 0;  // that have no finding, in the order of their walks
-  std::uint64_t undecided = 0;   // of them
-  std::string doubt = {};        // about the first undecided one
+  std::uint64_t situations = 0;          // that have no finding, in the order of their walks
+  std::uint64_t undecided = 0;           // of them
+  std::string inconclusive_reason = {};  // about the first undecided one
   std::optional<Demands> demands = {};
 };
 

@@ -24,10 +24,11 @@ struct Fault {
     return {bound.key, bound.need, &bound};
   }
   /// Null if the settings have no bound on it.
-  [[nodiscard]] const Setting* row_in(const Settings& settings) const {
+  [[nodiscard]] const Setting* setting_in(const Settings& settings) const {
     if (event != nullptr) return kit::event_row(settings.table(), *event);
-    const Setting* const row = find_setting(settings.table(), key);
-    return row == nullptr || (is_switch() && row->type != SettingType::boolean) ? nullptr : row;
+    const Setting* const setting = find_setting(settings.table(), key);
+    return setting == nullptr || (is_switch() && setting->type != SettingType::boolean) ? nullptr
+                                                                                        : setting;
   }
 };
 

@@ -18,28 +18,28 @@ served::Settings rules_of(const Check& check) {
 
 }  // namespace
 
-Strategies Offer::strategies() const { return {climbing()}; }
+Strategies Offer::strategies() const { return {rising_bounds()}; }
 
-Ladder Offer::ladder(LadderMaker& maker, const Check& usual) const {
-  maker.add(usual, "servers", &Bounds::servers);
-  maker.keep_servers(usual);
-  const Assignments room = add_axes(maker, usual);
+BoundsPlan Offer::plan(PlanBuilder& builder, const Check& usual) const {
+  builder.add(usual, "servers", &BoundsPreset::servers);
+  builder.keep_servers(usual);
+  const Assignments room = add_axes(builder, usual);
   if (kit::bounds_of(usual.settings).has_queues()) {
-    maker.add(usual, "max_queue", &Bounds::queue, usual.settings["max_queue"]);
+    builder.add(usual, "max_queue", &BoundsPreset::queue, usual.settings["max_queue"]);
   }
-  const Check roomy = maker.check_with(room);
-  maker.ladder.blindness = blindness(roomy);
-  maker.ladder.has_covers = is_for_cover(roomy);
-  return maker.finish(usual);
+  const Check roomy = builder.check_with(room);
+  builder.plan.unobservable_reason = unobservable_reason(roomy);
+  builder.plan.has_covers = is_for_cover(roomy);
+  return builder.finish(usual);
 }
 
-Assignments Offer::add_axes(LadderMaker& maker, const Check& usual) const {
-  maker.add(usual, "max_term", &Bounds::terms);
+Assignments Offer::add_axes(PlanBuilder& builder, const Check& usual) const {
+  builder.add(usual, "max_term", &BoundsPreset::terms);
   const Setting* const entries = find_setting(usual.settings.table(), "max_entries");
   if (entries != nullptr && usual.settings.get(*entries) > 0) {
-    maker.add(usual, "max_entries", &Bounds::entries);
+    builder.add(usual, "max_entries", &BoundsPreset::entries);
   }
-  maker.add(usual, faults::crash, &Bounds::crashes);
+  builder.add(usual, faults::crash, &BoundsPreset::crashes);
   return {};
 }
 
@@ -74,7 +74,7 @@ std::vector<std::string> faults_left_out(std::span<const Check* const> checks) {
   for (const Fault* fault : offer_of(*checks.front()).faults()) {
     if (any([&](const Check& one) { return offer_of(one).can_happen(*fault, one); }) &&
         !any([&](const Check& one) {
-          return one.settings.get(*fault->row_in(one.settings)) != 0;
+          return one.settings.get(*fault->setting_in(one.settings)) != 0;
         })) {
       all.emplace_back(fault->need);
     }

@@ -24,13 +24,13 @@ class Offer {
   /// Whether a sweep goes on after a finding, to see how much the subject survives.
   [[nodiscard]] virtual bool finds_margins() const { return false; }
   /// By default servers, terms, entries, crashes and queues. Throws what the maker throws.
-  [[nodiscard]] virtual Ladder ladder(LadderMaker& maker, const Check& usual) const;
+  [[nodiscard]] virtual BoundsPlan plan(PlanBuilder& builder, const Check& usual) const;
 
   /// Returns the subject's faults, in the order of a report.
   [[nodiscard]] virtual std::span<const Fault* const> faults() const;
   /// Whether one of these could happen, as far as the searches so far have shown.
   [[nodiscard]] virtual bool can_happen(const Fault& fault, const Check& check) const {
-    return fault.row_in(check.settings) != nullptr;
+    return fault.setting_in(check.settings) != nullptr;
   }
 
   struct Growth {
@@ -65,10 +65,10 @@ class Offer {
   }
 
   struct Runs {
-    int clean = 0;              // how many have ended without a violation
-    bool are_telling = false;   // they have put the properties to the test
-    std::string violated = {};  // the name of a property
-    LeastBounds least = {};     // of the run that violates it
+    int clean = 0;                // how many have ended without a violation
+    bool are_meaningful = false;  // they have put the properties to the test
+    std::string violated = {};    // the name of a property
+    LeastBounds least = {};       // of the run that violates it
   };
   /// Takes the runs of a hunt whose settings fix their number, but makes no trace.
   [[nodiscard]] virtual Runs take_runs(const Check& /*check*/, const Deadline& /*end*/) const {
@@ -81,9 +81,9 @@ class Offer {
  protected:
   /// Adds the axes between the servers and the queues. Returns bounds that have room for the first
   /// state.
-  virtual Assignments add_axes(LadderMaker& maker, const Check& usual) const;
+  virtual Assignments add_axes(PlanBuilder& builder, const Check& usual) const;
   /// See Ladder::blindness.
-  [[nodiscard]] virtual std::string blindness(const Check& /*check*/) const { return ""; }
+  [[nodiscard]] virtual std::string unobservable_reason(const Check& /*check*/) const { return ""; }
 };
 
 /// Throws kit::RuleFault if the check's subject offers no sweep.

@@ -12,26 +12,26 @@
 
 namespace scrutineer::sweep {
 
-void PairHunts::run(const Scheduler& scheduler, const Ladder& ladder, const Rung& base,
+void PairHunts::run(const Scheduler& scheduler, const BoundsPlan& plan, const Bounds& base,
                     std::span<const Axis* const> axes, const Deadline& end, Hunt hunt) {
   constexpr std::array<std::uint64_t, 2> states_of_rounds = {3000, 20'000};
   // Most hunts reach their limit on states early, so each may take twice its even share.
   constexpr double shares_of_hunt = 2;
-  std::vector<std::pair<Rung, Result*>> pairs;
+  std::vector<std::pair<Bounds, Result*>> pairs;
   for (std::size_t k = 0; k < axes.size(); ++k) {
-    const Rung first = ladder.with_one_more(base, *axes[k]);
+    const Bounds first = plan.with_one_more(base, *axes[k]);
     for (const Axis* other : axes.subspan(k + 1)) {
-      Rung both = ladder.with_one_more(first, *other);
+      Bounds both = plan.with_one_more(first, *other);
       // A fault of the disk brings its crash along.
-      if (both == first || both == ladder.with_one_more(base, *other)) continue;
+      if (both == first || both == plan.with_one_more(base, *other)) continue;
       pairs.emplace_back(std::move(both), &results_[{axes[k]->key(), other->key()}]);
     }
   }
   for (const std::uint64_t states : states_of_rounds) {
     auto left = static_cast<double>(pairs.size());
-    for (const auto& [rung, result] : pairs) {
+    for (const auto& [bounds, result] : pairs) {
       const Seconds time_max = scheduler.left_until(end) * std::min(shares_of_hunt / left--, 1.0);
-      if (time_max > Seconds()) *result = std::max(*result, hunt(rung, time_max, states));
+      if (time_max > Seconds()) *result = std::max(*result, hunt(bounds, time_max, states));
     }
   }
 }

@@ -20,12 +20,12 @@ class PairHunts final : public Section {
  public:
   /// `needless`: the rung has a proof, or a violation that the report shows.
   enum class Result : std::uint8_t { missed, clean, needless };
-  using Hunt = FunctionRef<Result(const Rung&, Seconds time_max, std::uint64_t states_max)>;
+  using Hunt = FunctionRef<Result(const Bounds&, Seconds time_max, std::uint64_t states_max)>;
 
   explicit PairHunts(Assignments varied) : varied_(std::move(varied)) {}
 
   /// Calls `hunt` for the base with each two of these axes raised.
-  void run(const Scheduler& scheduler, const Ladder& ladder, const Rung& base,
+  void run(const Scheduler& scheduler, const BoundsPlan& plan, const Bounds& base,
            std::span<const Axis* const> axes, const Deadline& end, Hunt hunt);
   /// The result of a hunt without a violation. One that has hardly begun has missed its pair.
   [[nodiscard]] static Result result_of(const Attempt& hunt);

@@ -19,7 +19,7 @@ namespace {
 // the two rows before it. Few bugs need more than 3 servers, and each size of cluster costs real
 // code all its calls again. So 4 and 5 servers come after the faults. A power loss costs all calls
 // again too; its first row is small, so that even a short sweep may prove it.
-constexpr auto table_of_rungs = std::to_array<Bounds>({
+constexpr auto bounds_presets = std::to_array<BoundsPreset>({
     {.servers = 3, .terms = 1, .inputs = 2},
     {.servers = 2, .terms = 2, .entries = 2, .inputs = 4, .queue = 1},
     {.servers = 3, .terms = 1, .crashes = 1, .inputs = 2},
@@ -73,84 +73,86 @@ constexpr auto table_of_rungs = std::to_array<Bounds>({
 
 // A walk is as cheap in wide bounds as in narrow ones. Correct code may stop for good after a
 // signal or a failed write, so recovery has neither.
-constexpr Bounds bounds_of_recovery = {.servers = 3,
-                                       .terms = 4,
-                                       .entries = 3,
-                                       .crashes = 2,
-                                       .inputs = 48,
-                                       .queue = 2,
-                                       .preemptions = 2,
-                                       .failed_dials = 1};
+constexpr BoundsPreset recovery_preset = {.servers = 3,
+                                          .terms = 4,
+                                          .entries = 3,
+                                          .crashes = 2,
+                                          .inputs = 48,
+                                          .queue = 2,
+                                          .preemptions = 2,
+                                          .failed_dials = 1};
 
 }  // namespace
 
-LadderMaker::LadderMaker(const Target& its_target, Assignments varied, Assignments raised)
+PlanBuilder::PlanBuilder(const Target& its_target, Assignments varied, Assignments raised)
     : target(its_target),
-      ladder{.varied = std::move(varied), .raised = std::move(raised)},
+      plan{.varied = std::move(varied), .raised = std::move(raised)},
       fixed_(target.fixed) {
-  for (const auto& [key, value] : ladder.varied) fixed_.insert(key);
+  for (const auto& [key, value] : plan.varied) fixed_.insert(key);
 }
 
-Check LadderMaker::check_with(Assignments more) const {
+Check PlanBuilder::check_with(Assignments more) const {
   std::erase_if(more, [&](const auto& one) { return is_fixed(one.first); });
-  more.insert(more.begin(), ladder.varied.begin(), ladder.varied.end());
-  more.insert(more.end(), ladder.raised.begin(), ladder.raised.end());
-  more.insert(more.end(), ladder.guessed.begin(), ladder.guessed.end());
+  more.insert(more.begin(), plan.varied.begin(), plan.varied.end());
+  more.insert(more.end(), plan.raised.begin(), plan.raised.end());
+  more.insert(more.end(), plan.guessed.begin(), plan.guessed.end());
   return target.check_with(more);
 }
 
-bool LadderMaker::is_fixed(std::string_view key) const { return fixed_.contains(std::string(key)); }
+bool PlanBuilder::is_fixed(std::string_view key) const { return fixed_.contains(std::string(key)); }
 
 // ---- axes
 
-void LadderMaker::push(Axis axis, Column column) {
-  SCRUTINEER_REQUIRES(!axis.values.empty() && ladder.axes.empty() == (axis.key() == "servers"));
-  axis.index = ladder.axes.size();
-  ladder.axes.push_back(std::move(axis));
+void PlanBuilder::push(Axis axis, Column column) {
+  SCRUTINEER_REQUIRES(!axis.values.empty() && plan.axes.empty() == (axis.key() == "servers"));
+  axis.index = plan.axes.size();
+  plan.axes.push_back(std::move(axis));
   columns_.push_back(column);
 }
 
 // As far as the setting accepts the values.
-void LadderMaker::add_column(Axis axis, const Setting& row, Column column) {
+void PlanBuilder::add_column(Axis axis, const Setting& setting, Column column) {
   std::set<int> values;
-  for (const Bounds& one : table_of_rungs) {
-    values.insert(std::clamp(column.first + one.*column.member, row.min, row.max));
+  for (const BoundsPreset& one : bounds_presets) {
+    values.insert(std::clamp(column.first + one.*column.member, setting.min, setting.max));
   }
   axis.values.assign(values.begin(), values.end());
   push(std::move(axis), column);
 }
 
-void LadderMaker::add(const Check& check, std::string_view key, int Bounds::* column, int first) {
-  const Setting* const row = find_setting(check.settings.table(), key);
-  if (row != nullptr && !is_fixed(key)) add_column({{std::string(key)}, {}}, *row, {column, first});
+void PlanBuilder::add(const Check& check, std::string_view key, int BoundsPreset::* column,
+                      int first) {
+  const Setting* const setting = find_setting(check.settings.table(), key);
+  if (setting != nullptr && !is_fixed(key))
+    add_column({{std::string(key)}, {}}, *setting, {column, first});
 }
 
-void LadderMaker::add(const Check& check, const Fault& fault, int Bounds::* column) {
-  const Setting* const row = fault.row_in(check.settings);
-  if (row == nullptr || is_fixed(row->key)) return;
-  add_column({{std::string(row->key)}, {}, &fault}, *row, {column});
+void PlanBuilder::add(const Check& check, const Fault& fault, int BoundsPreset::* column) {
+  const Setting* const setting = fault.setting_in(check.settings);
+  if (setting == nullptr || is_fixed(setting->key)) return;
+  add_column({{std::string(setting->key)}, {}, &fault}, *setting, {column});
 }
 
-void LadderMaker::add(Axis axis) {
-  const bool is_passed = axis.passes_users_bound && target.fixed.contains(axis.key());
+void PlanBuilder::add(Axis axis) {
+  const bool is_passed = axis.may_exceed_users_bound && target.fixed.contains(axis.key());
   if (is_passed || !is_fixed(axis.key())) push(std::move(axis), {});
 }
 
-void LadderMaker::keep_servers(const Check& usual) {
-  if (ladder.axes.empty()) push({{"servers"}, {usual.settings["servers"]}}, {});
+void PlanBuilder::keep_servers(const Check& usual) {
+  if (plan.axes.empty()) push({{"servers"}, {usual.settings["servers"]}}, {});
 }
 
 // That saves far more than a budget. The subject then tests each value that a member has had.
-void LadderMaker::leave_out_counters(const Assignments& probe) {
+void PlanBuilder::leave_out_counters(const Assignments& probe) {
   constexpr std::size_t counters_max = 4;
-  while (ladder.guessed.size() < counters_max) {
+  while (plan.guessed.size() < counters_max) {
     const Check check = check_with(probe);
     const Offer::Growth found = offer_of(check).growth(check);
     const std::string& key = found.key_to_leave_out;
-    if (key.empty() || is_fixed(key) || has_key(ladder.raised, key) || has_key(ladder.guessed, key))
+    if (key.empty() || is_fixed(key) || has_key(plan.raised, key) || has_key(plan.guessed, key))
       return;
-    ladder.guessed.emplace_back(key, "true");
-    ladder.notes.push_back(
+    plan.guessed.emplace_back(key, "true");
+    plan.notes.push_back(
         printable(fmt::format("a member of the state only grows, so the sweep sets {0}; if the "
                               "code depends on it, pass --set {0}=false",
                               key)));
@@ -158,14 +160,14 @@ void LadderMaker::leave_out_counters(const Assignments& probe) {
 }
 
 // Once an input has a budget, another one may show that it has no end either.
-void LadderMaker::add_budgets(Assignments probe) {
+void PlanBuilder::add_budgets(Assignments probe) {
   constexpr const char* probing_budget = "8";
   std::vector<std::string> keys;
   std::string growth;
   for (std::size_t known = SIZE_MAX; std::exchange(known, keys.size()) != keys.size();) {
     const Check check = check_with(probe);
     const Offer::Growth found = offer_of(check).growth(check);
-    if (known == 0 && !found.inputs.empty()) ladder.notes.push_back("what grows is " + found.text);
+    if (known == 0 && !found.inputs.empty()) plan.notes.push_back("what grows is " + found.text);
     growth = found.text;
     for (const std::string& input : found.inputs) {
       const std::string key = fmt::format("{}{}", kit::budget_prefix, input);
@@ -176,58 +178,59 @@ void LadderMaker::add_budgets(Assignments probe) {
       }
       keys.push_back(key);
       probe.emplace_back(key, probing_budget);
-      ladder.notes.push_back(fmt::format("the input {} has no end, so {} bounds it",
-                                         printable(input), printable(key)));
+      plan.notes.push_back(fmt::format("the input {} has no end, so {} bounds it", printable(input),
+                                       printable(key)));
     }
   }
-  if (!growth.empty()) ladder.notes.push_back("nothing ends the growth of " + growth);
+  if (!growth.empty()) plan.notes.push_back("nothing ends the growth of " + growth);
   if (keys.empty()) return;
-  add_column({std::move(keys), {}}, kit::budget_setting(kit::budget_prefix), {&Bounds::inputs});
+  add_column({std::move(keys), {}}, kit::budget_setting(kit::budget_prefix),
+             {&BoundsPreset::inputs});
 }
 
 // ---- the end
 
-Ladder LadderMaker::finish(const Check& usual) {
-  SCRUTINEER_REQUIRES(!ladder.axes.empty());
+BoundsPlan PlanBuilder::finish(const Check& usual) {
+  SCRUTINEER_REQUIRES(!plan.axes.empty());
   list_fixed(usual.settings);
-  list_rungs();
-  ladder.recovery = {.rung = rung_of(bounds_of_recovery)};
-  return std::move(ladder);
+  list_bounds();
+  plan.recovery = {.bounds = bounds_for(recovery_preset)};
+  return std::move(plan);
 }
 
-void LadderMaker::list_fixed(const Settings& usual) {
-  for (const Setting& row : usual.table()) {
-    const std::string key(row.key);
+void PlanBuilder::list_fixed(const Settings& usual) {
+  for (const Setting& setting : usual.table()) {
+    const std::string key(setting.key);
     const auto has_it = [&](const Axis& axis) { return std::ranges::count(axis.keys, key) > 0; };
     const bool matters = key == "network" || key == "max_cuts" || key == "timeouts" ||
-                         row.says_any || (key.starts_with("max_") && is_fixed(key)) ||
-                         (key.starts_with(kit::budget_prefix) && usual.get(row) != no_bound);
-    if (!matters || has_key(ladder.varied, key) || std::ranges::any_of(ladder.axes, has_it))
-      continue;
-    ladder.fixed.emplace_back(key, value_text(row, usual));
+                         setting.says_any || (key.starts_with("max_") && is_fixed(key)) ||
+                         (key.starts_with(kit::budget_prefix) && usual.get(setting) != no_bound);
+    if (!matters || has_key(plan.varied, key) || std::ranges::any_of(plan.axes, has_it)) continue;
+    plan.fixed.emplace_back(key, value_text(setting, usual));
   }
 }
 
-Rung LadderMaker::rung_of(const Bounds& bounds) const {
-  Rung rung(ladder.axes.size());
-  for (const Axis& axis : ladder.axes) {
+Bounds PlanBuilder::bounds_for(const BoundsPreset& preset) const {
+  Bounds bounds(plan.axes.size());
+  for (const Axis& axis : plan.axes) {
     const Column& column = columns_[axis.index];
     if (column.member == nullptr) continue;
-    const auto place = std::ranges::lower_bound(axis.values, column.first + bounds.*column.member);
-    rung = rung.with(
-        axis, std::min(static_cast<std::size_t>(place - axis.values.begin()), axis.last_place()));
+    const auto position =
+        std::ranges::lower_bound(axis.values, column.first + preset.*column.member);
+    bounds = bounds.with(axis, std::min(static_cast<std::size_t>(position - axis.values.begin()),
+                                        axis.last_position()));
   }
-  return rung;
+  return bounds;
 }
 
-void LadderMaker::list_rungs() {
-  const auto add_once = [](std::vector<Rung>& all, const Rung& rung) {
-    if (std::ranges::count(all, rung) == 0) all.push_back(rung);
+void PlanBuilder::list_bounds() {
+  const auto add_once = [](std::vector<Bounds>& all, const Bounds& bounds) {
+    if (std::ranges::count(all, bounds) == 0) all.push_back(bounds);
   };
-  for (const Bounds& bounds : table_of_rungs) {
-    if (bounds.power_loss > 0 && ladder.axis_of(faults::power_loss) == nullptr) continue;
-    add_once(ladder.rungs, rung_of(bounds));
-    if (bounds.is_likely) add_once(ladder.likely, rung_of(bounds));
+  for (const BoundsPreset& preset : bounds_presets) {
+    if (preset.power_loss > 0 && plan.axis_of(faults::power_loss) == nullptr) continue;
+    add_once(plan.bounds_to_try, bounds_for(preset));
+    if (preset.is_likely) add_once(plan.likely, bounds_for(preset));
   }
 }
 

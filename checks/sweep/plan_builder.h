@@ -15,7 +15,7 @@
 namespace scrutineer::sweep {
 
 /// One row of the table of rungs.
-struct Bounds {
+struct BoundsPreset {
   int servers = 3;
   int terms = 1;    // beyond the first state
   int entries = 1;  // likewise
@@ -31,10 +31,10 @@ struct Bounds {
 };
 
 /// Its functions throw what Target::check_with throws.
-class LadderMaker {
+class PlanBuilder {
  public:
   /// The target must outlive it.
-  LadderMaker(const Target& its_target, Assignments varied, Assignments raised);
+  PlanBuilder(const Target& its_target, Assignments varied, Assignments raised);
 
   /// Returns the target's check with these further settings, as far as they are not fixed.
   [[nodiscard]] Check check_with(Assignments more) const;
@@ -42,8 +42,8 @@ class LadderMaker {
   // ---- each adds an axis, unless the subject lacks the bound, or it is fixed
 
   /// With the values of one column of the table. They count from `first`.
-  void add(const Check& check, std::string_view key, int Bounds::* column, int first = 0);
-  void add(const Check& check, const Fault& fault, int Bounds::* column);
+  void add(const Check& check, std::string_view key, int BoundsPreset::* column, int first = 0);
+  void add(const Check& check, const Fault& fault, int BoundsPreset::* column);
   /// One axis for the budgets of all inputs that have no end under these settings.
   void add_budgets(Assignments probe);
   /// With values of its own. It rises on no rung of the table.
@@ -56,23 +56,23 @@ class LadderMaker {
   /// Lets the report name this bound among the fixed ones.
   void show_as_fixed(const std::string& key) { fixed_.insert(key); }
   /// Lists the fixed settings and the rungs.
-  [[nodiscard]] Ladder finish(const Check& usual);
+  [[nodiscard]] BoundsPlan finish(const Check& usual);
 
   const Target& target;
-  Ladder ladder;
+  BoundsPlan plan;
 
  private:
   struct Column {
-    int Bounds::* member = nullptr;  // null for an axis with values of its own
+    int BoundsPreset::* member = nullptr;  // null for an axis with values of its own
     int first = 0;
   };
   /// Whether the user has set or varied it.
   [[nodiscard]] bool is_fixed(std::string_view key) const;
   void push(Axis axis, Column column);
-  void add_column(Axis axis, const Setting& row, Column column);
+  void add_column(Axis axis, const Setting& setting, Column column);
   void list_fixed(const Settings& usual);
-  [[nodiscard]] Rung rung_of(const Bounds& bounds) const;
-  void list_rungs();
+  [[nodiscard]] Bounds bounds_for(const BoundsPreset& preset) const;
+  void list_bounds();
 
   std::set<std::string> fixed_;
   std::vector<Column> columns_;  // by axis

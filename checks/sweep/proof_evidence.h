@@ -11,13 +11,13 @@
 namespace scrutineer::sweep {
 
 /// Whether the judged proofs of the climb are enough.
-[[nodiscard]] bool is_earned(const Climb& climb);
+[[nodiscard]] bool has_enough_proofs(const ResultTable& table);
 /// The first few rows on which a proof may be enough.
-[[nodiscard]] std::vector<const Row*> earning_rows(const Climb& climb);
+[[nodiscard]] std::vector<const BoundsResult*> deciding_results(const ResultTable& table);
 /// Whether the verdict is waiting for the proof of this row.
-[[nodiscard]] bool would_help_verdict(const Climb& climb, const Row& row);
+[[nodiscard]] bool would_help_verdict(const ResultTable& table, const BoundsResult& result);
 
 /// Sets the climb's evidence, its reason and its doubts.
-void weigh_proofs(Climb& climb);
+void record_evidence(ResultTable& table);
 
 }  // namespace scrutineer::sweep

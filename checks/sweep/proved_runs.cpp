@@ -14,7 +14,7 @@ namespace scrutineer::sweep {
 namespace {
 
 // The run that repeats a search. It allows all remarks but the doubts.
-SuiteRun run_of(const Attempt& proof, const std::set<std::string>& doubts = {}) {
+SuiteRun run_of(const Attempt& proof, const std::set<std::string>& inconclusive = {}) {
   const Check& check = proof.check;
   SuiteRun run;
   run.protocol = check.protocol;
@@ -30,10 +30,11 @@ SuiteRun run_of(const Attempt& proof, const std::set<std::string>& doubts = {}) 
   run.method = check.method;
   run.allowed = check.allowed;
   for (const Remark& one : proof.outcome.remarks) {
-    if (!one.is_notice && !doubts.contains(one.subject)) run.allowed.insert(one.subject);
+    if (!one.is_notice && !inconclusive.contains(one.subject)) run.allowed.insert(one.subject);
   }
   for (const CheckedProperty& one : proof.outcome.properties) {
-    if (one.verdict != PropertyVerdict::expectation_not_met || doubts.contains(one.name)) continue;
+    if (one.verdict != PropertyVerdict::expectation_not_met || inconclusive.contains(one.name))
+      continue;
     run.expectation.properties.push_back({one.name, one.verdict, std::nullopt});
   }
   return run;
@@ -44,28 +45,29 @@ SuiteRun run_of(const Attempt& proof, const std::set<std::string>& doubts = {}) 
 // A bound of 0 says nothing where the next line lists the faults that no proof had.
 std::string bounds_text(const Attempt& proof) {
   Assignments all = {{"servers", std::to_string(proof.check.settings["servers"])}};
-  for (const Setting& row : proof.check.settings.table()) {
-    const int value = proof.check.settings.get(row);
-    const auto is_it = [&](const auto& one) { return one.first == row.key; };
-    const bool is_bound = row.key.starts_with("max_");
+  for (const Setting& setting : proof.check.settings.table()) {
+    const int value = proof.check.settings.get(setting);
+    const auto is_it = [&](const auto& one) { return one.first == setting.key; };
+    const bool is_bound = setting.key.starts_with("max_");
     const bool is_chosen = std::ranges::any_of(proof.settings, is_it);
-    const bool is_shown =
-        is_chosen ? !is_bound || value != 0 || row.says_any : is_bound && value != row.usual;
-    if (is_shown && row.key != "servers") all.emplace_back(row.key, value_text(row, value));
+    const bool is_shown = is_chosen ? !is_bound || value != 0 || setting.says_any
+                                    : is_bound && value != setting.usual;
+    if (is_shown && setting.key != "servers")
+      all.emplace_back(setting.key, value_text(setting, value));
   }
   return text_of(all);
 }
 
 std::vector<ProvedRun> proved_runs(const SweepResult& result) {
   std::vector<ProvedRun> all;
-  for (const Climb& climb : result.climbs) {
-    for (const Row& one : climb.rows) {
-      const auto is_larger = [&](const Row& other) {
-        return &other != &one && other.is_judged() && other.rung.includes(one.rung);
+  for (const ResultTable& table : result.tables) {
+    for (const BoundsResult& one : table.results) {
+      const auto is_larger = [&](const BoundsResult& other) {
+        return &other != &one && other.is_validated() && other.bounds.includes(one.bounds);
       };
-      if (!one.is_judged() || std::ranges::any_of(climb.rows, is_larger)) continue;
+      if (!one.is_validated() || std::ranges::any_of(table.results, is_larger)) continue;
       if (one.status < Status::proved) continue;  // its strategy has not accepted the proof
-      all.push_back({run_of(one.proof->attempt, climb.doubts), &one.proof->attempt});
+      all.push_back({run_of(one.proof->attempt, table.inconclusive), &one.proof->attempt});
     }
   }
   return all;
@@ -73,18 +75,18 @@ std::vector<ProvedRun> proved_runs(const SweepResult& result) {
 
 std::vector<ProvedRun> gate_runs(const SweepResult& result) {
   std::vector<ProvedRun> all = proved_runs(result);
-  for (const Climb& climb : result.climbs) {
-    for (const Attempt& one : climb.clean_hunts) {
+  for (const ResultTable& table : result.tables) {
+    for (const Attempt& one : table.clean_hunts) {
       all.push_back({run_of(one), &one});
       all.back().run.name += "/sampled";
     }
-    if (!climb.sample) continue;
-    SuiteRun run = run_of(*climb.sample);
+    if (!table.sample) continue;
+    SuiteRun run = run_of(*table.sample);
     run.name += fmt::format("/{}", recovers_name);
     run.method = Method::check;
     run.properties.names.clear();
-    run.properties.set_sample({}, std::min(climb.sample->outcome.distinct, usual_situations));
-    all.push_back({std::move(run), &*climb.sample});
+    run.properties.set_sample({}, std::min(table.sample->outcome.distinct, usual_situations));
+    all.push_back({std::move(run), &*table.sample});
   }
   return all;
 }

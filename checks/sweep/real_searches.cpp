@@ -11,7 +11,7 @@
 namespace scrutineer::sweep {
 namespace {
 
-constexpr double share_of_ladder = 0.2;  // of the time that is left, to find out its axes
+constexpr double share_of_plan = 0.2;  // of the time that is left, to find out its axes
 
 // A proof needs to know whether the states have an end. A hunt learns what it lacks on its way.
 double share_of_preparation(const SearchRequest& request) {
@@ -41,15 +41,15 @@ RealSearches::RealSearches(const Target& its_target, CheckOptions options, Clock
       options_(std::move(options)),
       show_(std::move(show)) {}
 
-Ladder RealSearches::ladder(const Assignments& varied, const Assignments& raised) {
+BoundsPlan RealSearches::plan(const Assignments& varied, const Assignments& raised) {
   for (const auto& [key, value] : varied) kept_.insert(key);
-  limit_preparation(time_left() * share_of_ladder);
-  LadderMaker maker(target, varied, raised);
-  const Check usual = maker.check_with({});
+  limit_preparation(time_left() * share_of_plan);
+  PlanBuilder builder(target, varied, raised);
+  const Check usual = builder.check_with({});
   offer_ = &offer_of(usual);
-  Ladder ladder = offer_->ladder(maker, usual);
-  ladder.recovery->obstacle = usual.protocol->obstacle_to_recovery(usual.settings);
-  return ladder;
+  BoundsPlan plan = offer_->plan(builder, usual);
+  plan.recovery->obstacle = usual.protocol->obstacle_to_recovery(usual.settings);
+  return plan;
 }
 
 void RealSearches::limit_preparation(Seconds time_max) const {
@@ -115,25 +115,25 @@ Attempt RealSearches::run(const SearchRequest& request) {
 }
 
 // The judging would count the seconds of the search against the time that is left now.
-void RealSearches::judge(Attempt& attempt) {
+void RealSearches::validate(Attempt& attempt) {
   const double seconds = std::exchange(attempt.outcome.seconds, 0);
   limit_preparation(time_left());
   judge_outcome(attempt.check, options_for(time_left()), attempt.outcome);
   attempt.outcome.seconds += seconds;
 }
 
-const Fault* RealSearches::fault_that_erases(const Attempt& violation) const {
-  return sweep::fault_that_erases(violation);
+const Fault* RealSearches::state_erasing_fault(const Attempt& violation) const {
+  return sweep::state_erasing_fault(violation);
 }
 
 LeastBounds RealSearches::least_bounds_of(const Attempt& violation) const {
   return sweep::least_bounds_of(violation);
 }
 
-Finding RealSearches::refined(Attempt violation, const Ladder& ladder, const Rung& rung,
-                              Seconds patience) {
-  limit_preparation(patience);
-  Finding finding = sweep::refined(std::move(violation), ladder, rung, *this, patience);
+Finding RealSearches::refined(Attempt violation, const BoundsPlan& plan, const Bounds& bounds,
+                              Seconds time_per_search) {
+  limit_preparation(time_per_search);
+  Finding finding = sweep::refined(std::move(violation), plan, bounds, *this, time_per_search);
   renew_traces(finding.attempt);
   return finding;
 }

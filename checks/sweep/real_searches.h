@@ -20,13 +20,13 @@ class RealSearches final : public Searches {
   RealSearches(const Target& its_target, CheckOptions options, Clock::time_point end, Show show);
 
   [[nodiscard]] Clock::time_point now() const override { return Clock::now(); }
-  [[nodiscard]] Ladder ladder(const Assignments& varied, const Assignments& raised) override;
+  [[nodiscard]] BoundsPlan plan(const Assignments& varied, const Assignments& raised) override;
   [[nodiscard]] Attempt run(const SearchRequest& request) override;
-  void judge(Attempt& attempt) override;
-  [[nodiscard]] const Fault* fault_that_erases(const Attempt& violation) const override;
+  void validate(Attempt& attempt) override;
+  [[nodiscard]] const Fault* state_erasing_fault(const Attempt& violation) const override;
   [[nodiscard]] LeastBounds least_bounds_of(const Attempt& violation) const override;
-  [[nodiscard]] Finding refined(Attempt violation, const Ladder& ladder, const Rung& rung,
-                                Seconds patience) override;
+  [[nodiscard]] Finding refined(Attempt violation, const BoundsPlan& plan, const Bounds& bounds,
+                                Seconds time_per_search) override;
   void renew_traces(Attempt& attempt) const override;
 
  private:

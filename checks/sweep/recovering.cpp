@@ -34,7 +34,7 @@ class Sample final : public Section {
 
   const Assignments varied;
   const std::uint64_t seed;
-  std::optional<Rung> rung;  // of the walks that the tally counts
+  std::optional<Bounds> bounds;  // of the walks that the tally counts
   recovery::Tally tally;
   std::vector<Remark> remarks;
   std::string obstacle;
@@ -82,11 +82,11 @@ class Sample final : public Section {
 };
 
 // A fault that has erased a node without a disk would only do so again.
-Rung rung_for(const Climb& climb) {
-  Rung rung = climb.ladder.recovery->rung;
-  for (const Postponed& one : climb.postponed)
-    rung = rung.with(*climb.ladder.axis_of(*one.fault), 0);
-  return rung;
+Bounds bounds_of_walks(const ResultTable& table) {
+  Bounds bounds = table.plan.recovery->bounds;
+  for (const Postponed& one : table.postponed)
+    bounds = bounds.with(*table.plan.axis_of(*one.fault), 0);
+  return bounds;
 }
 
 class Recovering final : public Strategy {
@@ -94,54 +94,55 @@ class Recovering final : public Strategy {
   explicit Recovering(std::uint64_t seed) : seed_(seed) {}
 
   [[nodiscard]] std::vector<Phase> phases() override {
-    const auto first = [this](Scheduler& scheduler, Climb& climb, const Deadline& end) {
-      go_on(scheduler, climb, scheduler.within_share(end, share_of_sample),
+    const auto first = [this](Scheduler& scheduler, ResultTable& table, const Deadline& end) {
+      go_on(scheduler, table, scheduler.within_share(end, share_of_sample),
             situations_of_first_sample);
     };
-    const auto second = [this](Scheduler& scheduler, Climb& climb, const Deadline& end) {
-      const auto is_open = [](const Row& one) {
+    const auto second = [this](Scheduler& scheduler, ResultTable& table, const Deadline& end) {
+      const auto is_open = [](const BoundsResult& one) {
         return one.status == Status::hunted && !one.proof;
       };
-      if (std::ranges::any_of(climb.rows, is_open))
-        go_on(scheduler, climb, scheduler.within_share(end, share_of_sample), UINT64_MAX);
+      if (std::ranges::any_of(table.results, is_open))
+        go_on(scheduler, table, scheduler.within_share(end, share_of_sample), UINT64_MAX);
     };
     return {{end_of_first_sample, first}, {end_of_second_sample, second}};
   }
 
-  void look_further(Scheduler& scheduler, Climb& climb, const Deadline& end) override {
-    go_on(scheduler, climb, end, situations_after_finding);
+  void look_further(Scheduler& scheduler, ResultTable& table, const Deadline& end) override {
+    go_on(scheduler, table, end, situations_after_finding);
   }
 
  private:
   // A sweep that begins again has new climbs.
-  Sample& sample_of(Climb& climb) {
-    std::shared_ptr<Sample>& sample = samples_[climb.ladder.varied];
-    if (std::ranges::count(climb.sections, sample) > 0) return *sample;
-    sample = std::make_shared<Sample>(climb.ladder.varied, seed_);
-    sample->obstacle = climb.ladder.recovery->obstacle;
-    climb.sections.push_back(sample);
+  Sample& sample_of(ResultTable& table) {
+    std::shared_ptr<Sample>& sample = samples_[table.plan.varied];
+    if (std::ranges::count(table.sections, sample) > 0) return *sample;
+    sample = std::make_shared<Sample>(table.plan.varied, seed_);
+    sample->obstacle = table.plan.recovery->obstacle;
+    table.sections.push_back(sample);
     return *sample;
   }
 
-  void go_on(Scheduler& scheduler, Climb& climb, const Deadline& end, std::uint64_t situations) {
+  void go_on(Scheduler& scheduler, ResultTable& table, const Deadline& end,
+             std::uint64_t situations) {
     if (scheduler.searches.closed.contains(std::string(recovers_name))) return;
-    Sample& sample = sample_of(climb);
+    Sample& sample = sample_of(table);
     while (sample.obstacle.empty() && !sample.is_over && scheduler.left_until(end) > Seconds()) {
-      Row row{rung_for(climb)};
-      if (std::exchange(sample.rung, row.rung) != row.rung)
+      BoundsResult result{bounds_of_walks(table)};
+      if (std::exchange(sample.bounds, result.bounds) != result.bounds)
         sample.tally = {.demands = sample.tally.demands};
-      search(scheduler, climb, row, sample,
-             {seed_, situations, &sample.tally, climb.ladder.recovery->tests_invariants},
+      search(scheduler, table, result, sample,
+             {seed_, situations, &sample.tally, table.plan.recovery->tests_invariants},
              scheduler.left_until(end));
-      if (row.rung == rung_for(climb) && row.status != Status::violated) return;
+      if (result.bounds == bounds_of_walks(table) && result.status != Status::violated) return;
     }
   }
 
   // The walks have wider bounds than most rungs, so a refusal ends only the sample.
-  static void search(Scheduler& scheduler, Climb& climb, Row& row, Sample& sample,
+  static void search(Scheduler& scheduler, ResultTable& table, BoundsResult& result, Sample& sample,
                      const Sampling& sampling, Seconds time_max) try {
     std::optional<Attempt> attempt = scheduler.search(
-        climb, row,
+        table, result,
         {.settings = {}, .method = Method::hunt, .time_max = time_max, .sampling = sampling});
     if (!attempt) return;
     const LivenessResult& answer = *attempt->outcome.properties.back().liveness;
@@ -151,13 +152,13 @@ class Recovering final : public Strategy {
         sample.is_violated || answer.is_vacuous || answer.stop == StopReason::max_term ||
         (answer.stop == StopReason::exhausted && answer.situations < sampling.situations);
     if (attempt->violated() == nullptr) {
-      climb.sample.reset();
-      if (sample.verdict() == PropertyVerdict::sampled) climb.sample = *std::move(attempt);
+      table.sample.reset();
+      if (sample.verdict() == PropertyVerdict::sampled) table.sample = *std::move(attempt);
       return;
     }
-    row.status = Status::violated;
-    if (!sample.is_violated) climb.row_at(row.rung).status = Status::violated;
-    const bool is_postponed = !take_violation(scheduler, climb, row.rung, *std::move(attempt));
+    result.status = Status::violated;
+    if (!sample.is_violated) table.result_at(result.bounds).status = Status::violated;
+    const bool is_postponed = !take_violation(scheduler, table, result.bounds, *std::move(attempt));
     if (is_postponed) sample.is_over = sample.is_violated = false;
   } catch (const kit::RuleFault& fault) {
     sample.obstacle = fault.what();

@@ -16,7 +16,7 @@ namespace scrutineer::sweep {
 namespace {
 
 constexpr int usual_servers = 3;
-constexpr double patiences_of_shortest = 4;
+constexpr double factor_of_shortest = 4;
 
 struct Uses : served::Uses {
   bool pause = false;
@@ -51,16 +51,17 @@ Uses uses_of(const Attempt& attempt) {
 
 class Refiner {
  public:
-  Refiner(Attempt found, const Ladder& ladder, Rung rung, Searches& searches, Seconds patience)
+  Refiner(Attempt found, const BoundsPlan& plan, Bounds bounds, Searches& searches,
+          Seconds time_per_search)
       : best_(std::move(found)),
         name_(violation_in(best_).name),
         steps_(actions_of(*violation_in(best_).trace)),
-        ladder_(ladder),
-        rung_(std::move(rung)),
+        plan_(plan),
+        bounds_(std::move(bounds)),
         searches_(searches),
-        patience_(patience),
+        time_per_search_(time_per_search),
         changes_(best_.settings) {
-    const Assignments usual = ladder.settings_of(rung_, searches.target);
+    const Assignments usual = plan.settings_of(bounds_, searches.target);
     std::erase_if(changes_, [&](const auto& one) { return std::ranges::count(usual, one) > 0; });
   }
 
@@ -77,7 +78,7 @@ class Refiner {
       finding.add_need(
           sample->sequel.setback->is_silent ? "a silent node" : "a node that stays down", true);
     }
-    if (const Fault* const fault = fault_that_erases(finding.attempt)) {
+    if (const Fault* const fault = state_erasing_fault(finding.attempt)) {
       finding.advice = fmt::format(
           "a node without a disk forgets everything in a restart. Give it a disk for what it must "
           "remember; or, if nodes never restart, say --set {}=0",
@@ -92,7 +93,7 @@ class Refiner {
     lower_bounds();
     drop_servers();
     drop_needs();
-    return seek(rung_, Method::check, patiences_of_shortest * patience_) == Result::found &&
+    return seek(bounds_, Method::check, factor_of_shortest * time_per_search_) == Result::found &&
            best_.outcome.stop == StopReason::violation;
   } catch (const WorkStopped&) {
     return false;
@@ -103,7 +104,7 @@ class Refiner {
       if (uses.has(fault)) finding.add_need(fault, needed_.contains(&fault));
     };
     const Settings& settings = finding.attempt.check.settings;
-    const Setting* const power = faults::power_loss.row_in(settings);
+    const Setting* const power = faults::power_loss.setting_in(settings);
     const bool loses_power = power != nullptr && settings.get(*power) != 0;
     add(faults::crash);
     if (loses_power) add(faults::power_loss);
@@ -122,8 +123,8 @@ class Refiner {
     }
   }
 
-  [[nodiscard]] Assignments settings_of(const Rung& rung) const {
-    Assignments all = with_changes(ladder_.settings_of(rung, searches_.target), changes_);
+  [[nodiscard]] Assignments settings_of(const Bounds& bounds) const {
+    Assignments all = with_changes(plan_.settings_of(bounds, searches_.target), changes_);
     if (!network_.empty()) all.emplace_back("network", network_);
     return all;
   }
@@ -131,37 +132,37 @@ class Refiner {
   enum class Result : std::uint8_t { found, absent, open };
 
   // If a search on this rung finds the violation, that is the finding from now on.
-  Result seek(const Rung& rung, Method method, Seconds time_max) try {
+  Result seek(const Bounds& bounds, Method method, Seconds time_max) try {
     if (searches_.time_left() == Seconds()) return Result::open;
     Attempt other = searches_.run(
-        {.settings = settings_of(rung), .method = method, .time_max = time_max, .only = name_});
+        {.settings = settings_of(bounds), .method = method, .time_max = time_max, .only = name_});
     if (other.violated() == nullptr || other.violated()->name != name_) {
       return other.is_exhaustive() ? Result::absent : Result::open;
     }
     best_ = std::move(other);
-    rung_ = rung;
+    bounds_ = bounds;
     return Result::found;
   } catch (const kit::RuleFault&) {
     return Result::open;  // the rules are unfit for these bounds
   }
 
-  [[nodiscard]] Rung lower(const Axis& axis) const {
-    return rung_.with(axis, rung_.place_on(axis) - 1);
+  [[nodiscard]] Bounds lower(const Axis& axis) const {
+    return bounds_.with(axis, bounds_.position_on(axis) - 1);
   }
 
   // As far as the same steps stay possible.
   void lower_bounds() {
-    for (const Axis& axis : ladder_.other_axes()) {
-      while (rung_.raises(axis) && searches_.time_left() > Seconds() && replays_with_less(axis)) {
+    for (const Axis& axis : plan_.other_axes()) {
+      while (bounds_.raises(axis) && searches_.time_left() > Seconds() && replays_with_less(axis)) {
       }
     }
   }
 
   bool replays_with_less(const Axis& axis) try {
-    Rung less = lower(axis);
+    Bounds less = lower(axis);
     const Check check = searches_.target.check_with(settings_of(less));
     (void)replayed(*check.protocol->model(check.settings, name_), name_, steps_);
-    rung_ = std::move(less);
+    bounds_ = std::move(less);
     return true;
   } catch (const TraceRejected&) {
     return false;
@@ -172,13 +173,13 @@ class Refiner {
   }
 
   void drop_servers() {
-    const Axis& servers = ladder_.servers();
-    if (ladder_.servers_of(rung_) == 2 && rung_.place_on(servers) < servers.last_place()) {
-      const Rung more = rung_.with(servers, rung_.place_on(servers) + 1);
-      are_servers_needed_ = seek(more, Method::cover, patience_) == Result::absent;
+    const Axis& servers = plan_.servers();
+    if (plan_.servers_of(bounds_) == 2 && bounds_.position_on(servers) < servers.last_position()) {
+      const Bounds more = bounds_.with(servers, bounds_.position_on(servers) + 1);
+      are_servers_needed_ = seek(more, Method::cover, time_per_search_) == Result::absent;
     }
-    while (ladder_.servers_of(rung_) > usual_servers && rung_.raises(servers)) {
-      const Result result = seek(lower(servers), Method::cover, patience_);
+    while (plan_.servers_of(bounds_) > usual_servers && bounds_.raises(servers)) {
+      const Result result = seek(lower(servers), Method::cover, time_per_search_);
       are_servers_needed_ = result == Result::absent;
       if (result != Result::found) break;
     }
@@ -189,24 +190,24 @@ class Refiner {
     try_without(faults::crash);
     try_without(faults::preemption);
     for (const Fault* one : faults::events) try_without(*one);
-    if (searches_.target.fixed.contains("network") || has_key(ladder_.varied, "network")) return;
+    if (searches_.target.fixed.contains("network") || has_key(plan_.varied, "network")) return;
     if (uses_of(best_).duplicate > 0) is_duplicate_needed_ = is_absent_in("at-most-once");
     const Uses uses = uses_of(best_);
     if (uses.reordering > 0 && uses.duplicate == 0) is_reordering_needed_ = is_absent_in("fifo");
   }
 
   void try_without(const Fault& fault) {
-    const Axis* const axis = ladder_.axis_of(fault);
-    if (axis == nullptr || !rung_.raises(*axis)) return;
-    if (seek(rung_.with(*axis, 0), Method::cover, patience_) == Result::absent)
+    const Axis* const axis = plan_.axis_of(fault);
+    if (axis == nullptr || !bounds_.raises(*axis)) return;
+    if (seek(bounds_.with(*axis, 0), Method::cover, time_per_search_) == Result::absent)
       needed_.insert(&fault);
   }
 
   // A cover is the same for all networks, so it cannot tell them apart.
   bool is_absent_in(std::string network) {
     std::swap(network, network_);
-    Result result = seek(rung_, Method::hunt, patience_ / 2);
-    if (result == Result::open) result = seek(rung_, Method::check, patience_);
+    Result result = seek(bounds_, Method::hunt, time_per_search_ / 2);
+    if (result == Result::open) result = seek(bounds_, Method::check, time_per_search_);
     if (result != Result::found) network_ = std::move(network);
     return result == Result::absent;
   }
@@ -214,10 +215,10 @@ class Refiner {
   Attempt best_;
   const std::string name_;
   const std::vector<std::string> steps_;  // as it was found
-  const Ladder& ladder_;
-  Rung rung_;
+  const BoundsPlan& plan_;
+  Bounds bounds_;
   Searches& searches_;
-  const Seconds patience_;
+  const Seconds time_per_search_;
   Assignments changes_;  // with which it was found, beside its rung
   // Without each of these, a search has come to its end.
   std::set<const Fault*> needed_;
@@ -229,7 +230,7 @@ class Refiner {
 
 }  // namespace
 
-const Fault* fault_that_erases(const Attempt& violation) {
+const Fault* state_erasing_fault(const Attempt& violation) {
   if (!offer_of(violation.check).lacks_disk(violation.check)) return nullptr;
   const Uses uses = uses_of(violation);
   if (uses.going_down == 0) return nullptr;
@@ -256,9 +257,9 @@ LeastBounds least_bounds_of(const Attempt& violation) {
   return least_bounds_of(violation.check, here, path);
 }
 
-Finding refined(Attempt violation, const Ladder& ladder, Rung rung, Searches& searches,
-                Seconds patience) {
-  return Refiner(std::move(violation), ladder, std::move(rung), searches, patience).run();
+Finding refined(Attempt violation, const BoundsPlan& plan, Bounds bounds, Searches& searches,
+                Seconds time_per_search) {
+  return Refiner(std::move(violation), plan, std::move(bounds), searches, time_per_search).run();
 }
 
 }  // namespace scrutineer::sweep

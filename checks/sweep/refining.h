@@ -8,7 +8,7 @@ namespace scrutineer::sweep {
 
 /// Returns the fault that takes down a node without a disk in the run of this violation; usually
 /// null.
-[[nodiscard]] const Fault* fault_that_erases(const Attempt& violation);
+[[nodiscard]] const Fault* state_erasing_fault(const Attempt& violation);
 
 /// A search within wide bounds often finds a run that needs far less. These say how much.
 [[nodiscard]] LeastBounds least_bounds_of(const Check& check, const served::Settings& settings,
@@ -17,7 +17,7 @@ namespace scrutineer::sweep {
 
 /// Lowers the bounds from the rung of the violation, looks for a run that needs less, and then for
 /// a shortest one. Each search takes at most `patience`, and the last a few times as much.
-[[nodiscard]] Finding refined(Attempt violation, const Ladder& ladder, Rung rung,
-                              Searches& searches, Seconds patience);
+[[nodiscard]] Finding refined(Attempt violation, const BoundsPlan& plan, Bounds bounds,
+                              Searches& searches, Seconds time_per_search);
 
 }  // namespace scrutineer::sweep

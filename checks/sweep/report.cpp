@@ -34,48 +34,53 @@ std::string_view label_of(Status status) {
 }
 
 // A larger rung says more of what was done, and a smaller one of what was left or has failed.
-bool is_worth_a_row(const Climb& climb, const Row& row) {
-  if (row.status == Status::refused) return false;
-  const bool is_done = row.status == Status::proved || row.status == Status::hunted;
-  return std::ranges::none_of(climb.rows, [&](const Row& other) {
-    if (&other == &row || other.status != row.status) return false;
-    return is_done ? other.rung.includes(row.rung) : row.rung.includes(other.rung);
+bool is_worth_showing(const ResultTable& table, const BoundsResult& result) {
+  if (result.status == Status::refused) return false;
+  const bool is_done = result.status == Status::proved || result.status == Status::hunted;
+  return std::ranges::none_of(table.results, [&](const BoundsResult& other) {
+    if (&other == &result || other.status != result.status) return false;
+    return is_done ? other.bounds.includes(result.bounds) : result.bounds.includes(other.bounds);
   });
 }
 
 // "max_write_failures" may shrink to "writes".
-std::string head_of(const Ladder& ladder, const Axis& axis, bool is_short) {
-  std::string head = axis.keys.size() > 1 ? "max_inputs" : printable(axis.key());
-  if (!is_short || &axis == &ladder.servers()) return head;
-  if (!head.starts_with("max_")) return head.substr(0, head.find('_'));
-  head.erase(0, std::string_view("max_").size());
-  if (head.ends_with("_failures")) head.replace(head.find('_'), head.npos, "s");
-  return head;
+std::string heading_of(const BoundsPlan& plan, const Axis& axis, bool is_short) {
+  std::string heading = axis.keys.size() > 1 ? "max_inputs" : printable(axis.key());
+  if (!is_short || &axis == &plan.servers()) return heading;
+  if (!heading.starts_with("max_")) return heading.substr(0, heading.find('_'));
+  heading.erase(0, std::string_view("max_").size());
+  if (heading.ends_with("_failures")) heading.replace(heading.find('_'), heading.npos, "s");
+  return heading;
 }
 
-std::string rows_text(const Climb& climb, bool has_short_heads) {
-  const auto head = [&](const Axis& axis) { return head_of(climb.ladder, axis, has_short_heads); };
-  const bool has_hunts = std::ranges::count(climb.rows, Status::hunted, &Row::status) > 0;
+std::string results_text(const ResultTable& table, bool has_short_headings) {
+  const auto heading = [&](const Axis& axis) {
+    return heading_of(table.plan, axis, has_short_headings);
+  };
+  const bool has_hunts =
+      std::ranges::count(table.results, Status::hunted, &BoundsResult::status) > 0;
   const std::size_t status_width = has_hunts ? label_of(Status::hunted).size() : 11;
   const auto line = [&](std::string_view status, const auto& cell, std::string_view states,
                         std::string_view time) {
     std::string text = fmt::format("{:<{}}", status, status_width);
-    for (const Axis& axis : climb.ladder.axes) {
-      text += fmt::format("  {:>{}}", cell(axis), head(axis).size());
+    for (const Axis& axis : table.plan.axes) {
+      text += fmt::format("  {:>{}}", cell(axis), heading(axis).size());
     }
     text += fmt::format("  {:>11}  {:>7}", states, time);
     return text.erase(text.find_last_not_of(' ') + 1) + "\n";
   };
-  std::string text = line("", head, "states", "time");
+  std::string text = line("", heading, "states", "time");
   for (const Status status :
        {Status::violated, Status::proved, Status::hunted, Status::not_tried}) {
-    std::vector<const Row*> rows;
-    for (const Row& one : climb.rows) {
-      if (one.status == status && is_worth_a_row(climb, one)) rows.push_back(&one);
+    std::vector<const BoundsResult*> shown;
+    for (const BoundsResult& one : table.results) {
+      if (one.status == status && is_worth_showing(table, one)) shown.push_back(&one);
     }
-    std::ranges::sort(rows, {}, &Row::rung);
-    for (const Row* one : rows) {
-      const auto value = [&](const Axis& axis) { return axis.text_at(one->rung.place_on(axis)); };
+    std::ranges::sort(shown, {}, &BoundsResult::bounds);
+    for (const BoundsResult* one : shown) {
+      const auto value = [&](const Axis& axis) {
+        return axis.text_at(one->bounds.position_on(axis));
+      };
       const bool has_cost = status != Status::not_tried;
       text += line(label_of(status), value, has_cost ? count_text(one->states) : "",
                    has_cost ? fmt::format("{:.1f} s", one->seconds) : "");
@@ -85,18 +90,18 @@ std::string rows_text(const Climb& climb, bool has_short_heads) {
 }
 
 // A report breaks longer lines, and a broken table is hard to read.
-std::string rows_text(const Climb& climb) {
+std::string results_text(const ResultTable& table) {
   constexpr std::size_t columns_max = 100;
-  const std::string text = rows_text(climb, climb.ladder.has_short_heads);
-  return text.find('\n') <= columns_max ? text : rows_text(climb, true);
+  const std::string text = results_text(table, table.plan.has_short_headings);
+  return text.find('\n') <= columns_max ? text : results_text(table, true);
 }
 
 // Returns the warnings, and what no proof has seen: one proof that has seen the thing is enough.
-std::vector<std::string> urgent_remarks_in(const std::vector<const Row*>& proofs) {
+std::vector<std::string> urgent_remarks_in(const std::vector<const BoundsResult*>& proofs) {
   std::vector<std::string> texts;
   if (proofs.empty()) return texts;
   for (const Remark& remark : proofs.back()->proof->attempt.outcome.remarks) {
-    const auto has_it = [&](const Row* one) {
+    const auto has_it = [&](const BoundsResult* one) {
       const std::vector<Remark>& all = one->proof->attempt.outcome.remarks;
       return std::ranges::count(all, remark.subject, &Remark::subject) > 0;
     };
@@ -108,10 +113,10 @@ std::vector<std::string> urgent_remarks_in(const std::vector<const Row*>& proofs
 }
 
 // What the sweep has changed, or had to leave out.
-std::vector<std::string> notes_on_ladder(const Climb& climb) {
-  std::vector<std::string> notes = climb.ladder.notes;
+std::vector<std::string> notes_on_plan(const ResultTable& table) {
+  std::vector<std::string> notes = table.plan.notes;
   std::set<std::string> refused;
-  for (const Row& one : climb.rows) {
+  for (const BoundsResult& one : table.results) {
     if (one.status != Status::refused || !refused.insert(one.refusal.what).second) continue;
     notes.push_back(fmt::format("{} cannot be checked: {}", one.refusal.what, one.refusal.why));
   }
@@ -119,35 +124,35 @@ std::vector<std::string> notes_on_ladder(const Climb& climb) {
 }
 
 // What the user should know beside the bounds that the table has.
-std::vector<std::string> notes_of(const Climb& climb) {
-  std::vector<std::string> notes = notes_on_ladder(climb);
+std::vector<std::string> notes_of(const ResultTable& table) {
+  std::vector<std::string> notes = notes_on_plan(table);
   // Each proof has the same caveats, with counts and examples of its own at their ends.
   constexpr std::size_t beginning = 40;
   std::set<std::string> noted;
-  for (const Row* one : climb.judged_rows()) {
+  for (const BoundsResult* one : table.validated_results()) {
     for (const Remark& remark : one->proof->attempt.outcome.remarks) {
       if (remark.kind != Remark::Kind::caveat) continue;
       if (noted.insert(remark.text.substr(0, beginning)).second) notes.push_back(remark.text);
     }
   }
-  std::ranges::move(urgent_remarks_in(climb.judged_rows()), std::back_inserter(notes));
+  std::ranges::move(urgent_remarks_in(table.validated_results()), std::back_inserter(notes));
   return notes;
 }
 
 // "servers 4, max_term 2; 3 more": the cheapest rung with this status. Empty if there is none.
-std::string smallest_text(const Climb& climb, Status status) {
-  std::vector<const Row*> rows;
-  for (const Row& one : climb.rows) {
-    if (one.status == status) rows.push_back(&one);
+std::string smallest_text(const ResultTable& table, Status status) {
+  std::vector<const BoundsResult*> shown;
+  for (const BoundsResult& one : table.results) {
+    if (one.status == status) shown.push_back(&one);
   }
-  if (rows.empty()) return "";
-  Assignments bounds;
-  for (const Axis& axis : climb.ladder.axes) {
-    const std::string value = axis.text_at(rows[0]->rung.place_on(axis));
-    if (rows[0]->rung.value_on(axis) != 0)
-      bounds.emplace_back(head_of(climb.ladder, axis, false), value);
+  if (shown.empty()) return "";
+  Assignments nonzero;
+  for (const Axis& axis : table.plan.axes) {
+    const std::string value = axis.text_at(shown[0]->bounds.position_on(axis));
+    if (shown[0]->bounds.value_on(axis) != 0)
+      nonzero.emplace_back(heading_of(table.plan, axis, false), value);
   }
-  return text_of(bounds) + (rows.size() > 1 ? fmt::format("; {} more", rows.size() - 1) : "");
+  return text_of(nonzero) + (shown.size() > 1 ? fmt::format("; {} more", shown.size() - 1) : "");
 }
 
 std::string labelled(std::string_view label, const std::string& text) {
@@ -180,19 +185,19 @@ std::set<std::string> fixed_choices_in(const SweepResult& result) {
   return all;
 }
 
-std::string fall_text(const Finding& finding) {
+std::string violation_summary(const Finding& finding) {
   const CheckedProperty& one = finding.property();
   return fmt::format("{} in {}", one.name, steps_text(one.length(), one.liveness ? 1 : 0));
 }
 
 // The lines below the verdict.
-std::string worth_text(const SweepResult& result) {
+std::string verdict_details(const SweepResult& result) {
   std::string text;
   for (const Finding& one : result.findings) {
     if (!one.advice.empty() && text.empty()) text = fmt::format("  {}\n", one.advice);
   }
   std::vector<std::string> others;
-  for (const Finding& one : result.others) others.push_back(fall_text(one));
+  for (const Finding& one : result.others) others.push_back(violation_summary(one));
   if (!others.empty())
     text += printable(fmt::format("  also violated: {}", fmt::join(others, ", "))) + '\n';
   if (!result.findings.empty()) return text;
@@ -205,9 +210,9 @@ std::string worth_text(const SweepResult& result) {
 
 std::vector<std::string> names_of(const SweepResult& result, bool are_witnesses) {
   std::vector<std::string> names;
-  for (const Climb& climb : result.climbs) {
-    for (const Row* row : climb.judged_rows()) {
-      for (const CheckedProperty& one : row->proof->attempt.outcome.properties) {
+  for (const ResultTable& table : result.tables) {
+    for (const BoundsResult* proved : table.validated_results()) {
+      for (const CheckedProperty& one : proved->proof->attempt.outcome.properties) {
         const bool is_new = std::ranges::count(names, one.name) == 0;
         const bool is_of_kind = (one.kind == PropertyKind::reachable) == are_witnesses;
         if (is_new && is_of_kind && one.verdict == PropertyVerdict::holds)
@@ -274,17 +279,16 @@ std::string needs_text(const Finding& finding) {
 
 std::string table_text(const SweepResult& result, const Invocation& invocation) {
   std::string text;
-  for (const Climb& climb : result.climbs) {
-    if (!climb.ladder.varied.empty())
-      text += fmt::format("with {}\n", text_of(climb.ladder.varied));
-    text += rows_text(climb);
-    text += fmt::format("fixed        {}\n", text_of(climb.ladder.fixed));
-    for (const std::string& note : notes_of(climb))
+  for (const ResultTable& table : result.tables) {
+    if (!table.plan.varied.empty()) text += fmt::format("with {}\n", text_of(table.plan.varied));
+    text += results_text(table);
+    text += fmt::format("fixed        {}\n", text_of(table.plan.fixed));
+    for (const std::string& note : notes_of(table))
       text += fmt::format("note         {}\n", printable(note));
-    for (const auto& one : climb.sections) text += one->text();
+    for (const auto& one : table.sections) text += one->text();
   }
-  const auto has_proof = [](const Climb& one) { return !one.judged_rows().empty(); };
-  if (!result.closed.empty() && std::ranges::any_of(result.climbs, has_proof)) {
+  const auto has_proof = [](const ResultTable& one) { return !one.validated_results().empty(); };
+  if (!result.closed.empty() && std::ranges::any_of(result.tables, has_proof)) {
     text += "note         a proof leaves out the properties that had a finding before it\n";
   }
   for (const Finding& one : result.others) {
@@ -302,24 +306,24 @@ std::string summary_text(const SweepResult& result, const Invocation& invocation
   const bool has_finding = !result.findings.empty();
   std::string text;
   std::size_t caveats = 0;
-  for (const Climb& climb : result.climbs) {
+  for (const ResultTable& table : result.tables) {
     std::string own;
-    for (const auto& one : climb.sections) {
+    for (const auto& one : table.sections) {
       if (!has_finding || !one->margin_texts().empty()) own += one->text();
     }
     if (!has_finding) {
-      std::vector<std::string> notes = notes_on_ladder(climb);
-      std::ranges::move(urgent_remarks_in(climb.judged_rows()), std::back_inserter(notes));
+      std::vector<std::string> notes = notes_on_plan(table);
+      std::ranges::move(urgent_remarks_in(table.validated_results()), std::back_inserter(notes));
       for (const std::string& note : notes) own += labelled("note", note);
-      caveats += notes_of(climb).size() - notes.size();
-      const std::string untried = smallest_text(climb, Status::not_tried);
-      const std::string hunted = smallest_text(climb, Status::hunted);
+      caveats += notes_of(table).size() - notes.size();
+      const std::string untried = smallest_text(table, Status::not_tried);
+      const std::string hunted = smallest_text(table, Status::hunted);
       if (!hunted.empty()) own += labelled("not proved", "partly searched: " + hunted);
       own += labelled(name_of(Status::not_tried),
                       untried + (untried.empty() ? "" : "; ") + "any larger bounds");
     }
-    if (!own.empty() && !climb.ladder.varied.empty())
-      text += fmt::format("with {}\n", text_of(climb.ladder.varied));
+    if (!own.empty() && !table.plan.varied.empty())
+      text += fmt::format("with {}\n", text_of(table.plan.varied));
     text += own;
   }
   if (has_finding) return text;
@@ -337,8 +341,8 @@ std::string summary_text(const SweepResult& result, const Invocation& invocation
 
 std::vector<std::string> margin_texts(const SweepResult& result) {
   std::vector<std::string> texts;
-  for (const Climb& climb : result.climbs) {
-    for (const auto& one : climb.sections)
+  for (const ResultTable& table : result.tables) {
+    for (const auto& one : table.sections)
       std::ranges::move(one->margin_texts(), std::back_inserter(texts));
   }
   return texts;
@@ -346,8 +350,9 @@ std::vector<std::string> margin_texts(const SweepResult& result) {
 
 SharedCoverage coverage_of(const SweepResult& result) {
   std::vector<const CheckOutcome*> outcomes;
-  for (const Climb& climb : result.climbs) {
-    for (const Row* one : climb.judged_rows()) outcomes.push_back(&one->proof->attempt.outcome);
+  for (const ResultTable& table : result.tables) {
+    for (const BoundsResult* one : table.validated_results())
+      outcomes.push_back(&one->proof->attempt.outcome);
   }
   return coverage_in(outcomes);
 }
@@ -355,7 +360,7 @@ SharedCoverage coverage_of(const SweepResult& result) {
 std::string verdict_text(const SweepResult& result) {
   std::vector<std::string> parts;
   for (const Finding& one : result.findings) {
-    parts.push_back(fall_text(one) + (one.is_shortest ? "" : " (not proved shortest)"));
+    parts.push_back(violation_summary(one) + (one.is_shortest ? "" : " (not proved shortest)"));
   }
   std::string text = fmt::format("VIOLATED: {}", fmt::join(parts, ", "));
   if (result.verdict == Verdict::incomplete) {
@@ -369,7 +374,7 @@ std::string verdict_text(const SweepResult& result) {
     if (!seen.empty()) text += fmt::format("; witnessed: {}", fmt::join(seen, ", "));
   }
   return printable(text) + (result.is_interrupted ? " (the sweep was interrupted)\n" : "\n") +
-         worth_text(result);
+         verdict_details(result);
 }
 
 std::string json_text(const SweepResult& result, const Invocation& invocation) {
@@ -378,17 +383,17 @@ std::string json_text(const SweepResult& result, const Invocation& invocation) {
                {"verdict", verdict_name(result.verdict)},
                {"reason", result.reason.empty() ? Json() : Json(result.reason)}};
   for (const char* list : {"rungs", "findings", "notes"}) json[list] = Json::array();
-  for (const Climb& climb : result.climbs) {
-    for (const Row& one : climb.rows) {
+  for (const ResultTable& table : result.tables) {
+    for (const BoundsResult& one : table.results) {
       json["rungs"].push_back(
-          {{"settings", invocation.json_of(climb.ladder.settings_of(one.rung, {}))},
-           {"fixed", invocation.json_of(climb.ladder.fixed)},
+          {{"settings", invocation.json_of(table.plan.settings_of(one.bounds, {}))},
+           {"fixed", invocation.json_of(table.plan.fixed)},
            {"status", name_of(one.status)},
            {"states", one.states},
            {"seconds", one.seconds}});
     }
-    for (const std::string& note : notes_of(climb)) json["notes"].push_back(note);
-    for (const auto& one : climb.sections) one->add_to(json, invocation);
+    for (const std::string& note : notes_of(table)) json["notes"].push_back(note);
+    for (const auto& one : table.sections) one->add_to(json, invocation);
   }
   for (const Finding& one : result.findings) {
     const auto write = one.attempt.check.method == Method::hunt ? hunt_json : report_json;

@@ -53,20 +53,20 @@ void Finding::add_need(const Fault& fault, bool is_sure) {
   if (fault.is_switch()) advice = fmt::format("{}, say --set {}=false", fault.advice, fault.key);
 }
 
-Climb::Climb(Ladder its_ladder) : ladder(std::move(its_ladder)) {
-  SCRUTINEER_REQUIRES(!ladder.rungs.empty());
-  for (const Rung& rung : ladder.rungs) rows.push_back({rung});
+ResultTable::ResultTable(BoundsPlan its_plan) : plan(std::move(its_plan)) {
+  SCRUTINEER_REQUIRES(!plan.bounds_to_try.empty());
+  for (const Bounds& bounds : plan.bounds_to_try) results.push_back({bounds});
 }
 
-Row& Climb::row_at(const Rung& rung) {
-  const auto found = std::ranges::find(rows, rung, &Row::rung);
-  return found != rows.end() ? *found : rows.emplace_back(Row{rung});
+BoundsResult& ResultTable::result_at(const Bounds& bounds) {
+  const auto found = std::ranges::find(results, bounds, &BoundsResult::bounds);
+  return found != results.end() ? *found : results.emplace_back(BoundsResult{bounds});
 }
 
-std::vector<const Row*> Climb::judged_rows() const {
-  std::vector<const Row*> all;
-  for (const Row& one : rows) {
-    if (one.is_judged()) all.push_back(&one);
+std::vector<const BoundsResult*> ResultTable::validated_results() const {
+  std::vector<const BoundsResult*> all;
+  for (const BoundsResult& one : results) {
+    if (one.is_validated()) all.push_back(&one);
   }
   return all;
 }

@@ -35,7 +35,7 @@ struct Attempt {
 /// A search that has come to its end.
 struct Proof {
   /// Only a judged proof counts (`judge_outcome`). That may take as long as the search.
-  enum class Stage : std::uint8_t { searched, judged };
+  enum class Stage : std::uint8_t { searched, validated };
 
   explicit Proof(Attempt exhaustive);
 
@@ -49,13 +49,13 @@ struct Proof {
 /// In rising order: a row keeps the highest status.
 enum class Status : std::uint8_t { not_tried, hunted, proved, violated, refused };
 
-struct Row {
+struct BoundsResult {
   struct Refusal {
     std::string what;  // "4 servers", or "some bounds"
     std::string why;
   };
 
-  Rung rung;
+  Bounds bounds;
   Status status = Status::not_tried;  // also a larger rung's proof makes it `proved`
   std::uint64_t states = 0;           // of its proof, or of its largest other search
   double seconds = 0;                 // of all its searches
@@ -63,10 +63,12 @@ struct Row {
   Refusal refusal = {};
   bool has_new_calls = false;  // in its last search
 
-  [[nodiscard]] bool is_judged() const { return proof && proof->stage == Proof::Stage::judged; }
+  [[nodiscard]] bool is_validated() const {
+    return proof && proof->stage == Proof::Stage::validated;
+  }
   /// Forgets its searches.
   void refuse(Refusal reason) {
-    *this = {.rung = rung, .status = Status::refused, .refusal = std::move(reason)};
+    *this = {.bounds = bounds, .status = Status::refused, .refusal = std::move(reason)};
   }
 };
 
@@ -97,7 +99,7 @@ struct Finding {
 /// the violations that need no restart.
 struct Postponed {
   Attempt attempt;
-  Rung rung;
+  Bounds bounds;
   const Fault* fault;  // no further search has it
 };
 
@@ -112,29 +114,29 @@ class Section {
 };
 
 /// The rows of one ladder, and what they are worth.
-struct Climb {
-  explicit Climb(Ladder its_ladder);
+struct ResultTable {
+  explicit ResultTable(BoundsPlan its_plan);
 
   /// Adds the row if there is none. References to rows stay valid.
-  [[nodiscard]] Row& row_at(const Rung& rung);
-  [[nodiscard]] std::vector<const Row*> judged_rows() const;
+  [[nodiscard]] BoundsResult& result_at(const Bounds& bounds);
+  [[nodiscard]] std::vector<const BoundsResult*> validated_results() const;
 
-  Ladder ladder;
-  std::deque<Row> rows;
+  BoundsPlan plan;
+  std::deque<BoundsResult> results;
   std::vector<Postponed> postponed;
   std::vector<std::shared_ptr<const Section>> sections;
   std::optional<Attempt> sample;  // of recovery, if the cluster has recovered; a gate repeats it
   /// Hunts of a fixed size that have found nothing in bounds without a proof. A gate repeats them.
   std::vector<Attempt> clean_hunts;
 
-  std::string flaw;  // of the rules; it makes every search worthless
+  std::string view_error;  // of the rules; it makes every search worthless
   SweepEvidence evidence;
   std::string reason = "no proof came to its end in time";  // why the evidence is not enough
-  std::set<std::string> doubts;  // the subjects of remarks that no proof has cleared
+  std::set<std::string> inconclusive;  // the subjects of remarks that no proof has cleared
 };
 
 struct SweepResult {
-  std::vector<Climb> climbs;  // one for each choice of the varied settings
+  std::vector<ResultTable> tables;  // one for each choice of the varied settings
   std::vector<Finding> findings;
   std::vector<Finding> others;   // of the moment after a finding; they are not refined
   std::set<std::string> closed;  // the properties that later searches have left out

@@ -30,178 +30,184 @@ constexpr std::uint64_t states_min = 10;
 constexpr double slow_rate = 2000;  // states a second
 
 // A larger cluster would get no further.
-bool is_too_slow(const Climb& climb, const Row& row) {
-  const Ladder& ladder = climb.ladder;
-  const int usual = ladder.servers_of(climb.rows.front().rung);
-  return std::ranges::any_of(climb.rows, [&](const Row& other) {
-    const int servers = ladder.servers_of(other.rung);
-    return &other != &row && other.status == Status::hunted && other.has_new_calls &&
-           other.states < states_min && usual < servers && servers <= ladder.servers_of(row.rung);
+bool is_too_slow(const ResultTable& table, const BoundsResult& result) {
+  const BoundsPlan& plan = table.plan;
+  const int usual = plan.servers_of(table.results.front().bounds);
+  return std::ranges::any_of(table.results, [&](const BoundsResult& other) {
+    const int servers = plan.servers_of(other.bounds);
+    return &other != &result && other.status == Status::hunted && other.has_new_calls &&
+           other.states < states_min && usual < servers &&
+           servers <= plan.servers_of(result.bounds);
   });
 }
 
-void hunt_each(Scheduler& scheduler, Climb& climb, const std::vector<Row*>& rows,
+void hunt_each(Scheduler& scheduler, ResultTable& table, const std::vector<BoundsResult*>& results,
                const Deadline& end, std::optional<std::uint64_t> states_max) {
-  for (std::size_t k = 0; k < rows.size() && scheduler.left_until(end) > Seconds(); ++k) {
-    if (!scheduler.has_open_invariant || !is_open_to_search(climb, *rows[k])) continue;
+  for (std::size_t k = 0; k < results.size() && scheduler.left_until(end) > Seconds(); ++k) {
+    if (!scheduler.has_open_invariant || !is_open_to_search(table, *results[k])) continue;
     const bool is_short = states_max == states_of_short_hunt;
-    if (is_short && is_too_slow(climb, *rows[k])) continue;
+    if (is_short && is_too_slow(table, *results[k])) continue;
     const double share =
-        (is_short ? shares_of_short_hunt : 1.0) / static_cast<double>(rows.size() - k);
-    (void)search_row(scheduler, climb, *rows[k], Method::hunt,
-                     scheduler.left_until(end) * std::min(share, 1.0), states_max);
+        (is_short ? shares_of_short_hunt : 1.0) / static_cast<double>(results.size() - k);
+    (void)search_bounds(scheduler, table, *results[k], Method::hunt,
+                        scheduler.left_until(end) * std::min(share, 1.0), states_max);
   }
 }
 
 // The rows up to the last likely one.
-std::vector<Row*> first_rows(Climb& climb) {
-  std::vector<Row*> rows;
+std::vector<BoundsResult*> first_results(ResultTable& table) {
+  std::vector<BoundsResult*> results;
   std::size_t likely = 0;
-  for (Row& one : climb.rows) {
-    if (likely == climb.ladder.likely.size()) break;
-    rows.push_back(&one);
-    likely += static_cast<std::size_t>(std::ranges::count(climb.ladder.likely, one.rung));
+  for (BoundsResult& one : table.results) {
+    if (likely == table.plan.likely.size()) break;
+    results.push_back(&one);
+    likely += static_cast<std::size_t>(std::ranges::count(table.plan.likely, one.bounds));
   }
-  return rows;
+  return results;
 }
 
-void hunt_first(Scheduler& scheduler, Climb& climb, const Deadline& end) {
-  hunt_each(scheduler, climb, first_rows(climb), end, states_of_short_hunt);
+void hunt_first(Scheduler& scheduler, ResultTable& table, const Deadline& end) {
+  hunt_each(scheduler, table, first_results(table), end, states_of_short_hunt);
 }
 
-void hunt_briefly(Scheduler& scheduler, Climb& climb, const Deadline& end) {
-  std::vector<Row*> all, untried;
-  for (Row& one : climb.rows) {
+void hunt_briefly(Scheduler& scheduler, ResultTable& table, const Deadline& end) {
+  std::vector<BoundsResult*> all, untried;
+  for (BoundsResult& one : table.results) {
     all.push_back(&one);
     if (one.status == Status::not_tried) untried.push_back(&one);
   }
-  hunt_each(scheduler, climb, untried, scheduler.within_share(end, share_of_short_hunts),
+  hunt_each(scheduler, table, untried, scheduler.within_share(end, share_of_short_hunts),
             states_of_short_hunt);
   // However slow the rules are, each kind of failure gets a try.
-  for (const Axis& axis : climb.ladder.other_axes()) {
-    const auto first = std::ranges::find_if(all, [&](Row* one) { return one->rung.raises(axis); });
+  for (const Axis& axis : table.plan.other_axes()) {
+    const auto first =
+        std::ranges::find_if(all, [&](BoundsResult* one) { return one->bounds.raises(axis); });
     const bool is_left_out = first != all.end() && (*first)->status == Status::not_tried;
-    if (!is_left_out || !axis.is_of_failures()) continue;
-    hunt_each(scheduler, climb, {*first}, scheduler.within_share({}, share_of_late_hunt),
+    if (!is_left_out || !axis.bounds_failures()) continue;
+    hunt_each(scheduler, table, {*first}, scheduler.within_share({}, share_of_late_hunt),
               states_of_short_hunt);
   }
 }
 
 // Where the rules are costly, a hunt quickly passes what an earlier one has asked. So these hunts
 // go in rounds of ever more states, and a rung drops out when its round meets nothing new.
-void hunt_in_rounds(Scheduler& scheduler, Climb& climb, std::vector<Row*> rows,
+void hunt_in_rounds(Scheduler& scheduler, ResultTable& table, std::vector<BoundsResult*> results,
                     const Deadline& end) {
   for (std::uint64_t states = states_of_short_hunt; scheduler.left_until(end) > Seconds();) {
-    std::erase_if(rows, [&](const Row* one) {
+    std::erase_if(results, [&](const BoundsResult* one) {
       return (!one->has_new_calls && one->status != Status::not_tried) ||
-             !is_open_to_search(climb, *one);
+             !is_open_to_search(table, *one);
     });
-    if (rows.empty() || !scheduler.has_open_invariant) return;
-    hunt_each(scheduler, climb, rows, end, states *= growth_of_round);
+    if (results.empty() || !scheduler.has_open_invariant) return;
+    hunt_each(scheduler, table, results, end, states *= growth_of_round);
   }
 }
 
-std::vector<Row*> likely_rows(Climb& climb) {
-  std::vector<Row*> rows;
-  for (const Rung& rung : climb.ladder.likely) rows.push_back(&climb.row_at(rung));
-  return rows;
+std::vector<BoundsResult*> likely_results(ResultTable& table) {
+  std::vector<BoundsResult*> results;
+  for (const Bounds& bounds : table.plan.likely) results.push_back(&table.result_at(bounds));
+  return results;
 }
 
 // In slow code, heartbeats and writes bring so many local states that a hunt never gets to a second
 // election. Without them it often takes a second.
-void hunt_elections(Scheduler& scheduler, Climb& climb, const Deadline& end) {
-  const auto is_slow = [](const Row& one) {
+void hunt_elections(Scheduler& scheduler, ResultTable& table, const Deadline& end) {
+  const auto is_slow = [](const BoundsResult& one) {
     return one.has_new_calls && static_cast<double>(one.states) < slow_rate * one.seconds;
   };
-  if (climb.ladder.elections_only.empty() || std::ranges::none_of(climb.rows, is_slow)) return;
-  const std::vector<Row*> rows = first_rows(climb);
-  for (std::size_t k = 0; k < rows.size() && scheduler.left_until(end) > Seconds(); ++k) {
-    if (!scheduler.has_open_invariant || !is_open_to_search(climb, *rows[k])) continue;
-    Row narrowed{rows[k]->rung};
-    const double share = std::min(2.0 / static_cast<double>(rows.size() - k), 1.0);
-    (void)search_row(scheduler, climb, narrowed, Method::hunt, scheduler.left_until(end) * share,
-                     states_of_short_hunt, climb.ladder.elections_only);
-    if (narrowed.status == Status::violated) rows[k]->status = Status::violated;
+  if (table.plan.elections_only.empty() || std::ranges::none_of(table.results, is_slow)) return;
+  const std::vector<BoundsResult*> results = first_results(table);
+  for (std::size_t k = 0; k < results.size() && scheduler.left_until(end) > Seconds(); ++k) {
+    if (!scheduler.has_open_invariant || !is_open_to_search(table, *results[k])) continue;
+    BoundsResult narrowed{results[k]->bounds};
+    const double share = std::min(2.0 / static_cast<double>(results.size() - k), 1.0);
+    (void)search_bounds(scheduler, table, narrowed, Method::hunt, scheduler.left_until(end) * share,
+                        states_of_short_hunt, table.plan.elections_only);
+    if (narrowed.status == Status::violated) results[k]->status = Status::violated;
   }
 }
 
-void hunt_likely(Scheduler& scheduler, Climb& climb, const Deadline& end) {
+void hunt_likely(Scheduler& scheduler, ResultTable& table, const Deadline& end) {
   const Deadline own_end = scheduler.within_share(end, share_of_likely_hunts);
-  hunt_elections(scheduler, climb, scheduler.within_share(end, share_of_likely_hunts / 2));
-  hunt_in_rounds(scheduler, climb, likely_rows(climb), own_end);
+  hunt_elections(scheduler, table, scheduler.within_share(end, share_of_likely_hunts / 2));
+  hunt_in_rounds(scheduler, table, likely_results(table), own_end);
 }
 
 // Where a crash is the only fault, the table of rungs has it with each size of cluster.
-void hunt_pairs(Scheduler& scheduler, Climb& climb, const Deadline& end) {
-  const Ladder& ladder = climb.ladder;
+void hunt_pairs(Scheduler& scheduler, ResultTable& table, const Deadline& end) {
+  const BoundsPlan& plan = table.plan;
   std::vector<const Axis*> axes;
-  for (const Axis& axis : ladder.other_axes()) {
+  for (const Axis& axis : plan.other_axes()) {
     if (axis.fault != nullptr) axes.push_back(&axis);
   }
   if (std::ranges::all_of(axes, [](const Axis* one) { return one->fault == &faults::crash; }))
     return;
-  const Rung& base = ladder.likely.front();
-  if (base.place_on(ladder.servers()) < ladder.servers().last_place())
-    axes.push_back(&ladder.servers());
-  const auto hunt = [&](const Rung& rung, Seconds time_max, std::uint64_t states_max) {
-    Row row{rung};
-    if (!scheduler.has_open_invariant || has_proof(climb, rung) || !is_open_to_search(climb, row))
+  const Bounds& base = plan.likely.front();
+  if (base.position_on(plan.servers()) < plan.servers().last_position())
+    axes.push_back(&plan.servers());
+  const auto hunt = [&](const Bounds& bounds, Seconds time_max, std::uint64_t states_max) {
+    BoundsResult result{bounds};
+    if (!scheduler.has_open_invariant || has_proof(table, bounds) ||
+        !is_open_to_search(table, result))
       return PairHunts::Result::needless;
-    const auto attempt = search_row(scheduler, climb, row, Method::hunt, time_max, states_max);
-    if (row.status != Status::violated)
+    const auto attempt =
+        search_bounds(scheduler, table, result, Method::hunt, time_max, states_max);
+    if (result.status != Status::violated)
       return attempt ? PairHunts::result_of(*attempt) : PairHunts::Result::missed;
-    climb.row_at(rung).status = Status::violated;
+    table.result_at(bounds).status = Status::violated;
     return PairHunts::Result::needless;
   };
-  const auto pairs = std::make_shared<PairHunts>(ladder.varied);
-  climb.sections.push_back(pairs);
-  pairs->run(scheduler, ladder, base, axes, end, hunt);
+  const auto pairs = std::make_shared<PairHunts>(plan.varied);
+  table.sections.push_back(pairs);
+  pairs->run(scheduler, plan, base, axes, end, hunt);
 }
 
 // The smallest rungs that have no proof.
-void hunt_longer(Scheduler& scheduler, Climb& climb, const Deadline& end) {
-  std::vector<Row*> open;
-  for (Row& one : climb.rows) {
-    const auto is_inside = [&](const Row* other) { return one.rung.includes(other->rung); };
-    const bool is_open = !has_proof(climb, one.rung) && is_open_to_search(climb, one);
+void hunt_longer(Scheduler& scheduler, ResultTable& table, const Deadline& end) {
+  std::vector<BoundsResult*> open;
+  for (BoundsResult& one : table.results) {
+    const auto is_inside = [&](const BoundsResult* other) {
+      return one.bounds.includes(other->bounds);
+    };
+    const bool is_open = !has_proof(table, one.bounds) && is_open_to_search(table, one);
     if (is_open && std::ranges::none_of(open, is_inside)) open.push_back(&one);
   }
-  hunt_in_rounds(scheduler, climb, open, end);
-  hunt_each(scheduler, climb, open, end, std::nullopt);
+  hunt_in_rounds(scheduler, table, open, end);
+  hunt_each(scheduler, table, open, end, std::nullopt);
 }
 
-class Climbing final : public Strategy {
+class RisingBounds final : public Strategy {
  public:
   [[nodiscard]] std::vector<Phase> phases() override {
-    const auto prove = [this](Scheduler& scheduler, Climb& climb, const Deadline& end) {
-      prove_rungs(scheduler, climb, end, judging_);
+    const auto prove = [this](Scheduler& scheduler, ResultTable& table, const Deadline& end) {
+      prove_bounds(scheduler, table, end, validation_time_);
     };
     return {{end_of_first_hunts, hunt_first},   {end_of_short_hunts, hunt_briefly},
             {end_of_likely_hunts, hunt_likely}, {end_of_proofs, prove},
             {end_of_pairs, hunt_pairs},         {end_of_hunts, hunt_longer}};
   }
 
-  void look_further(Scheduler& scheduler, Climb& climb, const Deadline& end) override {
-    std::vector<Row*> rows = first_rows(climb);
-    for (Row& one : climb.rows) {
-      if (one.status == Status::violated && std::ranges::count(rows, &one) == 0)
-        rows.push_back(&one);
+  void look_further(Scheduler& scheduler, ResultTable& table, const Deadline& end) override {
+    std::vector<BoundsResult*> results = first_results(table);
+    for (BoundsResult& one : table.results) {
+      if (one.status == Status::violated && std::ranges::count(results, &one) == 0)
+        results.push_back(&one);
     }
-    hunt_elections(scheduler, climb, end);
-    hunt_each(scheduler, climb, rows, end, states_of_short_hunt);
+    hunt_elections(scheduler, table, end);
+    hunt_each(scheduler, table, results, end, states_of_short_hunt);
   }
 
-  void finish(Scheduler& scheduler, Climb& climb) override {
-    take_postponed(scheduler, climb);
-    weigh_proofs(climb);
+  void finish(Scheduler& scheduler, ResultTable& table) override {
+    take_postponed(scheduler, table);
+    record_evidence(table);
   }
 
  private:
-  Seconds judging_{};
+  Seconds validation_time_{};
 };
 
 }  // namespace
 
-std::shared_ptr<Strategy> climbing() { return std::make_shared<Climbing>(); }
+std::shared_ptr<Strategy> rising_bounds() { return std::make_shared<RisingBounds>(); }
 
 }  // namespace scrutineer::sweep

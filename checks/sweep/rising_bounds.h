@@ -9,6 +9,6 @@
 
 namespace scrutineer::sweep {
 
-[[nodiscard]] std::shared_ptr<Strategy> climbing();
+[[nodiscard]] std::shared_ptr<Strategy> rising_bounds();
 
 }  // namespace scrutineer::sweep

@@ -30,7 +30,7 @@ std::string final_remarks_text(const CheckOutcome& outcome) {
 
 SweepResult Scheduler::run(const std::vector<Assignments>& variations,
                            const Strategies& strategies) {
-  SCRUTINEER_REQUIRES(!variations.empty() && result_.climbs.empty());
+  SCRUTINEER_REQUIRES(!variations.empty() && result_.tables.empty());
   std::vector<Phase> phases;
   for (const auto& one : strategies) std::ranges::move(one->phases(), std::back_inserter(phases));
   std::ranges::stable_sort(phases, {}, &Phase::end);
@@ -45,14 +45,14 @@ SweepResult Scheduler::run(const std::vector<Assignments>& variations,
     if (state_ == State::stopped && has_finding()) look_further(strategies);
   } catch (const WorkStopped& stopped) {
     if (stopped.loses_finding) lost_finding_ = stopped.text();
-    if (result_.climbs.empty() && !has_finding()) throw;
+    if (result_.tables.empty() && !has_finding()) throw;
   }
-  for (Climb& climb : result_.climbs) {
-    for (const auto& one : strategies) one->finish(*this, climb);
+  for (ResultTable& table : result_.tables) {
+    for (const auto& one : strategies) one->finish(*this, table);
   }
-  for (Climb& climb : result_.climbs) {
-    for (Row& row : climb.rows) {
-      if (row.is_judged()) searches.renew_traces(row.proof->attempt);
+  for (ResultTable& table : result_.tables) {
+    for (BoundsResult& result : table.results) {
+      if (result.is_validated()) searches.renew_traces(result.proof->attempt);
     }
   }
   for (Finding& one : result_.findings) searches.renew_traces(one.attempt);
@@ -64,22 +64,22 @@ SweepResult Scheduler::run(const std::vector<Assignments>& variations,
 void Scheduler::run_phases(const std::vector<Assignments>& variations,
                            const std::vector<Phase>& phases) {
   state_ = State::running;
-  result_.climbs.clear();
-  earned_.clear();
+  result_.tables.clear();
+  proved_tables_.clear();
   for (const Assignments& varied : variations) {
-    if (state_ == State::running) add_climb(varied);
+    if (state_ == State::running) add_table(varied);
   }
-  const auto is_waiting = [](const Climb& one) { return !one.postponed.empty(); };
+  const auto is_waiting = [](const ResultTable& one) { return !one.postponed.empty(); };
   for (const Phase& phase : phases) {
-    const double kept = std::ranges::any_of(result_.climbs, is_waiting) ? share_of_postponed : 0;
+    const double kept = std::ranges::any_of(result_.tables, is_waiting) ? share_of_postponed : 0;
     const Clock::time_point end = Deadline(begin_).later_by(whole_ * (phase.end - kept)).end();
     // Each climb gets an even share of what is left of the phase.
-    auto waiting = std::ssize(result_.climbs);
-    for (Climb& climb : result_.climbs) {
+    auto waiting = std::ssize(result_.tables);
+    for (ResultTable& table : result_.tables) {
       if (state_ != State::running) return;
       const Clock::time_point now = searches.now();
-      last_climb_ = &climb;
-      if (climb.flaw.empty()) phase.run(*this, climb, Deadline(now + (end - now) / waiting));
+      last_table_ = &table;
+      if (table.view_error.empty()) phase.run(*this, table, Deadline(now + (end - now) / waiting));
       --waiting;
     }
   }
@@ -104,7 +104,7 @@ void Scheduler::look_further(const Strategies& strategies) try {
   auto waiting = std::ssize(strategies);
   for (const auto& one : strategies) {
     const Seconds share = left_until(end) / waiting--;
-    one->look_further(*this, *last_climb_, Deadline(searches.now()).later_by(share));
+    one->look_further(*this, *last_table_, Deadline(searches.now()).later_by(share));
   }
   stop();
 } catch (const kit::RuleFault&) {
@@ -114,22 +114,22 @@ void Scheduler::look_further(const Strategies& strategies) try {
 }
 
 // A slip in a view makes every proof worthless, and a search of one state shows it.
-void Scheduler::add_climb(const Assignments& varied) {
-  Climb climb(searches.ladder(varied, raised_));
-  guessed_.insert(guessed_.end(), climb.ladder.guessed.begin(), climb.ladder.guessed.end());
+void Scheduler::add_table(const Assignments& varied) {
+  ResultTable table(searches.plan(varied, raised_));
+  guessed_.insert(guessed_.end(), table.plan.guessed.begin(), table.plan.guessed.end());
   try {
-    const Assignments first = climb.ladder.settings_of(climb.rows.front().rung, searches.target);
+    const Assignments first = table.plan.settings_of(table.results.front().bounds, searches.target);
     std::optional<Attempt> trial;
-    if (climb.ladder.needs_trial) trial = attempt({first, Method::cover, whole_, 1});
+    if (table.plan.needs_trial) trial = attempt({first, Method::cover, whole_, 1});
     if (trial) {
       trial->outcome.stop = StopReason::state_limit;
-      searches.judge(*trial);
-      if (trial->violated() == nullptr) climb.flaw = final_remarks_text(trial->outcome);
+      searches.validate(*trial);
+      if (trial->violated() == nullptr) table.view_error = final_remarks_text(trial->outcome);
     }
   } catch (const Unfit&) {
     // The rung's own search says so.
   }
-  result_.climbs.push_back(std::move(climb));
+  result_.tables.push_back(std::move(table));
 }
 
 // ---- for strategies
@@ -150,37 +150,39 @@ std::optional<Attempt> Scheduler::attempt(SearchRequest request) {
   return std::nullopt;
 }
 
-std::optional<Attempt> Scheduler::search(const Climb& climb, Row& row, SearchRequest request) {
-  SCRUTINEER_REQUIRES(row.status != Status::refused);
+std::optional<Attempt> Scheduler::search(const ResultTable& table, BoundsResult& result,
+                                         SearchRequest request) {
+  SCRUTINEER_REQUIRES(result.status != Status::refused);
   request.settings =
-      with_changes(climb.ladder.settings_of(row.rung, searches.target), request.settings);
+      with_changes(table.plan.settings_of(result.bounds, searches.target), request.settings);
   std::optional<Attempt> done = attempt(std::move(request));
   if (!done) return done;
-  row.seconds += done->outcome.seconds;
-  row.has_new_calls = done->has_new_calls;
-  row.states = std::max(row.states, done->outcome.distinct);
-  row.status = std::max(row.status, Status::hunted);
+  result.seconds += done->outcome.seconds;
+  result.has_new_calls = done->has_new_calls;
+  result.states = std::max(result.states, done->outcome.distinct);
+  result.status = std::max(result.status, Status::hunted);
   return done;
 }
 
-bool Scheduler::judge(Row& row) {
-  if (row.is_judged()) return true;
-  SCRUTINEER_REQUIRES(row.proof.has_value());
+bool Scheduler::validate(BoundsResult& result) {
+  if (result.is_validated()) return true;
+  SCRUTINEER_REQUIRES(result.proof.has_value());
   if (state_ == State::running) {
     const Clock::time_point begin = searches.now();
-    searches.judge(row.proof->attempt);
-    row.seconds += Seconds(searches.now() - begin).count();
-    if (row.proof->attempt.is_exhaustive()) row.proof->stage = Proof::Stage::judged;
+    searches.validate(result.proof->attempt);
+    result.seconds += Seconds(searches.now() - begin).count();
+    if (result.proof->attempt.is_exhaustive()) result.proof->stage = Proof::Stage::validated;
   }
-  if (!row.is_judged()) row.proof.reset();
-  return row.is_judged();
+  if (!result.is_validated()) result.proof.reset();
+  return result.is_validated();
 }
 
-void Scheduler::earn(const Climb& climb) {
-  const bool may_hold = state_ == State::running && !has_finding() && climb.postponed.empty() &&
-                        climb.ladder.blindness.empty();
-  if (may_hold && earned_.insert(&climb).second && earned_.size() == result_.climbs.size())
-    options.on_earned();
+void Scheduler::note_enough_proofs(const ResultTable& table) {
+  const bool may_hold = state_ == State::running && !has_finding() && table.postponed.empty() &&
+                        table.plan.unobservable_reason.empty();
+  if (may_hold && proved_tables_.insert(&table).second &&
+      proved_tables_.size() == result_.tables.size())
+    options.on_enough_proofs();
 }
 
 void Scheduler::add_finding(Finding finding) {
@@ -195,13 +197,13 @@ void Scheduler::close(const std::string& property) { searches.closed.insert(prop
 
 void Scheduler::conclude(std::size_t planned) {
   std::vector<SweepEvidence> evidence(planned);  // a climb that was never begun has none
-  for (std::size_t k = 0; k < result_.climbs.size(); ++k) {
-    Climb& climb = result_.climbs[k];
-    if (!climb.flaw.empty()) {
-      climb.evidence.can_ask = false;
-      climb.reason = climb.flaw;
+  for (std::size_t k = 0; k < result_.tables.size(); ++k) {
+    ResultTable& table = result_.tables[k];
+    if (!table.view_error.empty()) {
+      table.evidence.can_ask = false;
+      table.reason = table.view_error;
     }
-    evidence[k] = climb.evidence;
+    evidence[k] = table.evidence;
   }
   result_.closed = searches.closed;
   result_.is_interrupted = searches.deadline.is_interrupted();
@@ -213,11 +215,11 @@ void Scheduler::conclude(std::size_t planned) {
   }
   if (result_.verdict == Verdict::holds || result_.verdict == Verdict::violated) return;
   result_.reason = "some varied settings were not tried";
-  for (const Climb& climb : result_.climbs) {
-    if (earned_verdict(climb.evidence) != result_.verdict) continue;
-    const Assignments& varied = climb.ladder.varied;
+  for (const ResultTable& table : result_.tables) {
+    if (earned_verdict(table.evidence) != result_.verdict) continue;
+    const Assignments& varied = table.plan.varied;
     result_.reason =
-        (varied.empty() ? "" : fmt::format("with {}, ", text_of(varied))) + climb.reason;
+        (varied.empty() ? "" : fmt::format("with {}, ", text_of(varied))) + table.reason;
     if (result_.verdict == Verdict::expectation_not_met) return;
   }
 }

@@ -24,7 +24,7 @@ struct SweepOptions {
   std::function<void(const Attempt&)> on_violation = [](const Attempt&) {};  // at once
   std::function<void()> on_postponed = [] {};
   std::function<void(const Finding&)> on_finding = [](const Finding&) {};  // when it is refined
-  std::function<void()> on_earned = [] {};  // if the sweep ended now, it would hold
+  std::function<void()> on_enough_proofs = [] {};  // if the sweep ended now, it would hold
 };
 
 /// For one sweep, in one thread. Both arguments must outlive it.
@@ -54,19 +54,20 @@ class Scheduler {
 
   /// Searches the row's rung, and notes the cost. Returns nothing after `stop`, or if the result is
   /// void. The caller decides what a violation or a kit::RuleFault means for the row.
-  [[nodiscard]] std::optional<Attempt> search(const Climb& climb, Row& row, Method method,
-                                              Seconds time_max,
+  [[nodiscard]] std::optional<Attempt> search(const ResultTable& table, BoundsResult& result,
+                                              Method method, Seconds time_max,
                                               std::optional<std::uint64_t> states_max = {}) {
-    return search(climb, row, {{}, method, time_max, states_max});
+    return search(table, result, {{}, method, time_max, states_max});
   }
   /// The same. The settings of the request take the place of the rung's.
-  [[nodiscard]] std::optional<Attempt> search(const Climb& climb, Row& row, SearchRequest request);
+  [[nodiscard]] std::optional<Attempt> search(const ResultTable& table, BoundsResult& result,
+                                              SearchRequest request);
   /// Judges the row's proof, unless it is judged. Returns false, and drops the proof, if the time
   /// is not enough.
-  bool judge(Row& row);
+  bool validate(BoundsResult& result);
 
   /// Says that the proofs of this climb are enough for *holds*.
-  void earn(const Climb& climb);
+  void note_enough_proofs(const ResultTable& table);
   void add_finding(Finding finding);
   /// Whether the phases are over, and the strategies look for other properties that fall.
   [[nodiscard]] bool looks_further() const { return looks_further_; }
@@ -86,15 +87,15 @@ class Scheduler {
   void run_phases(const std::vector<Assignments>& variations, const std::vector<Phase>& phases);
   [[nodiscard]] bool takes_guesses_back();
   void look_further(const Strategies& strategies);
-  void add_climb(const Assignments& varied);
+  void add_table(const Assignments& varied);
   [[nodiscard]] std::optional<Attempt> attempt(SearchRequest request);
   void conclude(std::size_t planned);
 
   const Clock::time_point begin_ = searches.now();
   const Seconds whole_ = searches.deadline.end() - begin_;
   State state_ = State::running;
-  Climb* last_climb_ = nullptr;  // on which a phase has worked
-  std::set<const Climb*> earned_;
+  ResultTable* last_table_ = nullptr;  // on which a phase has worked
+  std::set<const ResultTable*> proved_tables_;
   bool looks_further_ = false;
   Assignments raised_, guessed_;
   int restarts_ = 0;

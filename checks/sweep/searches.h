@@ -49,17 +49,17 @@ class Searches {
   /// Nothing is left after a signal.
   [[nodiscard]] Seconds time_left() const { return deadline.left(now()); }
 
-  [[nodiscard]] virtual Ladder ladder(const Assignments& varied, const Assignments& raised) = 0;
+  [[nodiscard]] virtual BoundsPlan plan(const Assignments& varied, const Assignments& raised) = 0;
   [[nodiscard]] virtual Attempt run(const SearchRequest& request) = 0;
   /// Adds the remarks and the verdict, as `judge_outcome` does.
-  virtual void judge(Attempt& attempt) = 0;
+  virtual void validate(Attempt& attempt) = 0;
 
   /// The fault that takes down a node without a disk in the run of this violation; usually null.
-  [[nodiscard]] virtual const Fault* fault_that_erases(const Attempt& violation) const = 0;
+  [[nodiscard]] virtual const Fault* state_erasing_fault(const Attempt& violation) const = 0;
   /// For both, see `refining.h`.
   [[nodiscard]] virtual LeastBounds least_bounds_of(const Attempt& violation) const = 0;
-  [[nodiscard]] virtual Finding refined(Attempt violation, const Ladder& ladder, const Rung& rung,
-                                        Seconds patience) = 0;
+  [[nodiscard]] virtual Finding refined(Attempt violation, const BoundsPlan& plan,
+                                        const Bounds& bounds, Seconds time_per_search) = 0;
   /// Takes its traces again, if later searches may have numbered the states otherwise.
   virtual void renew_traces(Attempt& attempt) const = 0;
 

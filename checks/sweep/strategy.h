@@ -13,14 +13,14 @@
 namespace scrutineer::sweep {
 
 class Scheduler;
-struct Climb;
+struct ResultTable;
 
 /// The phases of all strategies run in the order of their ends.
 struct Phase {
   /// It ends at this share of the whole time, and leaves what it does not need to the next phase.
   double end;
   /// Works on one climb until the deadline, which `Scheduler::left_until` reads.
-  std::function<void(Scheduler&, Climb&, const Deadline&)> run;
+  std::function<void(Scheduler&, ResultTable&, const Deadline&)> run;
 };
 
 /// Each sweep makes its own strategies.
@@ -30,10 +30,11 @@ class Strategy {
 
   [[nodiscard]] virtual std::vector<Phase> phases() = 0;
   /// A finding has ended the phases. This has a moment to see which other properties fall.
-  virtual void look_further(Scheduler& /*scheduler*/, Climb& /*climb*/, const Deadline& /*end*/) {}
+  virtual void look_further(Scheduler& /*scheduler*/, ResultTable& /*table*/,
+                            const Deadline& /*end*/) {}
   /// Follows the last phase, however the sweep has ended. By then a strategy that proves anything
   /// has to have set the climb's `evidence`, `reason` and `doubts`.
-  virtual void finish(Scheduler& /*scheduler*/, Climb& /*climb*/) {}
+  virtual void finish(Scheduler& /*scheduler*/, ResultTable& /*table*/) {}
 };
 
 using Strategies = std::vector<std::shared_ptr<Strategy>>;

@@ -11,12 +11,13 @@ namespace scrutineer::sweep {
 namespace {
 
 // A number has too many values, so it gets its neighbours.
-std::vector<int> values_to_try(const Setting& row, int usual) {
+std::vector<int> values_to_try(const Setting& setting, int usual) {
   constexpr int few = 4;
   std::vector<int> values = {usual};
-  const bool has_few = row.type != SettingType::integer || row.max - row.min < few;
-  const int last = has_few || usual >= row.max ? row.max : usual + 1;
-  for (int value = has_few ? row.min : std::max(usual - 1, row.min); value <= last; ++value) {
+  const bool has_few = setting.type != SettingType::integer || setting.max - setting.min < few;
+  const int last = has_few || usual >= setting.max ? setting.max : usual + 1;
+  for (int value = has_few ? setting.min : std::max(usual - 1, setting.min); value <= last;
+       ++value) {
     if (value != usual) values.push_back(value);
   }
   return values;
@@ -45,14 +46,14 @@ std::vector<Assignments> variations(const Settings& settings,
   constexpr std::size_t variations_max = 64;
   std::vector<Assignments> all = {{}};
   for (const std::string& key : keys) {
-    const Setting& row = setting_named(settings.table(), key);
-    if (row.type == SettingType::text) {
+    const Setting& setting = setting_named(settings.table(), key);
+    if (setting.type == SettingType::text) {
       throw SettingError(key, fmt::format("{} is a text, so its values cannot be listed", key));
     }
     std::vector<Assignments> longer;
     for (const Assignments& known : all) {
-      for (const int value : values_to_try(row, settings.get(row))) {
-        longer.emplace_back(known).emplace_back(key, value_text(row, value));
+      for (const int value : values_to_try(setting, settings.get(setting))) {
+        longer.emplace_back(known).emplace_back(key, value_text(setting, value));
       }
     }
     all = std::move(longer);

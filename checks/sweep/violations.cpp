@@ -22,43 +22,44 @@ bool panics_at_start(const Attempt& attempt) {
 }
 
 // Code may be written for one size of cluster.
-void refuse_servers(Climb& climb, int servers, const std::string& why) {
-  for (Row& one : climb.rows) {
-    if (climb.ladder.servers_of(one.rung) != servers || one.status == Status::violated) continue;
+void refuse_servers(ResultTable& table, int servers, const std::string& why) {
+  for (BoundsResult& one : table.results) {
+    if (table.plan.servers_of(one.bounds) != servers || one.status == Status::violated) continue;
     one.refuse({fmt::format("{} servers", servers), why});
   }
 }
 
 // Returns nothing if the rules are unfit for the row.
-std::optional<Attempt> search_if_fit(Scheduler& scheduler, Climb& climb, Row& row,
+std::optional<Attempt> search_if_fit(Scheduler& scheduler, ResultTable& table, BoundsResult& result,
                                      const SearchRequest& request) {
-  const int servers = climb.ladder.servers_of(row.rung);
-  const bool is_usual_size = servers == climb.ladder.servers_of(climb.rows.front().rung);
+  const int servers = table.plan.servers_of(result.bounds);
+  const bool is_usual_size = servers == table.plan.servers_of(table.results.front().bounds);
   try {
-    std::optional<Attempt> attempt = scheduler.search(climb, row, request);
+    std::optional<Attempt> attempt = scheduler.search(table, result, request);
     if (is_usual_size || !attempt || !panics_at_start(*attempt)) return attempt;
-    refuse_servers(climb, servers, "a node panics as it starts");
+    refuse_servers(table, servers, "a node panics as it starts");
   } catch (const Unfit& fault) {
     if (!is_usual_size) {
-      refuse_servers(climb, servers, fault.what());
-    } else if (row.status != Status::violated) {
-      row.refuse({"some bounds", fault.what()});
+      refuse_servers(table, servers, fault.what());
+    } else if (result.status != Status::violated) {
+      result.refuse({"some bounds", fault.what()});
     }
   } catch (const kit::RuleFault& fault) {
     if (is_usual_size) throw;
-    refuse_servers(climb, servers, fault.what());
+    refuse_servers(table, servers, fault.what());
   }
   return std::nullopt;
 }
 
 // Any restart lowers the term of a node without a disk. Two leaders show what that does.
-Attempt with_harm(Scheduler& scheduler, Attempt found) try {
+Attempt with_worst_violation(Scheduler& scheduler, Attempt found) try {
   Searches& searches = scheduler.searches;
-  if (found.violated()->stops_search || searches.fault_that_erases(found) == nullptr) return found;
+  if (found.violated()->stops_search || searches.state_erasing_fault(found) == nullptr)
+    return found;
   for (const CheckedProperty& other : found.outcome.properties) {
-    const bool is_harm = other.stops_search && other.kind == PropertyKind::invariant &&
-                         !is_panic(found, other) && !searches.closed.contains(other.name);
-    if (!is_harm) continue;
+    const bool is_worse = other.stops_search && other.kind == PropertyKind::invariant &&
+                          !is_panic(found, other) && !searches.closed.contains(other.name);
+    if (!is_worse) continue;
     Attempt worse = searches.run({.settings = found.settings,
                                   .method = Method::cover,
                                   .time_max = scheduler.share_of_whole(share_of_harm),
@@ -70,7 +71,8 @@ Attempt with_harm(Scheduler& scheduler, Attempt found) try {
   return found;
 }
 
-void take_finding(Scheduler& scheduler, const Climb& climb, const Rung& rung, Attempt attempt) {
+void take_finding(Scheduler& scheduler, const ResultTable& table, const Bounds& bounds,
+                  Attempt attempt) {
   Searches& searches = scheduler.searches;
   scheduler.close(attempt.violated()->name);
   const auto is_open = [&](const CheckedProperty& one) {
@@ -82,54 +84,57 @@ void take_finding(Scheduler& scheduler, const Climb& climb, const Rung& rung, At
   }
   if (scheduler.looks_further())
     return scheduler.add_finding(Finding::of(std::move(attempt), false));
-  scheduler.add_finding(searches.refined(std::move(attempt), climb.ladder, rung,
+  scheduler.add_finding(searches.refined(std::move(attempt), table.plan, bounds,
                                          scheduler.share_of_whole(share_of_refining)));
   if (!scheduler.options.continues || !scheduler.has_open_invariant) scheduler.stop();
 }
 
 }  // namespace
 
-bool take_violation(Scheduler& scheduler, Climb& climb, const Rung& rung, Attempt attempt) {
+bool take_violation(Scheduler& scheduler, ResultTable& table, const Bounds& bounds,
+                    Attempt attempt) {
   const bool is_first = !scheduler.looks_further();
-  Attempt violation = is_first ? with_harm(scheduler, std::move(attempt)) : std::move(attempt);
-  const Fault* const fault = scheduler.searches.fault_that_erases(violation);
-  if (fault != nullptr && climb.ladder.axis_of(*fault) != nullptr) {
-    if (climb.postponed.empty() && is_first) scheduler.options.on_postponed();
-    climb.postponed.push_back({std::move(violation), rung, fault});
+  Attempt violation =
+      is_first ? with_worst_violation(scheduler, std::move(attempt)) : std::move(attempt);
+  const Fault* const fault = scheduler.searches.state_erasing_fault(violation);
+  if (fault != nullptr && table.plan.axis_of(*fault) != nullptr) {
+    if (table.postponed.empty() && is_first) scheduler.options.on_postponed();
+    table.postponed.push_back({std::move(violation), bounds, fault});
     return false;
   }
   if (is_first) scheduler.options.on_violation(violation);
-  take_finding(scheduler, climb, rung, std::move(violation));
+  take_finding(scheduler, table, bounds, std::move(violation));
   return true;
 }
 
-std::optional<Attempt> search_row(Scheduler& scheduler, Climb& climb, Row& row, Method method,
-                                  Seconds time_max, std::optional<std::uint64_t> states_max,
-                                  const Assignments& changes) {
+std::optional<Attempt> search_bounds(Scheduler& scheduler, ResultTable& table, BoundsResult& result,
+                                     Method method, Seconds time_max,
+                                     std::optional<std::uint64_t> states_max,
+                                     const Assignments& changes) {
   const Deadline end = Deadline(scheduler.searches.now()).later_by(time_max);
   do {
     if (scheduler.looks_further()) time_max = scheduler.left_until(end);
-    auto attempt = search_if_fit(scheduler, climb, row, {changes, method, time_max, states_max});
+    auto attempt = search_if_fit(scheduler, table, result, {changes, method, time_max, states_max});
     if (!attempt || attempt->violated() == nullptr) return attempt;
-    row.status = Status::violated;
-    if (!take_violation(scheduler, climb, row.rung, *std::move(attempt))) return std::nullopt;
+    result.status = Status::violated;
+    if (!take_violation(scheduler, table, result.bounds, *std::move(attempt))) return std::nullopt;
   } while (scheduler.time_left() > Seconds() && scheduler.has_open_invariant);
   return std::nullopt;
 }
 
-bool is_open_to_search(const Climb& climb, const Row& row) {
+bool is_open_to_search(const ResultTable& table, const BoundsResult& result) {
   const auto bars = [&](const Postponed& one) {
-    return row.rung.raises(*climb.ladder.axis_of(*one.fault));
+    return result.bounds.raises(*table.plan.axis_of(*one.fault));
   };
-  return row.status != Status::refused && std::ranges::none_of(climb.postponed, bars);
+  return result.status != Status::refused && std::ranges::none_of(table.postponed, bars);
 }
 
-void take_postponed(Scheduler& scheduler, Climb& climb) {
-  for (Postponed& one : climb.postponed) {
+void take_postponed(Scheduler& scheduler, ResultTable& table) {
+  for (Postponed& one : table.postponed) {
     if (scheduler.has_finding() && !scheduler.options.continues) return;
     if (scheduler.searches.closed.contains(one.attempt.violated()->name)) continue;
     scheduler.searches.renew_traces(one.attempt);
-    take_finding(scheduler, climb, one.rung, one.attempt);
+    take_finding(scheduler, table, one.bounds, one.attempt);
   }
 }
 

@@ -12,18 +12,20 @@ namespace scrutineer::sweep {
 /// Returns a search without a violation. A violation becomes a finding; if the sweep continues, the
 /// search runs again without that property. Returns nothing if the row is refused, the violation is
 /// postponed, or the sweep ends.
-[[nodiscard]] std::optional<Attempt> search_row(Scheduler& scheduler, Climb& climb, Row& row,
-                                                Method method, Seconds time_max,
-                                                std::optional<std::uint64_t> states_max = {},
-                                                const Assignments& changes = {});
+[[nodiscard]] std::optional<Attempt> search_bounds(Scheduler& scheduler, ResultTable& table,
+                                                   BoundsResult& result, Method method,
+                                                   Seconds time_max,
+                                                   std::optional<std::uint64_t> states_max = {},
+                                                   const Assignments& changes = {});
 
 /// Makes a finding of the violation, or postpones it. Returns whether it is a finding.
-bool take_violation(Scheduler& scheduler, Climb& climb, const Rung& rung, Attempt attempt);
+bool take_violation(Scheduler& scheduler, ResultTable& table, const Bounds& bounds,
+                    Attempt attempt);
 
 /// False if the rules are unfit for the row, or if it has the fault of a postponed violation.
-[[nodiscard]] bool is_open_to_search(const Climb& climb, const Row& row);
+[[nodiscard]] bool is_open_to_search(const ResultTable& table, const BoundsResult& result);
 
 /// Makes findings of the postponed violations, unless the sweep has ended with a plainer one.
-void take_postponed(Scheduler& scheduler, Climb& climb);
+void take_postponed(Scheduler& scheduler, ResultTable& table);
 
 }  // namespace scrutineer::sweep

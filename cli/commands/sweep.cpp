@@ -94,14 +94,14 @@ class SweepCommand final : public Command {
     begun_ += unlimited_build_time();
     invocation_ = invocation_of(check);
     is_brief_ = check.protocol->runs_code() && !view_.is_full;
-    tells_findings_last_ = is_brief_ && sweep::offer_of(check).finds_margins();
+    reports_findings_last_ = is_brief_ && sweep::offer_of(check).finds_margins();
     const SignalWatch signals;
     const sweep::SweepResult result = sweep_all(target, check, signals, streams);
-    if (!result.climbs.empty() && !result.climbs[0].ladder.raised.empty()) {
-      invocation_ = invocation_of(usual_check(result.climbs[0].ladder.raised, streams));
+    if (!result.tables.empty() && !result.tables[0].plan.raised.empty()) {
+      invocation_ = invocation_of(usual_check(result.tables[0].plan.raised, streams));
     }
     std::erase_if(invocation_.not_varied, [&](const auto& one) {
-      return !result.climbs.empty() && result.climbs[0].ladder.axis_of(one.first) != nullptr;
+      return !result.tables.empty() && result.tables[0].plan.axis_of(one.first) != nullptr;
     });
     write_results(result, check, streams);
     if (signals.signal_number() != 0) return exit_signal_base + signals.signal_number();
@@ -199,10 +199,10 @@ class SweepCommand final : public Command {
     all.settings = check.settings.table();
     const sweep::Offer* const offer = check.protocol->sweep_offer();
     if (offer == nullptr) return all;
-    for (const Setting& row : offer->own_settings()) {
-      if (std::ranges::count(varied_, row.key) > 0) continue;
-      if (row.is_optional && check.settings[row.key] == row.usual) continue;
-      all.not_varied.emplace_back(row.key, value_text(row, check.settings[row.key]));
+    for (const Setting& setting : offer->own_settings()) {
+      if (std::ranges::count(varied_, setting.key) > 0) continue;
+      if (setting.is_optional && check.settings[setting.key] == setting.usual) continue;
+      all.not_varied.emplace_back(setting.key, value_text(setting, check.settings[setting.key]));
     }
     all.assumptions = offer->assumptions(check);
     return all;
@@ -211,39 +211,39 @@ class SweepCommand final : public Command {
   // ---- the sweep
 
   // With something for programs on standard output, the report for people goes beside it.
-  [[nodiscard]] bool is_beside() const {
+  [[nodiscard]] bool reports_to_stderr() const {
     return json_ == "-" || trace_ == "-" || suite_file_ == "-" || is_view_printed(view_);
   }
 
   [[nodiscard]] Terminal terminal(const Streams& streams) const {
-    return is_beside() ? file_beside(streams.out_terminal) : streams.out_terminal;
+    return reports_to_stderr() ? file_beside(streams.out_terminal) : streams.out_terminal;
   }
   [[nodiscard]] RenderOptions view_of(const Check& check, const Streams& streams) const {
     return render_options(view_, terminal(streams), check.protocol->lanes(check.settings));
   }
   [[nodiscard]] std::ostream& out(const Streams& streams) const {
-    return is_beside() ? streams.err : streams.out;
+    return reports_to_stderr() ? streams.err : streams.out;
   }
 
-  void tell(const std::string& text, const Check& check, const Streams& streams) const {
+  void report(const std::string& text, const Check& check, const Streams& streams) const {
     const RenderOptions view = view_of(check, streams);
     out(streams) << fitted(text, view.columns, view.use_color, terminal(streams).is_terminal)
                  << std::flush;
   }
 
-  void tell(const sweep::Finding& finding, const Streams& streams) const {
+  void report(const sweep::Finding& finding, const Streams& streams) const {
     const Check& check = finding.attempt.check;
     const RenderOptions view = view_of(check, streams);
     if (is_brief_) {
-      tell((finding.needs.empty() ? "" : needs_text(finding)) +
-               "see also     show --full; replay --debug" +
-               (gate_file_.empty() ? "; sweep --add-to-suite FILE\n" : "\n"),
-           check, streams);
+      report((finding.needs.empty() ? "" : needs_text(finding)) +
+                 "see also     show --full; replay --debug" +
+                 (gate_file_.empty() ? "; sweep --add-to-suite FILE\n" : "\n"),
+             check, streams);
     }
     if (!is_view_printed(view_))
       out(streams) << "\n" << text_of_trace(story_of(check, finding.property()), view);
-    if (is_brief_) return tell("\n", check, streams);
-    tell("\n" + needs_text(finding), check, streams);
+    if (is_brief_) return report("\n", check, streams);
+    report("\n" + needs_text(finding), check, streams);
     out(streams) << command_text("repeat       ", command_for(finding, invocation_), view.columns)
                  << std::endl;
   }
@@ -275,7 +275,7 @@ class SweepCommand final : public Command {
   void listen(ProgressLine& progress, const Check& check, const Streams& streams) {
     const auto say = [&, this](const std::string& line) {
       progress.clear();
-      tell(printable(line) + "\n", check, streams);
+      report(printable(line) + "\n", check, streams);
     };
     const auto found = [say](const CheckedProperty& one, std::string_view sought) {
       say(fmt::format("found        {} is violated in {}; looking for {}", one.name,
@@ -290,11 +290,11 @@ class SweepCommand final : public Command {
           "restart first");
     };
     options_.on_finding = [&, this, found](const sweep::Finding& one) {
-      if (tells_findings_last_) return found(one.property(), "the margins (Ctrl-C skips them)");
+      if (reports_findings_last_) return found(one.property(), "the margins (Ctrl-C skips them)");
       progress.clear();
-      tell(one, streams);
+      report(one, streams);
     };
-    options_.on_earned = [say] {
+    options_.on_enough_proofs = [say] {
       say("so far       it holds; Ctrl-C skips larger bounds and prints the verdict");
     };
   }
@@ -318,7 +318,8 @@ class SweepCommand final : public Command {
     const auto variations = sweep::variations(check.settings, varied_);
     const std::string about = check.protocol->without_promise(check.description);
     if (!is_quiet_) {
-      tell(printable(check.variant + (about.empty() ? "" : ": ") + about) + "\n\n", check, streams);
+      report(printable(check.variant + (about.empty() ? "" : ": ") + about) + "\n\n", check,
+             streams);
     }
     sweep::RealSearches searches(target, check_options_, begun_ + *limits_.time_max, show);
     sweep::Strategies strategies = sweep::offer_of(check).strategies();
@@ -334,15 +335,15 @@ class SweepCommand final : public Command {
 
   void write_report(const sweep::SweepResult& result, const Check& check,
                     const Streams& streams) const {
-    if (is_quiet_) return tell(verdict_text(result), check, streams);
+    if (is_quiet_) return report(verdict_text(result), check, streams);
     std::string text = (is_brief_ ? sweep::summary_text : sweep::table_text)(result, invocation_);
     if (!suite_file_.empty() && obstacle_to_gate(result).empty())
       text += gate_text(gate_runs(result), suite_file_);
-    tell(text, check, streams);
+    report(text, check, streams);
     for (const sweep::Finding& one : result.findings) {
-      if (tells_findings_last_) tell(one, streams);
+      if (reports_findings_last_) report(one, streams);
     }
-    tell(verdict_text(result), check, streams);
+    report(verdict_text(result), check, streams);
   }
 
   void write_results(const sweep::SweepResult& result, const Check& check, const Streams& streams) {
@@ -365,13 +366,13 @@ class SweepCommand final : public Command {
     if (!suite_file_.empty() && (first == nullptr || suite_file_ != gate_file_))
       write_suite(result, streams);
     write_coverage(coverage_, coverage_of(result), streams);
-    SuiteReport report = suite_report_of(result, check);
-    report.suite.file = is_file_name(target_.name) ? target_.name : "sweep";
-    report.anchor = file_of_target(check);
-    report.repository =
-        repository_around(report.anchor->empty() ? report.suite.file : *report.anchor);
-    report.seconds = sweep::Seconds(sweep::Clock::now() - begun_).count();
-    write_outputs(outputs_, report, {}, streams);
+    SuiteReport suite_report = suite_report_of(result, check);
+    suite_report.suite.file = is_file_name(target_.name) ? target_.name : "sweep";
+    suite_report.anchor = file_of_target(check);
+    suite_report.repository = repository_around(
+        suite_report.anchor->empty() ? suite_report.suite.file : *suite_report.anchor);
+    suite_report.seconds = sweep::Seconds(sweep::Clock::now() - begun_).count();
+    write_outputs(outputs_, suite_report, {}, streams);
   }
 
   // The settings file, the protocol file, the script or the adapter; empty if there is none.
@@ -397,7 +398,7 @@ class SweepCommand final : public Command {
     const std::string settings_file = has_ending(target_.name, ".toml") ? target_.name : "";
     for (const sweep::Finding& one : result.findings) {
       const std::string done = add_to_gate(gate_file_, one, settings_file);
-      if (!is_quiet_) tell("gate         " + printable(done) + "\n", check, streams);
+      if (!is_quiet_) report("gate         " + printable(done) + "\n", check, streams);
     }
   }
 
@@ -436,9 +437,9 @@ class SweepCommand final : public Command {
   std::uint64_t seed_ = usual_seed;
   bool lacks_recovery_ = false;
   bool is_quiet_ = false;
-  bool is_brief_ = false;             // the report ends on the user's code
-  bool tells_findings_last_ = false;  // or the margins would push them off the screen
-  bool is_saved_ = false;             // as the last finding
+  bool is_brief_ = false;               // the report ends on the user's code
+  bool reports_findings_last_ = false;  // or the margins would push them off the screen
+  bool is_saved_ = false;               // as the last finding
   CheckOptions check_options_;
   sweep::SweepOptions options_;
   sweep::Invocation invocation_;

@@ -28,19 +28,19 @@ class ProgramNodes final : public recovery::Nodes {
     return program_.environment() != Environment{};
   }
 
-  [[nodiscard]] recovery::Standing standing(const recovery::Stage&,
+  [[nodiscard]] recovery::NodeStatus status(const recovery::Stage&,
                                             kit::Value node) const override {
-    if (const recovery::Standing* const known = standings_.find(node)) return *known;
+    if (const recovery::NodeStatus* const known = statuses_.find(node)) return *known;
     const Answer* const answer = rules_->answer_in(node);
-    const recovery::Standing made =
-        answer == nullptr ? recovery::Standing() : standing_of(*answer, *rules_);
-    standings_.with(node, [&](auto& map) { map.emplace(node, made); });
+    const recovery::NodeStatus made =
+        answer == nullptr ? recovery::NodeStatus() : status_of(*answer, *rules_);
+    statuses_.with(node, [&](auto& map) { map.emplace(node, made); });
     return made;
   }
 
   // Both rules have the same values.
-  [[nodiscard]] kit::World in_calm(const kit::World& walked_state) const override {
-    return walked_state;
+  [[nodiscard]] kit::World to_fault_free(const kit::World& state_with_faults) const override {
+    return state_with_faults;
   }
 
   // ---- inputs
@@ -72,14 +72,14 @@ class ProgramNodes final : public recovery::Nodes {
     return meaning.step == Step::reply ? phase == Phase::answered : phase != Phase::none;
   }
 
-  [[nodiscard]] std::vector<kit::Action> other_ways(const kit::Action& step,
-                                                    kit::StepVariant step_variant) const override {
-    const kit::ActionKinds& kinds = walked.machine.kinds();
+  [[nodiscard]] std::vector<kit::Action> variants_of(const kit::Action& step,
+                                                     kit::StepVariant step_variant) const override {
+    const kit::ActionKinds& kinds = with_faults.machine.kinds();
     if (kinds.is_delivery(step.kind) || step.server == no_server)
-      return Nodes::other_ways(step, step_variant);
+      return Nodes::variants_of(step, step_variant);
     const Meaning usual = step.kind == kinds.restart ? Meaning{Step::restart} : meaning_of(step);
     std::vector<kit::Action> all;
-    for (const kit::Action& input : walked.inputs[at(step.server)]) {
+    for (const kit::Action& input : with_faults.inputs[at(step.server)]) {
       const Meaning& other = meaning_of(input);
       const bool is_same =
           other.step == usual.step && other.name == usual.name && other.slot == usual.slot;
@@ -94,9 +94,10 @@ class ProgramNodes final : public recovery::Nodes {
   // ---- doubts
 
   // A panic is for `no_panic` to report.
-  [[nodiscard]] bool is_faithful(const kit::World& before, const kit::Action& step) const override {
+  [[nodiscard]] bool is_realistic(const kit::World& before,
+                                  const kit::Action& step) const override {
     Run run;
-    for (const auto& [i, event] : walked.machine.events_of(before, step)) {
+    for (const auto& [i, event] : with_faults.machine.events_of(before, step)) {
       rules_->add_exchanges(1, i, before.node[at(i)], event, run);
     }
     return std::ranges::none_of(
@@ -105,7 +106,8 @@ class ProgramNodes final : public recovery::Nodes {
 
   [[nodiscard]] std::string bound_against(const kit::World&,
                                           const kit::Action& step) const override {
-    const bool is_tick = step.server == no_server && !calm.machine.kinds().is_delivery(step.kind);
+    const bool is_tick =
+        step.server == no_server && !fault_free.machine.kinds().is_delivery(step.kind);
     return is_tick ? "a call or a timer that holds up the clock" : "";
   }
   [[nodiscard]] bool are_stale() const override { return program_.lacks_words(settings.values); }
@@ -138,12 +140,12 @@ class ProgramNodes final : public recovery::Nodes {
 
  private:
   [[nodiscard]] const Meaning& meaning_of(const kit::Action& input) const {
-    return rules_->meaning_of(walked.machine.kinds().input_of(input.kind));
+    return rules_->meaning_of(with_faults.machine.kinds().input_of(input.kind));
   }
 
   CheckedProgram& program_;
   std::shared_ptr<const Rules> rules_, unbounded_;
-  Shards<recovery::Standing> standings_;  // by the value of a node
+  Shards<recovery::NodeStatus> statuses_;  // by the value of a node
 };
 
 }  // namespace

@@ -64,22 +64,23 @@ std::string view_text(const Answer& answer) {
 }
 
 // A body goes back to the program as the program has written it.
-std::vector<Reaction::Letter> letters_in(const nlohmann::json& answer, const std::string& line) {
-  std::vector<Reaction::Letter> letters;
-  if (!answer.contains("send")) return letters;
+std::vector<Reaction::Message> messages_sent_in(const nlohmann::json& answer,
+                                                const std::string& line) {
+  std::vector<Reaction::Message> messages;
+  if (!answer.contains("send")) return messages;
   std::vector<std::string> bodies = bodies_and_disks_in(line);
   const bool are_all_bodies = bodies.size() == answer["send"].size();
   for (const nlohmann::json& one : answer["send"]) {
-    letters.push_back(
+    messages.push_back(
         {server_named(one["dest"].get<std::string>()),
-         are_all_bodies ? std::move(bodies[letters.size()]) : text_of_json(one["body"])});
+         are_all_bodies ? std::move(bodies[messages.size()]) : text_of_json(one["body"])});
   }
-  return letters;
+  return messages;
 }
 
 }  // namespace
 
-recovery::Standing standing_of(const Answer& answer, const Rules& rules) {
+recovery::NodeStatus status_of(const Answer& answer, const Rules& rules) {
   const std::vector<LogEntry>& log = log_of(answer.log);
   return {recovery::role_of(answer.role, rules.words().leads(answer.role)),
           answer.term,
@@ -94,7 +95,7 @@ std::string refusal_of(ServerId peer) { return fmt::format("(refuse n{})", peer)
 TimedNode::TimedNode(const CheckedProgram& program, const Rules& rules, const Transition& history)
     : pool_(program.pool()),
       rules_(rules),
-      tells_waits_(program.reports_waits()),
+      reports_waits_(program.reports_waits()),
       process_(pool_.take(rules.program().hello)) {
   for (const Request& one : requests_of(&history)) replays_ += one.line(true) + '\n';
 }
@@ -123,12 +124,12 @@ Reaction TimedNode::take(const Stimulus& stimulus) {
                 printable(beginning_of(answer.panic->substr(0, answer.panic->find('\n')), 300))};
   }
   for (const std::string* why : {&answer.fault, &answer.bound, &answer.exit}) {
-    if (!why->empty()) return {.doubt = printable(*why)};
+    if (!why->empty()) return {.inconclusive_reason = printable(*why)};
   }
   const nlohmann::json all = object_in(line);
-  return {.standing = standing_of(answer, rules_),
+  return {.status = status_of(answer, rules_),
           .view = view_text(answer),
-          .sent = letters_in(all, line),
+          .sent = messages_sent_in(all, line),
           .takes_write = answer.inputs.contains("write"),
           .next = time_in(all, "next"),
           .longest = time_in(all, "longest").value_or(Time()),
@@ -136,7 +137,7 @@ Reaction TimedNode::take(const Stimulus& stimulus) {
 }
 
 std::vector<std::string> TimedNode::waits() {
-  if (!tells_waits_) return {};
+  if (!reports_waits_) return {};
   return lines_in(object_in(ask(R"({"type":"waits"})")), "waits");
 }
 

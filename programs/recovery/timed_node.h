@@ -11,7 +11,7 @@
 
 namespace scrutineer::node {
 
-[[nodiscard]] recovery::Standing standing_of(const Answer& answer, const Rules& rules);
+[[nodiscard]] recovery::NodeStatus status_of(const Answer& answer, const Rules& rules);
 /// The name of the input by which the open calls to a peer fail: "(refuse n2)".
 [[nodiscard]] std::string refusal_of(ServerId peer);
 
@@ -33,7 +33,7 @@ class TimedNode final : public recovery::RealNode {
 
   ProcessPool& pool_;
   const Rules& rules_;
-  const bool tells_waits_;
+  const bool reports_waits_;
   std::unique_ptr<Process> process_;  // null once it has ended, or while it owes an answer
   std::string replays_;               // that go with the first request
 };

@@ -24,18 +24,18 @@ Deadline Estimates::within(sweep::Seconds time) const {
 // ---- one rung
 
 // A setting such as `leave_out` makes another subject, so each check has to ask its own offer.
-void Estimates::play(const Check& check, const sweep::Rung& rung, const Deadline& end) {
+void Estimates::simulate(const Check& check, const sweep::Bounds& bounds, const Deadline& end) {
   Check open = check;
   std::erase_if(open.properties.names, [&](std::string_view name) {
     return scheduler_.searches.closed.contains(std::string(name));
   });
   const sweep::Offer::Runs runs = sweep::offer_of(check).take_runs(open, end);
-  Tried& tried = tried_.at(rung);
-  tried.fallen = runs.violated;
-  if (!tried.fallen.empty()) tried.least = ladder_.lowered(rung, runs.least);
+  Tried& tried = tried_.at(bounds);
+  tried.violated = runs.violated;
+  if (!tried.violated.empty()) tried.least = plan_.lowered(bounds, runs.least);
   if (runs.clean > tried.clean_runs) tried.clean_check = check;
   tried.clean_runs = std::max(tried.clean_runs, runs.clean);
-  tried.is_telling |= runs.are_telling;
+  tried.is_meaningful |= runs.are_meaningful;
 }
 
 // Long delays may need a longer memory than the proofs do, which would only make those dearer.
@@ -43,27 +43,27 @@ bool Estimates::raises_settings(const Check& check) {
   sweep::Assignments asked = sweep::offer_of(check).asked_settings(check);
   std::erase_if(asked, [&](const auto& one) {
     return scheduler_.searches.target.fixed.contains(one.first) ||
-           sweep::has_key(ladder_.varied, one.first);
+           sweep::has_key(plan_.varied, one.first);
   });
   raised_ = sweep::with_changes(std::move(raised_), asked);
   return !asked.empty();
 }
 
 // What the rules refuse here is left to the exhaustive searches, which report it.
-Estimates::Result Estimates::probe(const sweep::Rung& rung, int runs, const Deadline& end) {
+Estimates::Result Estimates::probe(const sweep::Bounds& bounds, int runs, const Deadline& end) {
   const sweep::Target& target = scheduler_.searches.target;
-  Tried& tried = tried_[rung];
+  Tried& tried = tried_[bounds];
   const auto is_open = [&] {
-    return tried.fallen.empty() && !tried.is_refused && tried.clean_runs < runs;
+    return tried.violated.empty() && !tried.is_refused && tried.clean_runs < runs;
   };
   for (bool may_try = true; may_try && is_open() && !end.is_reached();) {
     may_try = false;
-    tried.settings = sweep::with_changes(ladder_.settings_of(rung, target), raised_);
+    tried.settings = sweep::with_changes(plan_.settings_of(bounds, target), raised_);
     tried.settings.emplace_back(directed_runs_key, std::to_string(runs));
     offer_.limit_preparation(end);
     std::optional<Check> check;
     try {
-      play(check.emplace(target.check_with(tried.settings)), rung, end);
+      simulate(check.emplace(target.check_with(tried.settings)), bounds, end);
     } catch (const kit::RuleFault&) {
       may_try = check && raises_settings(*check);
       tried.is_refused = !may_try;
@@ -72,51 +72,52 @@ Estimates::Result Estimates::probe(const sweep::Rung& rung, int runs, const Dead
     }
   }
   // The command of a finding, and the gate that keeps it, should have the bounds that it needs.
-  if (tried.least && *tried.least != rung) probe(*tried.least, runs, end);
-  if (falls_within(rung)) return Result::fallen;
-  return tried.is_refused ? Result::refused : is_open() ? Result::late : Result::clean;
+  if (tried.least && *tried.least != bounds) probe(*tried.least, runs, end);
+  if (is_violated_within(bounds)) return Result::violated;
+  return tried.is_refused ? Result::refused : is_open() ? Result::out_of_time : Result::clean;
 }
 
 // ---- one bound
 
 // The least place above the base that has fallen or was refused; else the one after the last.
-std::size_t Estimates::first_obstacle(const sweep::Rung& base, const sweep::Axis& axis) const {
-  std::size_t place = base.place_on(axis) + 1;
-  for (; place <= axis.last_place(); ++place) {
-    const auto one = tried_.find(base.with(axis, place));
-    if ((one != tried_.end() && one->second.is_refused) || falls_within(base.with(axis, place)))
+std::size_t Estimates::first_obstacle(const sweep::Bounds& base, const sweep::Axis& axis) const {
+  std::size_t position = base.position_on(axis) + 1;
+  for (; position <= axis.last_position(); ++position) {
+    const auto one = tried_.find(base.with(axis, position));
+    if ((one != tried_.end() && one->second.is_refused) ||
+        is_violated_within(base.with(axis, position)))
       break;
   }
-  return place;
+  return position;
 }
 
 // Long waits bring many new local states, so the values rise from below.
-void Estimates::narrow(const sweep::Rung& base, const sweep::Axis& axis, int runs,
+void Estimates::narrow(const sweep::Bounds& base, const sweep::Axis& axis, int runs,
                        const Deadline& end) {
-  std::size_t low = base.place_on(axis);
+  std::size_t low = base.position_on(axis);
   std::size_t high = first_obstacle(base, axis);
-  const auto try_place = [&](std::size_t place) {
-    const Result result = probe(base.with(axis, place), runs, end);
-    if (result == Result::clean) low = place;
-    if (result == Result::late) low = high;
-    if (result == Result::clean || result == Result::late) return;
+  const auto try_position = [&](std::size_t position) {
+    const Result result = probe(base.with(axis, position), runs, end);
+    if (result == Result::clean) low = position;
+    if (result == Result::out_of_time) low = high;
+    if (result == Result::clean || result == Result::out_of_time) return;
     high = first_obstacle(base, axis);
-    if (low >= high) low = base.place_on(axis);  // the run needs less than what had seemed clean
+    if (low >= high) low = base.position_on(axis);  // the run needs less than what had seemed clean
   };
   if (high > low + 1 && tried_.contains(base.with(axis, high - 1))) {
-    for (std::size_t step = 1; low + step < high; step *= 2) try_place(high - step);
+    for (std::size_t step = 1; low + step < high; step *= 2) try_position(high - step);
   }
   constexpr std::size_t step_max = 32;
   for (std::size_t step = 1; low + step < high && step <= step_max; step *= 2) {
-    try_place(low + step);
+    try_position(low + step);
   }
-  if (high > axis.last_place() && low + 1 < high) try_place(axis.last_place());
-  while (low + 1 < high) try_place(std::min((low + high) / 2, 2 * low + 1));
+  if (high > axis.last_position() && low + 1 < high) try_position(axis.last_position());
+  while (low + 1 < high) try_position(std::min((low + high) / 2, 2 * low + 1));
 }
 
 // ---- all of them
 
-void Estimates::seek(const sweep::Rung& base, std::span<const sweep::Rung> others,
+void Estimates::seek(const sweep::Bounds& base, std::span<const sweep::Bounds> others,
                      std::span<const sweep::Axis* const> axes, sweep::Seconds time_max) {
   const Deadline end = within(time_max);
   for (const int runs : runs_of_passes) {
@@ -125,69 +126,69 @@ void Estimates::seek(const sweep::Rung& base, std::span<const sweep::Rung> other
     // A plain bug shows in far more runs than the last tick of a margin does.
     const int fewer = std::max(runs / 4, runs_of_passes[0]);
     const Result result = probe(base, axes.empty() && others.empty() ? runs : fewer, share());
-    if (result == Result::fallen || result == Result::refused) break;
+    if (result == Result::violated || result == Result::refused) break;
     for (const sweep::Axis* axis : axes) narrow(base, *axis, runs, share());
-    for (const sweep::Rung& rung : others) probe(rung, fewer, share());
+    for (const sweep::Bounds& bounds : others) probe(bounds, fewer, share());
   }
   take_traces();
 }
 
-void Estimates::sample(const sweep::Rung& rung, sweep::Seconds time_max) {
+void Estimates::sample(const sweep::Bounds& bounds, sweep::Seconds time_max) {
   constexpr int runs = 200;
-  probe(rung, runs, within(time_max));
+  probe(bounds, runs, within(time_max));
   take_traces();
 }
 
-bool Estimates::falls_within(const sweep::Rung& rung) const {
-  return violations_.within(rung) != nullptr || std::ranges::any_of(tried_, [&](const auto& one) {
-           return one.second.least && rung.includes(*one.second.least);
+bool Estimates::is_violated_within(const sweep::Bounds& bounds) const {
+  return violations_.within(bounds) != nullptr || std::ranges::any_of(tried_, [&](const auto& one) {
+           return one.second.least && bounds.includes(*one.second.least);
          });
 }
 
 // To shorten a run and to confirm it in new processes costs more than to find it. So only the least
 // rungs get the hunt that the user can repeat.
 void Estimates::take_traces() try {
-  std::vector<sweep::Rung> least;
+  std::vector<sweep::Bounds> least;
   for (const auto& one : tried_) {
-    const std::optional<sweep::Rung>& needed = one.second.least;
+    const std::optional<sweep::Bounds>& needed = one.second.least;
     if (!needed || violations_.within(*needed) != nullptr) continue;
     const auto is_lower = [&](const auto& other) {
-      const std::optional<sweep::Rung>& its = other.second.least;
+      const std::optional<sweep::Bounds>& its = other.second.least;
       return its && needed->includes(*its) && (its != needed || other.first < one.first);
     };
     if (std::ranges::none_of(tried_, is_lower)) least.push_back(one.first);
   }
   auto left = std::ssize(least) + 1;
-  for (const sweep::Rung& rung : least) {
-    const Tried& tried = tried_.at(rung);
+  for (const sweep::Bounds& bounds : least) {
+    const Tried& tried = tried_.at(bounds);
     const sweep::Seconds time_max = scheduler_.time_left() / left--;
     if (time_max == sweep::Seconds()) return;
     (void)kit::fault_in([&] {
       sweep::Attempt hunt =
-          scheduler_.searches.run({tried.settings, Method::hunt, time_max, {}, tried.fallen});
-      if (hunt.violated() != nullptr) violations_.add(rung, std::move(hunt));
+          scheduler_.searches.run({tried.settings, Method::hunt, time_max, {}, tried.violated});
+      if (hunt.violated() != nullptr) violations_.add(bounds, std::move(hunt));
     });
   }
 } catch (const WorkStopped&) {
   // `falls_within` still knows these violations, so no verdict passes over one that counts.
 }
 
-int Estimates::clean_runs(const sweep::Rung& rung) const {
-  const auto one = tried_.find(rung);
-  if (one == tried_.end() || falls_within(rung)) return 0;
+int Estimates::clean_runs(const sweep::Bounds& bounds) const {
+  const auto one = tried_.find(bounds);
+  if (one == tried_.end() || is_violated_within(bounds)) return 0;
   const Tried& tried = one->second;
-  const bool counts = tried.is_telling && !tried.is_refused;
+  const bool counts = tried.is_meaningful && !tried.is_refused;
   return counts && tried.clean_runs >= runs_of_passes[0] ? tried.clean_runs : 0;
 }
 
-sweep::Attempt Estimates::clean_hunt(const sweep::Rung& rung) const {
-  SCRUTINEER_REQUIRES(clean_runs(rung) > 0);
-  sweep::Attempt hunt{ladder_.settings_of(rung, scheduler_.searches.target),
-                      *tried_.at(rung).clean_check};
+sweep::Attempt Estimates::clean_hunt(const sweep::Bounds& bounds) const {
+  SCRUTINEER_REQUIRES(clean_runs(bounds) > 0);
+  sweep::Attempt hunt{plan_.settings_of(bounds, scheduler_.searches.target),
+                      *tried_.at(bounds).clean_check};
   hunt.check.method = Method::hunt;
   Settings& settings = hunt.check.settings;
   settings.set(setting_named(settings.table(), directed_runs_key),
-               std::min(clean_runs(rung), directed_runs_of_gate));
+               std::min(clean_runs(bounds), directed_runs_of_gate));
   return hunt;
 }
 

@@ -29,45 +29,46 @@ class Estimates {
 
   /// Tries the base, the other rungs, and the base with each of these axes raised. It goes on from
   /// earlier calls. The traces of its violations come after `time_max`.
-  void seek(const sweep::Rung& base, std::span<const sweep::Rung> others,
+  void seek(const sweep::Bounds& base, std::span<const sweep::Bounds> others,
             std::span<const sweep::Axis* const> axes, sweep::Seconds time_max);
 
   /// Takes a few runs on one rung, and then the trace of a violation.
-  void sample(const sweep::Rung& rung, sweep::Seconds time_max);
+  void sample(const sweep::Bounds& bounds, sweep::Seconds time_max);
 
   /// How many runs on this rung have met no violation; 0 if a violation within it is known.
-  [[nodiscard]] int clean_runs(const sweep::Rung& rung) const;
+  [[nodiscard]] int clean_runs(const sweep::Bounds& bounds) const;
   /// The hunt that repeats the first of these runs. REQUIRES: there are some.
-  [[nodiscard]] sweep::Attempt clean_hunt(const sweep::Rung& rung) const;
+  [[nodiscard]] sweep::Attempt clean_hunt(const sweep::Bounds& bounds) const;
   /// Whether a violation within this rung is known, also if no time was left for its trace.
-  [[nodiscard]] bool falls_within(const sweep::Rung& rung) const;
+  [[nodiscard]] bool is_violated_within(const sweep::Bounds& bounds) const;
 
  private:
   struct Tried {
     int clean_runs = 0;
-    bool is_telling = false;  // see DirectedHunt
+    bool is_meaningful = false;  // see DirectedHunt
     bool is_refused = false;
-    std::string fallen = {};                // the name of a property
-    std::optional<sweep::Rung> least = {};  // that the fallen run needs
-    sweep::Assignments settings = {};       // under which it has fallen
-    std::optional<Check> clean_check = {};  // that has taken the clean runs
+    std::string violated = {};                // the name of a property
+    std::optional<sweep::Bounds> least = {};  // that the fallen run needs
+    sweep::Assignments settings = {};         // under which it has fallen
+    std::optional<Check> clean_check = {};    // that has taken the clean runs
   };
-  enum class Result : std::uint8_t { clean, fallen, refused, late };
+  enum class Result : std::uint8_t { clean, violated, refused, out_of_time };
 
   [[nodiscard]] Deadline within(sweep::Seconds time) const;
-  Result probe(const sweep::Rung& rung, int runs, const Deadline& end);
-  void play(const Check& check, const sweep::Rung& rung, const Deadline& end);
+  Result probe(const sweep::Bounds& bounds, int runs, const Deadline& end);
+  void simulate(const Check& check, const sweep::Bounds& bounds, const Deadline& end);
   bool raises_settings(const Check& check);
-  [[nodiscard]] std::size_t first_obstacle(const sweep::Rung& base, const sweep::Axis& axis) const;
-  void narrow(const sweep::Rung& base, const sweep::Axis& axis, int runs, const Deadline& end);
+  [[nodiscard]] std::size_t first_obstacle(const sweep::Bounds& base,
+                                           const sweep::Axis& axis) const;
+  void narrow(const sweep::Bounds& base, const sweep::Axis& axis, int runs, const Deadline& end);
   void take_traces();
 
   const sweep::Offer& offer_;
   sweep::Scheduler& scheduler_;
   KnownViolations& violations_;
-  const sweep::Ladder& ladder_ = violations_.ladder;
+  const sweep::BoundsPlan& plan_ = violations_.plan;
   sweep::Assignments raised_;  // the program's own settings, as these runs have needed them
-  std::map<sweep::Rung, Tried> tried_;
+  std::map<sweep::Bounds, Tried> tried_;
 };
 
 }  // namespace scrutineer::node

@@ -13,46 +13,46 @@ namespace scrutineer::node {
 using sweep::Axis;
 using sweep::Finding;
 
-std::string_view side_text(const Axis& axis) {
+std::string_view condition_text(const Axis& axis) {
   return axis.fault == nullptr ? "three servers" : axis.fault->need;
 }
 
-std::string fall_of(const Finding& finding) {
+std::string violation_text(const Finding& finding) {
   return fmt::format("{} is violated in {}{}", finding.property().name,
                      steps_text(finding.property().length()),
                      finding.is_shortest ? "" : " or fewer");
 }
 
-Finding KnownViolation::finding(const sweep::Climb& climb, const Environment& environment,
+Finding KnownViolation::finding(const sweep::ResultTable& table, const Environment& environment,
                                 const Axis* raised) const {
   Finding made = Finding::of(attempt, is_shortest());
-  for (const Axis& axis : climb.ladder.axes) {
+  for (const Axis& axis : table.plan.axes) {
     if (!least.raises(axis)) continue;
     const bool is_sure =
-        &axis == raised || sweep::has_proof(climb, least.with(axis, least.place_on(axis) - 1));
-    if (is_of_time(axis)) {
-      made.add_need(time_texts(axis, least.place_on(axis), environment).need, is_sure);
+        &axis == raised || sweep::has_proof(table, least.with(axis, least.position_on(axis) - 1));
+    if (is_time_axis(axis)) {
+      made.add_need(time_texts(axis, least.position_on(axis), environment).need, is_sure);
     } else if (axis.fault != nullptr) {
       made.add_need(*axis.fault, is_sure);
     } else {
-      made.add_need(std::string(side_text(axis)), is_sure);
+      made.add_need(std::string(condition_text(axis)), is_sure);
     }
   }
   return made;
 }
 
-void KnownViolations::add(const sweep::Rung& searched, sweep::Attempt attempt) {
-  sweep::Rung least = ladder.lowered(searched, searches_.least_bounds_of(attempt));
+void KnownViolations::add(const sweep::Bounds& searched, sweep::Attempt attempt) {
+  sweep::Bounds least = plan.lowered(searched, searches_.least_bounds_of(attempt));
   all_.push_back({searched, std::move(least), std::move(attempt)});
 }
 
-const KnownViolation* KnownViolations::within(const sweep::Rung& rung) const {
+const KnownViolation* KnownViolations::within(const sweep::Bounds& bounds) const {
   const auto rank = [&](const KnownViolation& one) {
-    return std::tuple(rung.includes(one.searched), one.is_shortest());
+    return std::tuple(bounds.includes(one.searched), one.is_shortest());
   };
   const KnownViolation* best = nullptr;
   for (const KnownViolation& one : all_) {
-    if (rung.includes(one.least) && (best == nullptr || rank(one) > rank(*best))) best = &one;
+    if (bounds.includes(one.least) && (best == nullptr || rank(one) > rank(*best))) best = &one;
   }
   return best;
 }

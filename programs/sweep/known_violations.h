@@ -14,37 +14,38 @@
 namespace scrutineer::node {
 
 struct KnownViolation {
-  sweep::Rung searched;
-  sweep::Rung least;
+  sweep::Bounds searched;
+  sweep::Bounds least;
   sweep::Attempt attempt;
 
   [[nodiscard]] bool is_shortest() const { return attempt.check.method == Method::check; }
   /// `raised`: an axis of the climb on which the next lower value holds, if any is known.
-  [[nodiscard]] sweep::Finding finding(const sweep::Climb& climb, const Environment& environment,
+  [[nodiscard]] sweep::Finding finding(const sweep::ResultTable& table,
+                                       const Environment& environment,
                                        const sweep::Axis* raised) const;
 };
 
 /// Returns "a crash" or "three servers", for an axis that is not one of time.
-[[nodiscard]] std::string_view side_text(const sweep::Axis& axis);
+[[nodiscard]] std::string_view condition_text(const sweep::Axis& axis);
 /// Returns "single_leader is violated in 9 steps".
-[[nodiscard]] std::string fall_of(const sweep::Finding& finding);
+[[nodiscard]] std::string violation_text(const sweep::Finding& finding);
 
 class KnownViolations {
  public:
   /// The searches must outlive it.
-  KnownViolations(sweep::Ladder its_ladder, const sweep::Searches& searches)
-      : ladder(std::move(its_ladder)), searches_(searches) {}
+  KnownViolations(sweep::BoundsPlan its_plan, const sweep::Searches& searches)
+      : plan(std::move(its_plan)), searches_(searches) {}
 
-  void add(const sweep::Rung& searched, sweep::Attempt attempt);
+  void add(const sweep::Bounds& searched, sweep::Attempt attempt);
 
   /// The best one to show for this rung; null if it has none. The pointer stays valid.
-  [[nodiscard]] const KnownViolation* within(const sweep::Rung& rung) const;
+  [[nodiscard]] const KnownViolation* within(const sweep::Bounds& bounds) const;
   /// Null if there is none.
   [[nodiscard]] const KnownViolation* first() const {
     return all_.empty() ? nullptr : &all_.front();
   }
 
-  const sweep::Ladder ladder;
+  const sweep::BoundsPlan plan;
 
  private:
   const sweep::Searches& searches_;

@@ -20,11 +20,11 @@ namespace {
 
 using sweep::Assignments;
 using sweep::Axis;
-using sweep::Climb;
+using sweep::Bounds;
+using sweep::BoundsResult;
 using sweep::Finding;
 using sweep::PairHunts;
-using sweep::Row;
-using sweep::Rung;
+using sweep::ResultTable;
 using sweep::Scheduler;
 using sweep::Seconds;
 using sweep::Status;
@@ -57,32 +57,32 @@ struct Lasting {
   std::optional<KnownViolations> violations = {};
   std::optional<Estimates> estimates = {};  // nothing if the program allows none
 
-  [[nodiscard]] bool fits(const sweep::Ladder& ladder) const {
-    return violations && ladder.guessed == violations->ladder.guessed &&
-           std::ranges::equal(ladder.axes, violations->ladder.axes, {}, &Axis::key, &Axis::key);
+  [[nodiscard]] bool fits(const sweep::BoundsPlan& plan) const {
+    return violations && plan.guessed == violations->plan.guessed &&
+           std::ranges::equal(plan.axes, violations->plan.axes, {}, &Axis::key, &Axis::key);
   }
 };
 
 class MarginSearch {
  public:
-  MarginSearch(Scheduler& scheduler, Climb& climb, const Deadline& end,
+  MarginSearch(Scheduler& scheduler, ResultTable& table, const Deadline& end,
                const Environment& environment, Lasting& lasting)
       : scheduler_(scheduler),
-        climb_(climb),
+        table_(table),
         end_(end),
         environment_(environment),
         lasting_(lasting) {
-    for (const Axis& axis : climb.ladder.axes) {
-      if (!is_of_time(axis)) continue;
+    for (const Axis& axis : table.plan.axes) {
+      if (!is_time_axis(axis)) continue;
       time_axes_.push_back(&axis);
       is_bounded_ |= scheduler.searches.target.fixed.contains(axis.key());
     }
-    section_->varied = climb.ladder.varied;
-    climb.sections.insert(climb.sections.end(), {section_, pairs_});
+    section_->varied = table.plan.varied;
+    table.sections.insert(table.sections.end(), {section_, pairs_});
   }
 
   void run() {
-    const Rung asked = users_bounds();
+    const Bounds asked = users_bounds();
     base_ = asked;
     if (search(asked, share_of_first) == Result::violated) {
       count(finding_at(asked));
@@ -90,18 +90,18 @@ class MarginSearch {
     }
     if (!settles_base()) return only_estimate();
     const bool is_settled = is_bounded_ && base_ == asked;
-    if (is_settled && holds(base_)) scheduler_.earn(climb_);
+    if (is_settled && holds(base_)) scheduler_.note_enough_proofs(table_);
     if (is_settled) raise_sides();
     if (!is_bounded_) try_events();
     bool is_open = false;
-    Rung held = base_;
+    Bounds held = base_;
     std::size_t left = time_axes_.size();
     for (const Axis* axis : time_axes_) {
       is_open |= !raise_time(*axis, 1.0 / static_cast<double>(left--), held);
     }
     if (!is_settled) {
-      const Rung passing = combined(held, is_open);
-      if (!is_open && holds(passing)) scheduler_.earn(climb_);
+      const Bounds passing = combined(held, is_open);
+      if (!is_open && holds(passing)) scheduler_.note_enough_proofs(table_);
       base_ = passing;
       raise_sides();
     }
@@ -112,15 +112,15 @@ class MarginSearch {
   enum class Result : std::uint8_t { ended, violated, open };
 
   // What `check` would have with the user's settings; all 0 if they have no bound on time.
-  [[nodiscard]] Rung users_bounds() const {
-    Rung rung = lowest_;
-    if (!is_bounded_) return rung;
-    const Check check = scheduler_.searches.target.check_with(climb_.ladder.varied);
+  [[nodiscard]] Bounds users_bounds() const {
+    Bounds bounds = lowest_;
+    if (!is_bounded_) return bounds;
+    const Check check = scheduler_.searches.target.check_with(table_.plan.varied);
     for (const Axis* axis : time_axes_) {
-      const auto place = std::ranges::find(axis->values, check.settings[axis->key()]);
-      rung = rung.with(*axis, static_cast<std::size_t>(place - axis->values.begin()));
+      const auto position = std::ranges::find(axis->values, check.settings[axis->key()]);
+      bounds = bounds.with(*axis, static_cast<std::size_t>(position - axis->values.begin()));
     }
-    return rung;
+    return bounds;
   }
 
   // ---- single searches
@@ -128,80 +128,82 @@ class MarginSearch {
   [[nodiscard]] Seconds time_left() const { return scheduler_.left_until(end_); }
 
   // Takes this share of the time that is left, at most. A rung is searched once.
-  Result search(const Rung& rung, double share) {
-    Row& row = climb_.row_at(rung);
+  Result search(const Bounds& bounds, double share) {
+    BoundsResult& result = table_.result_at(bounds);
     const auto is_open = [&] {
-      return row.status < Status::violated && !row.proof && time_left() > Seconds();
+      return result.status < Status::violated && !result.proof && time_left() > Seconds();
     };
-    if (row.status == Status::not_tried && is_open()) {
+    if (result.status == Status::not_tried && is_open()) {
       if (lasting_.estimates && estimated_from_ != base_) {
-        search_row(row, std::min(share, share_of_patience));
-        if (is_open()) estimate_before(rung);
+        search_bounds(result, std::min(share, share_of_patience));
+        if (is_open()) estimate_before(bounds);
       }
-      const KnownViolation* const fallen = violations_.within(rung);
-      if (is_open() && fallen == nullptr) search_row(row, share);
-      if (is_open() && fallen != nullptr && (fallen->searched == rung || fallen->least == rung))
-        search_row(row, std::min(share, share_of_shortest));
+      const KnownViolation* const fallen = violations_.within(bounds);
+      if (is_open() && fallen == nullptr) search_bounds(result, share);
+      if (is_open() && fallen != nullptr && (fallen->searched == bounds || fallen->least == bounds))
+        search_bounds(result, std::min(share, share_of_shortest));
     }
-    if (falls(rung)) return Result::violated;
-    return row.proof ? Result::ended : Result::open;
+    if (falls(bounds)) return Result::violated;
+    return result.proof ? Result::ended : Result::open;
   }
 
-  void search_row(Row& row, double share) try {
-    auto attempt = scheduler_.search(climb_, row, Method::check, time_left() * share);
+  void search_bounds(BoundsResult& result, double share) try {
+    auto attempt = scheduler_.search(table_, result, Method::check, time_left() * share);
     if (attempt && attempt->violated() != nullptr) {
-      row.status = Status::violated;
-      violations_.add(row.rung, *std::move(attempt));
+      result.status = Status::violated;
+      violations_.add(result.bounds, *std::move(attempt));
     } else if (attempt && attempt->is_exhaustive()) {
-      row.proof.emplace(*std::move(attempt));
+      result.proof.emplace(*std::move(attempt));
     }
   } catch (const kit::RuleFault& fault) {
-    if (row.rung == base_) throw;
-    row.refuse({"some bounds", fault.what()});
+    if (result.bounds == base_) throw;
+    result.refuse({"some bounds", fault.what()});
   } catch (const WorkStopped&) {
     // Beyond the user's bounds on time, a violation would only have given a margin.
     const auto is_beyond = [&](const Axis* one) {
-      return row.rung.place_on(*one) > base_.place_on(*one);
+      return result.bounds.position_on(*one) > base_.position_on(*one);
     };
     if (!is_bounded_ || std::ranges::none_of(time_axes_, is_beyond)) throw;
   }
 
   // Spot checks take longer than small searches, so only the proofs that the report names get them.
   // Returns whether they have come to their end.
-  bool judge(const Rung& rung) {
-    if (!scheduler_.judge(climb_.row_at(rung))) return false;
-    if (!holds(rung)) return true;
-    for (Row& one : climb_.rows) {
-      if (rung.includes(one.rung)) one.status = std::max(one.status, Status::proved);
+  bool validate(const Bounds& bounds) {
+    if (!scheduler_.validate(table_.result_at(bounds))) return false;
+    if (!holds(bounds)) return true;
+    for (BoundsResult& one : table_.results) {
+      if (bounds.includes(one.bounds)) one.status = std::max(one.status, Status::proved);
     }
     return true;
   }
 
   // New processes have confirmed each directed violation, so it outlasts a refusal of the proof.
   bool settles_base() try {
-    return search(base_, share_of_first) == Result::ended && judge(base_);
+    return search(base_, share_of_first) == Result::ended && validate(base_);
   } catch (const kit::Refusal& refusal) {
-    const bool is_long = estimated_from_ || climb_.row_at(base_).states > states_of_long_lease;
-    if (!lasting_.estimates || !is_long || is_bounded_ || !climb_.ladder.guessed.empty()) throw;
+    const bool is_long = estimated_from_ || table_.result_at(base_).states > states_of_long_lease;
+    if (!lasting_.estimates || !is_long || is_bounded_ || !table_.plan.guessed.empty()) throw;
     if (!estimated_from_) estimate(share_of_estimates);
     if (violations_.first() == nullptr) throw;
     section_->is_proof_refused = true;
-    climb_.row_at(base_).refuse({"the lowest bounds", refusal.what()});
+    table_.result_at(base_).refuse({"the lowest bounds", refusal.what()});
     return false;
   }
 
-  [[nodiscard]] bool holds(const Rung& rung) const {
-    const Row& row = climb_.row_at(rung);
-    return row.is_judged() && row.proof->attempt.outcome.verdict == Verdict::holds;
+  [[nodiscard]] bool holds(const Bounds& bounds) const {
+    const BoundsResult& result = table_.result_at(bounds);
+    return result.is_validated() && result.proof->attempt.outcome.verdict == Verdict::holds;
   }
 
-  [[nodiscard]] bool falls(const Rung& rung) const { return violations_.within(rung) != nullptr; }
+  [[nodiscard]] bool falls(const Bounds& bounds) const {
+    return violations_.within(bounds) != nullptr;
+  }
 
   // ---- estimates
 
   // Only a proof of the user's own bounds can make the sweep green, so it keeps most of the time.
-  void estimate_before(const Rung& rung) {
-    if (!is_bounded_ || has_finding_ || rung != base_) return estimate(share_of_estimates);
+  void estimate_before(const Bounds& bounds) {
+    if (!is_bounded_ || has_finding_ || bounds != base_) return estimate(share_of_estimates);
     lasting_.estimates->seek(base_, {}, {}, time_left() * share_of_patience);
   }
 
@@ -214,7 +216,7 @@ class MarginSearch {
 
   void estimate(double share) {
     estimated_from_ = base_;
-    std::vector<Rung> others;
+    std::vector<Bounds> others;
     for (const Axis* axis : without_margin(sides())) others.push_back(with_side(base_, *axis));
     const bool is_news = violations_.first() == nullptr && !has_finding_ && !is_bounded_;
     lasting_.estimates->seek(base_, others, without_margin(time_axes_), time_left() * share);
@@ -222,13 +224,13 @@ class MarginSearch {
       scheduler_.options.on_violation(violations_.first()->attempt);
   }
 
-  [[nodiscard]] int clean_runs(const Rung& rung) const {
-    return lasting_.estimates ? lasting_.estimates->clean_runs(rung) : 0;
+  [[nodiscard]] int clean_runs(const Bounds& bounds) const {
+    return lasting_.estimates ? lasting_.estimates->clean_runs(bounds) : 0;
   }
 
-  void take_estimate(Margin& margin, const Rung& clean, const Axis& axis) {
+  void take_estimate(Margin& margin, const Bounds& clean, const Axis& axis) {
     margin.estimate = clean.value_on(axis);
-    climb_.clean_hunts.push_back(lasting_.estimates->clean_hunt(clean));
+    table_.clean_hunts.push_back(lasting_.estimates->clean_hunt(clean));
   }
 
   // The base has no proof, so no larger rung would get one.
@@ -244,21 +246,21 @@ class MarginSearch {
 
   void count_plain_bugs() {
     for (const Axis* axis : sides()) {
-      const Rung rung = with_side(base_, *axis);
-      if (falls(rung)) count(finding_at(rung, holds(base_) ? axis : nullptr));
+      const Bounds bounds = with_side(base_, *axis);
+      if (falls(bounds)) count(finding_at(bounds, holds(base_) ? axis : nullptr));
     }
   }
 
   // ---- findings
 
-  [[nodiscard]] TimeTexts texts_at(const Axis& axis, std::size_t place) const {
-    return time_texts(axis, place, environment_);
+  [[nodiscard]] TimeTexts texts_at(const Axis& axis, std::size_t position) const {
+    return time_texts(axis, position, environment_);
   }
 
-  [[nodiscard]] Finding finding_at(const Rung& outer, const Axis* raised = nullptr) {
+  [[nodiscard]] Finding finding_at(const Bounds& outer, const Axis* raised = nullptr) {
     const KnownViolation& found = *violations_.within(outer);
-    climb_.row_at(found.searched).status = Status::violated;
-    return found.finding(climb_, environment_, raised);
+    table_.result_at(found.searched).status = Status::violated;
+    return found.finding(table_, environment_, raised);
   }
 
   void count(const Finding& finding) {
@@ -271,24 +273,24 @@ class MarginSearch {
 
   // Tries one tick more, then `any`, then tick by tick. Raises `held` on this axis. Returns whether
   // the margin is known.
-  bool raise_time(const Axis& axis, double even_share, Rung& held) {
-    const std::size_t any = axis.last_place();
+  bool raise_time(const Axis& axis, double even_share, Bounds& held) {
+    const std::size_t any = axis.last_position();
     const Seconds kept = time_left() * (1 - std::min(shares_of_bound * even_share, share_of_first));
-    std::size_t ends = base_.place_on(axis);
+    std::size_t ends = base_.position_on(axis);
     std::optional<std::size_t> fails;
-    const auto ends_at = [&](std::size_t place, double part) {
+    const auto ends_at = [&](std::size_t position, double part) {
       const double spare = 1 - kept / std::max(time_left(), Seconds(1e-9));
       const Result result =
-          spare > 0 ? search(base_.with(axis, place), spare * part) : Result::open;
-      if (result == Result::violated) fails = place;
-      if (result == Result::ended) ends = place;
+          spare > 0 ? search(base_.with(axis, position), spare * part) : Result::open;
+      if (result == Result::violated) fails = position;
+      if (result == Result::ended) ends = position;
       return result == Result::ended;
     };
     if (ends < any && ends_at(ends + 1, 1) && ends < any && !ends_at(any, share_of_usual)) {
       while (ends + 1 < any && ends_at(ends + 1, 1)) {
       }
     }
-    if (!judge(base_.with(axis, ends))) ends = base_.place_on(axis);
+    if (!validate(base_.with(axis, ends))) ends = base_.position_on(axis);
     held = held.with(axis, ends);
     return add_margin(axis, ends, fails);
   }
@@ -297,13 +299,13 @@ class MarginSearch {
   // a violation. Returns whether the margin is known.
   bool add_margin(const Axis& axis, std::optional<std::size_t> ends,
                   std::optional<std::size_t> fails) {
-    const std::size_t open = ends ? *ends + 1 : base_.place_on(axis);
+    const std::size_t open = ends ? *ends + 1 : base_.position_on(axis);
     std::optional<std::size_t> clean;
-    for (std::size_t place = open; place < fails.value_or(axis.values.size()); ++place) {
-      if (falls(base_.with(axis, place))) fails = place;
-      if (clean_runs(base_.with(axis, place)) >= runs_of_estimate) clean = place;
+    for (std::size_t position = open; position < fails.value_or(axis.values.size()); ++position) {
+      if (falls(base_.with(axis, position))) fails = position;
+      if (clean_runs(base_.with(axis, position)) >= runs_of_estimate) clean = position;
     }
-    const bool is_known = ends && (ends == axis.last_place() || fails == open);
+    const bool is_known = ends && (ends == axis.last_position() || fails == open);
     Margin& margin = section_->margins.emplace_back(Margin{axis.key()});
     std::vector<std::string> parts;
     if (ends) {
@@ -325,7 +327,7 @@ class MarginSearch {
     if (fails) {
       margin.finding = finding_at(base_.with(axis, *fails), is_known ? &axis : nullptr);
       parts.push_back(
-          fmt::format("at {}, {}", texts_at(axis, *fails).amount, fall_of(*margin.finding)));
+          fmt::format("at {}, {}", texts_at(axis, *fails).amount, violation_text(*margin.finding)));
       if (!is_bounded_) count(*margin.finding);
     }
     margin.text = fmt::format("{}", fmt::join(parts, "; "));
@@ -333,20 +335,20 @@ class MarginSearch {
   }
 
   // Margins that hold alone need not hold together. So each one joins only if it does.
-  Rung combined(const Rung& held, bool& is_open) {
-    Rung passing = base_;
+  Bounds combined(const Bounds& held, bool& is_open) {
+    Bounds passing = base_;
     for (const Axis* axis : time_axes_) {
-      Rung more = passing.with(*axis, held.place_on(*axis));
+      Bounds more = passing.with(*axis, held.position_on(*axis));
       const Result result = search(more, share_of_usual);
       if (result == Result::violated) count(finding_at(more));
-      if (result == Result::ended && judge(more)) passing = std::move(more);
+      if (result == Result::ended && validate(more)) passing = std::move(more);
       is_open |= result == Result::open;
     }
     return passing;
   }
 
-  [[nodiscard]] Rung with_side(const Rung& rung, const Axis& axis) const {
-    return climb_.ladder.with_one_more(rung, axis);
+  [[nodiscard]] Bounds with_side(const Bounds& bounds, const Axis& axis) const {
+    return table_.plan.with_one_more(bounds, axis);
   }
 
   // Every lease falls to some pause or drift. What falls without any is a plain bug, and so it is
@@ -355,8 +357,8 @@ class MarginSearch {
     for (const Axis* axis : sides()) {
       const bool is_event = std::ranges::count(sweep::faults::events, axis->fault) > 0;
       if (!is_event && !axis->is_switch()) continue;
-      const Rung rung = with_side(base_, *axis);
-      if (search(rung, share_of_event) == Result::violated) count(finding_at(rung, axis));
+      const Bounds bounds = with_side(base_, *axis);
+      if (search(bounds, share_of_event) == Result::violated) count(finding_at(bounds, axis));
     }
     count_plain_bugs();
     try_together(share_of_event);
@@ -366,19 +368,19 @@ class MarginSearch {
   // A third server costs most, and comes last.
   [[nodiscard]] std::vector<const Axis*> sides() const {
     std::vector<const Axis*> all;
-    for (const Axis& axis : climb_.ladder.other_axes()) {
-      if (!is_of_time(axis)) all.push_back(&axis);
+    for (const Axis& axis : table_.plan.other_axes()) {
+      if (!is_time_axis(axis)) all.push_back(&axis);
     }
-    if (climb_.ladder.servers().values.size() > 1) all.push_back(&climb_.ladder.servers());
+    if (table_.plan.servers().values.size() > 1) all.push_back(&table_.plan.servers());
     return all;
   }
 
   void raise_sides() {
     for (const Axis* axis : sides()) {
-      const Rung rung = with_side(base_, *axis);
-      const Result result = search(rung, is_bounded_ ? share_of_bounded_side : share_of_usual);
-      if (result == Result::violated) count(finding_at(rung, axis));
-      if (result == Result::ended) (void)judge(rung);
+      const Bounds bounds = with_side(base_, *axis);
+      const Result result = search(bounds, is_bounded_ ? share_of_bounded_side : share_of_usual);
+      if (result == Result::violated) count(finding_at(bounds, axis));
+      if (result == Result::ended) (void)validate(bounds);
     }
     try_together(share_of_together);
     add_sides();
@@ -387,27 +389,29 @@ class MarginSearch {
   void add_sides() {
     for (const Axis* axis : sides()) add_side(with_side(base_, *axis), *axis);
     std::ranges::move(joint_margins_, std::back_inserter(section_->margins));
-    const Rung all = with_all_sides();
-    if (lasting_.estimates) lacks_trace_ |= lasting_.estimates->falls_within(all) && !falls(all);
+    const Bounds all = with_all_sides();
+    if (lasting_.estimates)
+      lacks_trace_ |= lasting_.estimates->is_violated_within(all) && !falls(all);
     if (open_sides().size() > 1 && clean_runs(all) > 0)
-      climb_.clean_hunts.push_back(lasting_.estimates->clean_hunt(all));
+      table_.clean_hunts.push_back(lasting_.estimates->clean_hunt(all));
   }
 
-  void add_side(const Rung& rung, const Axis& axis) {
+  void add_side(const Bounds& bounds, const Axis& axis) {
     Margin& margin = section_->margins.emplace_back(Margin{axis.key()});
-    if (falls(rung)) {
-      margin.finding = finding_at(rung, climb_.row_at(base_).is_judged() ? &axis : nullptr);
-      margin.text = fmt::format("with {}, {}", side_text(axis), fall_of(*margin.finding));
+    if (falls(bounds)) {
+      margin.finding = finding_at(bounds, table_.result_at(base_).is_validated() ? &axis : nullptr);
+      margin.text =
+          fmt::format("with {}, {}", condition_text(axis), violation_text(*margin.finding));
       spare(axis);
       count(*margin.finding);
-    } else if (holds(rung)) {
-      margin.held = rung.value_on(axis);
-      margin.text = fmt::format("holds with {}", side_text(axis));
+    } else if (holds(bounds)) {
+      margin.held = bounds.value_on(axis);
+      margin.text = fmt::format("holds with {}", condition_text(axis));
     } else {
-      margin.text = fmt::format("is undecided with {}", side_text(axis));
-      lacks_trace_ |= lasting_.estimates && lasting_.estimates->falls_within(rung);
-      const bool is_alone = clean_runs(rung) == 0;
-      const Rung sampled = is_alone ? with_side(lowest_, axis) : rung;
+      margin.text = fmt::format("is undecided with {}", condition_text(axis));
+      lacks_trace_ |= lasting_.estimates && lasting_.estimates->is_violated_within(bounds);
+      const bool is_alone = clean_runs(bounds) == 0;
+      const Bounds sampled = is_alone ? with_side(lowest_, axis) : bounds;
       const int runs = clean_runs(sampled);
       if (runs == 0 || lacks_trace_) return;
       take_estimate(margin, sampled, axis);
@@ -431,8 +435,8 @@ class MarginSearch {
     return all;
   }
 
-  [[nodiscard]] Rung with_all_sides() const {
-    Rung all = base_;
+  [[nodiscard]] Bounds with_all_sides() const {
+    Bounds all = base_;
     for (const Axis* axis : open_sides()) all = with_side(all, *axis);
     return all;
   }
@@ -442,61 +446,63 @@ class MarginSearch {
     if (open_sides().size() < 2 || std::exchange(joined_from_, base_) == base_) return;
     const Seconds half = time_left() * share / 2;
     const Deadline end = Deadline(scheduler_.searches.now()).later_by(half);
-    pairs_->run(scheduler_, climb_.ladder, base_, open_sides(), end,
-                [&](const Rung& rung, Seconds time_max, std::uint64_t states_max) {
-                  return hunt_pair(rung, time_max, states_max);
+    pairs_->run(scheduler_, table_.plan, base_, open_sides(), end,
+                [&](const Bounds& bounds, Seconds time_max, std::uint64_t states_max) {
+                  return hunt_pair(bounds, time_max, states_max);
                 });
     if (!lasting_.estimates || open_sides().size() < 2) return;
-    const Rung all = with_all_sides();
+    const Bounds all = with_all_sides();
     lasting_.estimates->sample(all, std::min(half, time_left()));
     if (falls(all)) add_joint_margin(with_fewer_sides(all));
   }
 
   // A run under all conditions meets many that it does not need.
-  [[nodiscard]] Rung with_fewer_sides(Rung rung) {
+  [[nodiscard]] Bounds with_fewer_sides(Bounds bounds) {
     const std::vector<const Axis*> all = open_sides();
     for (auto axis = all.rbegin(); axis != all.rend(); ++axis) {
-      const Rung fewer = rung.with(**axis, 0);
+      const Bounds fewer = bounds.with(**axis, 0);
       if (!falls(fewer)) lasting_.estimates->sample(fewer, time_left() * share_of_event);
-      if (falls(fewer)) rung = fewer;
+      if (falls(fewer)) bounds = fewer;
     }
-    return rung;
+    return bounds;
   }
 
-  PairHunts::Result hunt_pair(const Rung& rung, Seconds time_max, std::uint64_t states_max) try {
-    const Rung all = with_all_sides();
+  PairHunts::Result hunt_pair(const Bounds& bounds, Seconds time_max,
+                              std::uint64_t states_max) try {
+    const Bounds all = with_all_sides();
     const auto is_ruled_out = [&](const Axis* one) {
-      return rung.raises(*one) && !all.raises(*one);
+      return bounds.raises(*one) && !all.raises(*one);
     };
     if (std::ranges::any_of(sides(), is_ruled_out)) return PairHunts::Result::needless;
-    Row row{rung};
-    auto attempt = scheduler_.search(climb_, row, Method::hunt, time_max, states_max);
+    BoundsResult result{bounds};
+    auto attempt = scheduler_.search(table_, result, Method::hunt, time_max, states_max);
     if (!attempt) return PairHunts::Result::missed;
     if (attempt->violated() == nullptr) return PairHunts::result_of(*attempt);
-    violations_.add(rung, *std::move(attempt));
-    add_joint_margin(rung);
+    violations_.add(bounds, *std::move(attempt));
+    add_joint_margin(bounds);
     return PairHunts::Result::needless;
   } catch (const kit::RuleFault& fault) {
-    climb_.row_at(rung).refuse({"some bounds", fault.what()});
+    table_.result_at(bounds).refuse({"some bounds", fault.what()});
     return PairHunts::Result::missed;
   }
 
   // If one of the run's conditions is enough for a violation, its own margin says so.
-  void add_joint_margin(const Rung& rung) {
+  void add_joint_margin(const Bounds& bounds) {
     std::vector<const Axis*> needed = sides();
-    const Rung& least = violations_.within(rung)->least;
+    const Bounds& least = violations_.within(bounds)->least;
     std::erase_if(needed, [&](const Axis* one) { return !least.raises(*one); });
     std::vector<std::string> texts;
     for (const Axis* axis : needed) {
       if (search(with_side(base_, *axis), share_of_event) == Result::violated) return;
-      texts.emplace_back(side_text(*axis));
+      texts.emplace_back(condition_text(*axis));
     }
     if (needed.empty()) return;
-    const Finding finding = finding_at(rung);
-    joint_margins_.push_back({.key = needed[0]->key(),
-                              .finding = finding,
-                              .text = fmt::format("with {}, {}", listed(texts), fall_of(finding)),
-                              .is_joint = true});
+    const Finding finding = finding_at(bounds);
+    joint_margins_.push_back(
+        {.key = needed[0]->key(),
+         .finding = finding,
+         .text = fmt::format("with {}, {}", listed(texts), violation_text(finding)),
+         .is_joint = true});
     spare(*needed[0]);
     count(finding);
   }
@@ -505,53 +511,53 @@ class MarginSearch {
 
   // The verdict rests on `base_`.
   void conclude(bool are_margins_known) {
-    const Row& row = climb_.row_at(base_);
-    if (!row.is_judged()) return;
+    const BoundsResult& result = table_.result_at(base_);
+    if (!result.is_validated()) return;
     if (are_margins_known) {
-      weigh(row.proof->attempt.outcome);
+      weigh(result.proof->attempt.outcome);
     } else {
-      climb_.reason = "some margins were not found in time";
+      table_.reason = "some margins were not found in time";
     }
     // No bound on time mends a cluster that does not recover.
     const bool is_stuck = scheduler_.searches.closed.contains(std::string(recovers_name));
     if (!has_finding_ || !holds(base_) || is_stuck) return;
     Assignments& passing = section_->passing;
     for (const Axis* axis : time_axes_) {
-      passing.emplace_back(axis->key(), axis->text_at(base_.place_on(*axis)));
+      passing.emplace_back(axis->key(), axis->text_at(base_.position_on(*axis)));
     }
     passing.insert(passing.end(), spared_.begin(), spared_.end());
   }
 
   void weigh(const CheckOutcome& proof) {
-    climb_.evidence = {.has_proof = true,
-                       .has_doubts = proof.verdict != Verdict::holds,
+    table_.evidence = {.has_proof = true,
+                       .is_inconclusive = proof.verdict != Verdict::holds,
                        .has_work_left = proof.verdict == Verdict::incomplete};
-    climb_.reason.clear();
+    table_.reason.clear();
     for (const Remark& one : proof.remarks) {
-      const bool is_doubt = one.is_decisive || one.kind == Remark::Kind::never_reached;
-      if (!is_doubt || one.is_allowed || !climb_.evidence.has_doubts) continue;
-      climb_.doubts.insert(one.subject);
-      climb_.reason += (climb_.reason.empty() ? "" : "; ") + one.text;
+      const bool is_inconclusive = one.is_decisive || one.kind == Remark::Kind::never_reached;
+      if (!is_inconclusive || one.is_allowed || !table_.evidence.is_inconclusive) continue;
+      table_.inconclusive.insert(one.subject);
+      table_.reason += (table_.reason.empty() ? "" : "; ") + one.text;
     }
   }
 
   Scheduler& scheduler_;
-  Climb& climb_;
+  ResultTable& table_;
   const Deadline end_;
   const Environment& environment_;
   Lasting& lasting_;
-  const Rung lowest_ = climb_.rows.front().rung;
+  const Bounds lowest_ = table_.results.front().bounds;
   std::vector<const Axis*> time_axes_;
   bool is_bounded_ = false;  // the user has set a bound on time
   bool has_finding_ = false;
   bool lacks_trace_ = false;  // of a violation that would count
-  Rung base_ = lowest_;       // from which a bound rises
-  std::optional<Rung> estimated_from_, joined_from_;
+  Bounds base_ = lowest_;     // from which a bound rises
+  std::optional<Bounds> estimated_from_, joined_from_;
   std::vector<Margin> joint_margins_;
   KnownViolations& violations_ = *lasting_.violations;
   Assignments spared_;  // the other bounds that must not rise
   std::shared_ptr<MarginSection> section_ = std::make_shared<MarginSection>();
-  std::shared_ptr<PairHunts> pairs_ = std::make_shared<PairHunts>(climb_.ladder.varied);
+  std::shared_ptr<PairHunts> pairs_ = std::make_shared<PairHunts>(table_.plan.varied);
 };
 
 class Margins final : public sweep::Strategy {
@@ -560,26 +566,26 @@ class Margins final : public sweep::Strategy {
       : environment_(std::move(environment)), offer_(offer) {}
 
   [[nodiscard]] std::vector<sweep::Phase> phases() override {
-    const auto seek = [this](Scheduler& scheduler, Climb& climb, const Deadline& end) {
+    const auto seek = [this](Scheduler& scheduler, ResultTable& table, const Deadline& end) {
       has_sought_ = true;
-      run(scheduler, climb, end);
+      run(scheduler, table, end);
     };
     return {{end_of_margins, seek}};
   }
 
   // A finding of recovery comes before the margins.
-  void look_further(Scheduler& scheduler, Climb& climb, const Deadline& end) override {
-    if (!has_sought_) run(scheduler, climb, end);
+  void look_further(Scheduler& scheduler, ResultTable& table, const Deadline& end) override {
+    if (!has_sought_) run(scheduler, table, end);
   }
 
  private:
-  void run(Scheduler& scheduler, Climb& climb, const Deadline& end) {
-    Lasting& lasting = lasting_[climb.ladder.varied];
-    if (!lasting.fits(climb.ladder)) {
-      lasting.violations.emplace(climb.ladder, scheduler.searches);
+  void run(Scheduler& scheduler, ResultTable& table, const Deadline& end) {
+    Lasting& lasting = lasting_[table.plan.varied];
+    if (!lasting.fits(table.plan)) {
+      lasting.violations.emplace(table.plan, scheduler.searches);
       if (offer_ != nullptr) lasting.estimates.emplace(*offer_, scheduler, *lasting.violations);
     }
-    MarginSearch(scheduler, climb, end, environment_, lasting).run();
+    MarginSearch(scheduler, table, end, environment_, lasting).run();
   }
 
   Environment environment_;

@@ -19,10 +19,10 @@ namespace scrutineer::node {
 namespace {
 
 using sweep::Assignments;
-using sweep::Bounds;
+using sweep::BoundsPlan;
+using sweep::BoundsPreset;
 using sweep::Fault;
-using sweep::Ladder;
-using sweep::LadderMaker;
+using sweep::PlanBuilder;
 namespace faults = sweep::faults;
 
 constexpr Fault failed_call = {"max_failures", "a failed call"};
@@ -32,9 +32,9 @@ class ProgramOffer : public sweep::Offer {
  public:
   explicit ProgramOffer(std::shared_ptr<CheckedProgram> program) : program_(std::move(program)) {}
 
-  [[nodiscard]] Ladder ladder(LadderMaker& maker, const Check& usual) const override {
-    begin_ladder(maker.ladder);
-    return Offer::ladder(maker, usual);
+  [[nodiscard]] BoundsPlan plan(PlanBuilder& builder, const Check& usual) const override {
+    begin_plan(builder.plan);
+    return Offer::plan(builder, usual);
   }
 
   [[nodiscard]] std::span<const Fault* const> faults() const override {
@@ -106,10 +106,10 @@ class ProgramOffer : public sweep::Offer {
            (check.settings[cause] != 0 || !target.fixed.contains(cause));
   }
 
-  static void begin_ladder(Ladder& ladder) {
-    ladder.needs_trial = true;
-    for (const auto& [key, value] : ladder.raised) {
-      ladder.notes.push_back(printable(fmt::format("the program needs {} {}", key, value)));
+  static void begin_plan(BoundsPlan& plan) {
+    plan.needs_trial = true;
+    for (const auto& [key, value] : plan.raised) {
+      plan.notes.push_back(printable(fmt::format("the program needs {} {}", key, value)));
     }
   }
 
@@ -138,36 +138,36 @@ class ProgramOffer : public sweep::Offer {
   }
 
   // Terms and entries count from the first state, which may lie beyond the usual bounds.
-  Assignments add_axes(LadderMaker& maker, const Check& usual) const override {
+  Assignments add_axes(PlanBuilder& builder, const Check& usual) const override {
     const auto first = program_->first_state(usual.settings);
     Assignments room;
     if (program_->rules(usual.settings)->words().has("term")) {
-      maker.add(usual, "max_term", &Bounds::terms, first.term);
+      builder.add(usual, "max_term", &BoundsPreset::terms, first.term);
       room.emplace_back("max_term", std::to_string(std::min(first.term + 2, kit::terms_max)));
     }
-    if (!maker.check_with(room).chosen_bound.empty()) {
-      maker.add(usual, "max_entries", &Bounds::entries, first.entries);
+    if (!builder.check_with(room).chosen_bound.empty()) {
+      builder.add(usual, "max_entries", &BoundsPreset::entries, first.entries);
       room.emplace_back("max_entries", std::to_string(first.entries + 2));
     }
-    maker.leave_out_counters(room);
-    const Check roomy = maker.check_with(room);
-    const auto add = [&](const Fault& fault, int Bounds::* column) {
-      if (may_raise(fault, roomy, maker.target)) maker.add(usual, fault, column);
+    builder.leave_out_counters(room);
+    const Check roomy = builder.check_with(room);
+    const auto add = [&](const Fault& fault, int BoundsPreset::* column) {
+      if (may_raise(fault, roomy, builder.target)) builder.add(usual, fault, column);
     };
-    add(faults::crash, &Bounds::crashes);
-    add(faults::preemption, &Bounds::preemptions);
-    add(faults::signal, &Bounds::signals);
-    add(faults::failed_write, &Bounds::failed_writes);
-    add(faults::failed_dial, &Bounds::failed_dials);
-    add(faults::power_loss, &Bounds::power_loss);
-    maker.ladder.elections_only = budgets_of_leaders(usual, maker.target);
-    maker.add_budgets(room);
-    maker.ladder.has_short_heads = std::ranges::any_of(
-        faults::events, [&](const Fault* one) { return maker.ladder.axis_of(*one) != nullptr; });
+    add(faults::crash, &BoundsPreset::crashes);
+    add(faults::preemption, &BoundsPreset::preemptions);
+    add(faults::signal, &BoundsPreset::signals);
+    add(faults::failed_write, &BoundsPreset::failed_writes);
+    add(faults::failed_dial, &BoundsPreset::failed_dials);
+    add(faults::power_loss, &BoundsPreset::power_loss);
+    builder.plan.elections_only = budgets_of_leaders(usual, builder.target);
+    builder.add_budgets(room);
+    builder.plan.has_short_headings = std::ranges::any_of(
+        faults::events, [&](const Fault* one) { return builder.plan.axis_of(*one) != nullptr; });
     return room;
   }
 
-  [[nodiscard]] std::string blindness(const Check& check) const override {
+  [[nodiscard]] std::string unobservable_reason(const Check& check) const override {
     if (check.properties.companions_stop || sweep::shows_elections(check)) return "";
     return "the view shows no election; give it a role and a term, or name what to check with "
            "--property or --holds";
@@ -225,37 +225,37 @@ class LeaseOffer final : public ProgramOffer {
   }
 
   // It has one rung, and the search for margins adds the others.
-  [[nodiscard]] Ladder ladder(LadderMaker& maker, const Check& usual) const override {
-    begin_ladder(maker.ladder);
-    maker.ladder.has_short_heads = true;
-    maker.add({{"servers"}, {2, 3}});
-    maker.keep_servers(usual);
-    if (program().environment().has_time()) add_time_axes(maker, usual.settings);
+  [[nodiscard]] BoundsPlan plan(PlanBuilder& builder, const Check& usual) const override {
+    begin_plan(builder.plan);
+    builder.plan.has_short_headings = true;
+    builder.add({{"servers"}, {2, 3}});
+    builder.keep_servers(usual);
+    if (program().environment().has_time()) add_time_axes(builder, usual.settings);
     for (const Fault* one :
          {&orphan, &faults::crash, &faults::preemption, &faults::signal, &faults::failed_write,
           &faults::failed_dial, &faults::power_loss, &faults::store_error}) {
-      if (!may_raise(*one, usual, maker.target)) continue;
-      maker.add({{std::string(one->row_in(usual.settings)->key)}, {0, 1}, one});
+      if (!may_raise(*one, usual, builder.target)) continue;
+      builder.add({{std::string(one->setting_in(usual.settings)->key)}, {0, 1}, one});
     }
-    const sweep::Rung lowest(maker.ladder.axes.size());
-    maker.leave_out_counters(maker.ladder.settings_of(lowest, maker.target));
-    const Check first = maker.target.check_with(maker.ladder.settings_of(lowest, maker.target));
+    const sweep::Bounds lowest(builder.plan.axes.size());
+    builder.leave_out_counters(builder.plan.settings_of(lowest, builder.target));
+    const Check first = builder.target.check_with(builder.plan.settings_of(lowest, builder.target));
     if (const std::string text = sweep::offer_of(first).growth(first).text; !text.empty()) {
-      maker.ladder.notes.push_back("nothing ends the growth of " + text);
+      builder.plan.notes.push_back("nothing ends the growth of " + text);
     }
     const Vocabulary& words = program().rules(usual.settings)->words();
     if (words.has("term") || words.service_members.contains("term"))
-      maker.show_as_fixed("max_term");
-    Ladder ladder = maker.finish(usual);
-    widen_recovery(ladder, maker.target, usual.settings);
-    return ladder;
+      builder.show_as_fixed("max_term");
+    BoundsPlan plan = builder.finish(usual);
+    widen_recovery(plan, builder.target, usual.settings);
+    return plan;
   }
 
  private:
   // Every lease falls to a long pause, and the margins say to which. So these walks test no
   // invariant.
-  static void widen_recovery(Ladder& ladder, const sweep::Target& target, const Settings& usual) {
-    Ladder::Recovery& recovery = *ladder.recovery;
+  static void widen_recovery(BoundsPlan& plan, const sweep::Target& target, const Settings& usual) {
+    BoundsPlan::Recovery& recovery = *plan.recovery;
     recovery.tests_invariants = false;
     const std::array<std::pair<const Fault*, int>, 6> wanted = {{{&time_faults::slow_call, 2},
                                                                  {&time_faults::pause, no_bound},
@@ -264,12 +264,12 @@ class LeaseOffer final : public ProgramOffer {
                                                                  {&faults::crash, 1},
                                                                  {&faults::preemption, 1}}};
     for (const auto& [fault, value] : wanted) {
-      const sweep::Axis* const axis = ladder.axis_of(*fault);
+      const sweep::Axis* const axis = plan.axis_of(*fault);
       if (axis == nullptr) continue;
-      const auto place = std::ranges::find(
+      const auto position = std::ranges::find(
           axis->values, target.fixed.contains(axis->key()) ? usual[axis->key()] : value);
-      recovery.rung =
-          recovery.rung.with(*axis, static_cast<std::size_t>(place - axis->values.begin()));
+      recovery.bounds =
+          recovery.bounds.with(*axis, static_cast<std::size_t>(position - axis->values.begin()));
     }
   }
 };

@@ -38,21 +38,21 @@ const TimeBound* time_bound_of(const Axis& axis) {
 
 }  // namespace
 
-void add_time_axes(sweep::LadderMaker& maker, const Settings& usual) {
+void add_time_axes(sweep::PlanBuilder& builder, const Settings& usual) {
   for (const TimeBound& bound : time_bounds) {
     Axis axis{{std::string(bound.fault->key)}, {}, bound.fault, true};
     const int most = setting_named(usual.table(), axis.key()).max;
     for (int ticks = 0; ticks <= most; ++ticks) axis.values.push_back(ticks);
     axis.values.push_back(no_bound);
-    maker.add(std::move(axis));
+    builder.add(std::move(axis));
   }
 }
 
-bool is_of_time(const Axis& axis) { return time_bound_of(axis) != nullptr; }
+bool is_time_axis(const Axis& axis) { return time_bound_of(axis) != nullptr; }
 
-TimeTexts time_texts(const Axis& axis, std::size_t place, const Environment& environment) {
+TimeTexts time_texts(const Axis& axis, std::size_t position, const Environment& environment) {
   const TimeBound& words = *time_bound_of(axis);
-  const int ticks = axis.values.at(place);
+  const int ticks = axis.values.at(position);
   const std::string amount = ticks == no_bound ? "any time" : environment.time_text(at(ticks));
   return {amount, fmt::format(fmt::runtime(words.need), amount),
           fmt::format(fmt::runtime(ticks == no_bound ? words.any : words.limit), amount)};

@@ -15,9 +15,9 @@ inline constexpr sweep::Fault slow_clock = {"max_drift", "a slow clock"};
 }  // namespace time_faults
 
 /// Adds an axis for each bound on time that is not varied: every number of ticks, and then `any`.
-void add_time_axes(sweep::LadderMaker& maker, const Settings& usual);
+void add_time_axes(sweep::PlanBuilder& builder, const Settings& usual);
 
-[[nodiscard]] bool is_of_time(const sweep::Axis& axis);
+[[nodiscard]] bool is_time_axis(const sweep::Axis& axis);
 
 struct TimeTexts {
   std::string amount;  // "2 s"
@@ -25,7 +25,7 @@ struct TimeTexts {
   std::string limit;   // "a call takes at most 2 s"
 };
 /// REQUIRES: is_of_time(axis).
-[[nodiscard]] TimeTexts time_texts(const sweep::Axis& axis, std::size_t place,
+[[nodiscard]] TimeTexts time_texts(const sweep::Axis& axis, std::size_t position,
                                    const Environment& environment);
 
 }  // namespace scrutineer::node

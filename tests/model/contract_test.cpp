@@ -10,9 +10,9 @@ namespace scrutineer::test {
 
 TEST_CASE("contract: a broken one names its function and its condition") {
   const sweep::Axis terms{{"max_term"}, {1, 2}};
-  CHECK(sweep::Rung(1).with(terms, 1).value_on(terms) == 2);
-  CHECK_THROWS_WITH_AS((void)sweep::Rung(1).with(terms, 2),
-                       "with requires place < axis.values.size()", BrokenContract);
+  CHECK(sweep::Bounds(1).with(terms, 1).value_on(terms) == 2);
+  CHECK_THROWS_WITH_AS((void)sweep::Bounds(1).with(terms, 2),
+                       "with requires position < axis.values.size()", BrokenContract);
 }
 
 TEST_CASE("contract: it does not pass for a rule that fails") {

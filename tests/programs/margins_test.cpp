@@ -23,13 +23,13 @@ class FakeLease final : public FakeSearches {
     };
   }
 
-  [[nodiscard]] sweep::Ladder ladder(const sweep::Assignments& varied,
-                                     const sweep::Assignments& raised) override {
-    sweep::LadderMaker maker(target, varied, raised);
-    const Check usual = maker.check_with({});
-    maker.add({{"servers"}, {2, 3}});
-    node::add_time_axes(maker, usual.settings);
-    return maker.finish(usual);
+  [[nodiscard]] sweep::BoundsPlan plan(const sweep::Assignments& varied,
+                                       const sweep::Assignments& raised) override {
+    sweep::PlanBuilder builder(target, varied, raised);
+    const Check usual = builder.check_with({});
+    builder.add({{"servers"}, {2, 3}});
+    node::add_time_axes(builder, usual.settings);
+    return builder.finish(usual);
   }
 
   [[nodiscard]] sweep::SweepResult margins() { return sweep({}, {{}}, {node::margins(store)}); }
@@ -53,7 +53,7 @@ TEST_CASE("margins: each bound rises alone, and only the ones that hold together
   CHECK(result.verdict == Verdict::violated);
   REQUIRE(result.findings.at(0).needs.size() == 1);
   CHECK(result.findings.at(0).needs[0].text == "a call that takes 3 s");
-  CHECK(result.climbs.at(0).sections.at(0)->text() ==
+  CHECK(result.tables.at(0).sections.at(0)->text() ==
         "margin       holds while a call takes at most 2 s; at 3 s, election_safety is violated in "
         "0 steps\n"
         "margin       holds while a pause between calls lasts any time\n"
@@ -69,7 +69,7 @@ TEST_CASE(
   FakeLease fake(target, 4);
   fake.least_bounds = {{&node::time_faults::slow_call, 5}};
   fake.cost_of_proof = [](const Settings& one) { return one["max_delay"] > 1 ? 1000 : 0.01; };
-  CHECK(fake.margins().climbs.at(0).sections.at(0)->margin_texts().at(1) ==
+  CHECK(fake.margins().tables.at(0).sections.at(0)->margin_texts().at(1) ==
         "holds while a call takes at most 1 s; 2 s is undecided; at 5 s, election_safety is "
         "violated in 0 steps");
 }

@@ -17,12 +17,13 @@ namespace scrutineer::test {
 
 // The settings of the built-in Raft, with any further rows that a test needs.
 inline sweep::Target fake_target(const std::vector<Setting>& more = {}) {
-  auto table = std::make_shared<std::vector<Setting>>(more);
-  table->insert(table->end(), raft::subject().settings.begin(), raft::subject().settings.end());
-  const auto check_with = [table, is_raft = more.empty()](const sweep::Assignments& values) {
+  auto settings = std::make_shared<std::vector<Setting>>(more);
+  settings->insert(settings->end(), raft::subject().settings.begin(),
+                   raft::subject().settings.end());
+  const auto check_with = [settings, is_raft = more.empty()](const sweep::Assignments& values) {
     Check check;
     check.protocol = &raft::subject();
-    check.settings = Settings(is_raft ? raft::subject().settings : SettingTable(*table));
+    check.settings = Settings(is_raft ? raft::subject().settings : SettingTable(*settings));
     for (const auto& [key, value] : values) assign_text(check.settings, key, value);
     check.properties.names = {"election_safety", "vote_once"};
     return check;
@@ -48,7 +49,7 @@ class FakeSearches : public sweep::Searches {
 
   std::function<double(const Settings&)> cost_of_proof = [](const Settings&) { return 0.01; };
   double cost_of_short_hunt = 0.001;
-  double cost_of_judging = 0;
+  double cost_of_validation = 0;
   // Returns the property that a search violates; else "". It may throw, as the rules may.
   std::function<std::string(const Settings&, Method)> bug = [](auto&, Method) { return ""; };
   std::function<std::vector<Remark>(const Settings&)> remarks = [](const Settings&) {
@@ -57,7 +58,7 @@ class FakeSearches : public sweep::Searches {
   std::function<sweep::Assignments(const Settings&)> asks = [](const Settings&) {
     return sweep::Assignments();
   };
-  std::function<void(sweep::Ladder&)> change_ladder = [](sweep::Ladder&) {};
+  std::function<void(sweep::BoundsPlan&)> change_plan = [](sweep::BoundsPlan&) {};
   std::function<bool(const Settings&)> has_new_calls = [](const Settings&) { return false; };
   sweep::LeastBounds least_bounds;  // of each violation
   bool lacks_disk = false;
@@ -79,11 +80,11 @@ class FakeSearches : public sweep::Searches {
     return Deadline(sweep::Clock::time_point()).later_by(Seconds(clock)).end();
   }
 
-  [[nodiscard]] sweep::Ladder ladder(const sweep::Assignments& varied,
-                                     const sweep::Assignments& raised) override {
-    sweep::LadderMaker maker(target, varied, raised);
-    sweep::Ladder made = sweep::Offer().ladder(maker, maker.check_with({}));
-    change_ladder(made);
+  [[nodiscard]] sweep::BoundsPlan plan(const sweep::Assignments& varied,
+                                       const sweep::Assignments& raised) override {
+    sweep::PlanBuilder builder(target, varied, raised);
+    sweep::BoundsPlan made = sweep::Offer().plan(builder, builder.check_with({}));
+    change_plan(made);
     return made;
   }
 
@@ -118,22 +119,22 @@ class FakeSearches : public sweep::Searches {
     return attempt;
   }
 
-  void judge(sweep::Attempt& attempt) override {
+  void validate(sweep::Attempt& attempt) override {
     const double left = time_left().count();
-    clock += std::min(cost_of_judging, left);
-    if (cost_of_judging > left) attempt.outcome.stop = StopReason::time_limit;
+    clock += std::min(cost_of_validation, left);
+    if (cost_of_validation > left) attempt.outcome.stop = StopReason::time_limit;
     attempt.outcome.remarks = remarks(attempt.check.settings);
     attempt.outcome.verdict = earned_verdict(attempt.outcome);
   }
 
-  [[nodiscard]] const sweep::Fault* fault_that_erases(const sweep::Attempt& one) const override {
+  [[nodiscard]] const sweep::Fault* state_erasing_fault(const sweep::Attempt& one) const override {
     return lacks_disk && one.check.settings["max_crashes"] > 0 ? &sweep::faults::crash : nullptr;
   }
   [[nodiscard]] sweep::LeastBounds least_bounds_of(const sweep::Attempt&) const override {
     return least_bounds;
   }
-  [[nodiscard]] sweep::Finding refined(sweep::Attempt violation, const sweep::Ladder&,
-                                       const sweep::Rung&, Seconds) override {
+  [[nodiscard]] sweep::Finding refined(sweep::Attempt violation, const sweep::BoundsPlan&,
+                                       const sweep::Bounds&, Seconds) override {
     return sweep::Finding::of(std::move(violation), false);
   }
   void renew_traces(sweep::Attempt&) const override {}

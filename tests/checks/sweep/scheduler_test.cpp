@@ -4,9 +4,9 @@
 
 #include <doctest/doctest.h>
 
-#include "checks/sweep/rising_bounds.h"
 #include "checks/sweep/proved_runs.h"
 #include "checks/sweep/report.h"
+#include "checks/sweep/rising_bounds.h"
 #include "tests/checks/sweep/fake_searches.h"
 
 namespace scrutineer::test {
@@ -15,7 +15,9 @@ namespace {
 using Call = FakeSearches::Call;
 constexpr double endless = 1e6;
 
-bool may_earn(const Settings& values) { return values["servers"] >= 3 && values["max_term"] >= 2; }
+bool may_decide_verdict(const Settings& values) {
+  return values["servers"] >= 3 && values["max_term"] >= 2;
+}
 
 std::vector<Call> calls_where(const FakeSearches& fake,
                               const std::function<bool(const Call&)>& is) {
@@ -30,10 +32,11 @@ bool is_proof(const Call& one) { return one.method != Method::hunt; }
 struct Stopwatch final : sweep::Strategy {
   explicit Stopwatch(double share) : end(share) {}
   std::vector<sweep::Phase> phases() override {
-    return {{end, [this](sweep::Scheduler& scheduler, sweep::Climb&, const Deadline& deadline) {
-               begun = sweep::Seconds(scheduler.searches.now().time_since_epoch()).count();
-               granted = scheduler.left_until(deadline).count();
-             }}};
+    return {
+        {end, [this](sweep::Scheduler& scheduler, sweep::ResultTable&, const Deadline& deadline) {
+           begun = sweep::Seconds(scheduler.searches.now().time_since_epoch()).count();
+           granted = scheduler.left_until(deadline).count();
+         }}};
   }
   double end, begun = -1, granted = -1;
 };
@@ -47,10 +50,11 @@ TEST_CASE("scheduler: quick proofs earn holds, and the sweep ends early") {
   CHECK(result.verdict == Verdict::holds);
   CHECK(result.reason.empty());
   CHECK(fake.clock < 1);
-  for (const sweep::Row& row : result.climbs.at(0).rows) CHECK(row.status == sweep::Status::proved);
+  for (const sweep::BoundsResult& one : result.tables.at(0).results)
+    CHECK(one.status == sweep::Status::proved);
   // One short hunt on each rung comes before any proof.
   const auto first_proof = std::ranges::find_if(fake.calls, is_proof);
-  CHECK(first_proof - fake.calls.begin() == std::ssize(result.climbs[0].rows));
+  CHECK(first_proof - fake.calls.begin() == std::ssize(result.tables[0].results));
 }
 
 TEST_CASE("scheduler: if nothing ends, each phase takes its share, and the verdict is incomplete") {
@@ -72,7 +76,7 @@ TEST_CASE("scheduler: the proof that the verdict needs gets most of the phase") 
   const sweep::Target target = fake_target();
   for (const double cost : {60.0, 70.0}) {
     FakeSearches fake(target, 100);
-    fake.cost_of_proof = [&](const Settings& one) { return may_earn(one) ? cost : 0.01; };
+    fake.cost_of_proof = [&](const Settings& one) { return may_decide_verdict(one) ? cost : 0.01; };
     // The phase has 85 s, and that proof gets four fifths of it.
     CHECK(fake.sweep().verdict == (cost < 68 ? Verdict::holds : Verdict::incomplete));
   }
@@ -96,7 +100,7 @@ TEST_CASE("scheduler: a proof that has outlasted its slice gets three times as m
 TEST_CASE("scheduler: a proof counts only if there is time to judge it") {
   const sweep::Target target = fake_target();
   FakeSearches fake(target, 100);
-  fake.cost_of_judging = 101;
+  fake.cost_of_validation = 101;
   const sweep::SweepResult result = fake.sweep();
   CHECK(result.verdict == Verdict::incomplete);
   CHECK(sweep::proved_runs(result).empty());
@@ -110,11 +114,11 @@ TEST_CASE(
     fake.bug = [](const Settings& one, Method) {
       return one["max_crashes"] > 0 ? "vote_once" : "";
     };
-    int told = 0;
+    int reported = 0;
     const sweep::SweepResult result =
-        fake.sweep({.continues = continues, .on_finding = [&](const auto&) { ++told; }});
+        fake.sweep({.continues = continues, .on_finding = [&](const auto&) { ++reported; }});
     CHECK(result.verdict == Verdict::violated);
-    CHECK(told == 1);
+    CHECK(reported == 1);
     CHECK(result.findings.at(0).property().name == "vote_once");
     const auto has_crash = [](const Call& one) { return one.settings["max_crashes"] > 0; };
     const std::span later(std::ranges::find_if(fake.calls, has_crash) + 1, fake.calls.end());
@@ -172,8 +176,8 @@ TEST_CASE("scheduler: a refusal takes back what the ladder has left out, and not
   const sweep::Target target = fake_target();
   for (const bool has_guess : {true, false}) {
     FakeSearches fake(target, 100);
-    fake.change_ladder = [&](sweep::Ladder& ladder) {
-      if (has_guess && ladder.raised.empty()) ladder.guessed = {{"pre_vote", "true"}};
+    fake.change_plan = [&](sweep::BoundsPlan& plan) {
+      if (has_guess && plan.raised.empty()) plan.guessed = {{"pre_vote", "true"}};
     };
     fake.bug = [&](const Settings& one, Method) -> std::string {
       if (one["pre_vote"] != 0 || !has_guess) throw kit::Refusal("its state lacks something");
@@ -224,9 +228,9 @@ TEST_CASE("scheduler: it begins again with the settings that are asked for, six 
       return {{"max_losses", std::to_string(one["max_losses"] + 1)}};
     };
     const sweep::SweepResult result = fake.sweep();
-    REQUIRE(result.climbs.size() == 1);
+    REQUIRE(result.tables.size() == 1);
     const sweep::Assignments raised = {{"max_losses", enough == 2 ? "2" : "7"}};
-    CHECK(result.climbs[0].ladder.raised == raised);
+    CHECK(result.tables[0].plan.raised == raised);
     for (const sweep::ProvedRun& one : sweep::proved_runs(result)) {
       CHECK(one.run.settings["max_losses"] == std::min(enough, 7));
     }
@@ -244,9 +248,9 @@ TEST_CASE("scheduler: rules that fail for one size lose its rungs; for the usual
   };
   const sweep::SweepResult result = sweep_without(4);
   CHECK(result.verdict == Verdict::holds);
-  const sweep::Climb& climb = result.climbs.at(0);
-  for (const sweep::Row& row : climb.rows) {
-    CHECK((row.status == sweep::Status::refused) == (climb.ladder.servers_of(row.rung) == 4));
+  const sweep::ResultTable& table = result.tables.at(0);
+  for (const sweep::BoundsResult& one : table.results) {
+    CHECK((one.status == sweep::Status::refused) == (table.plan.servers_of(one.bounds) == 4));
   }
   CHECK_THROWS_AS((void)sweep_without(3), kit::RuleFault);
 }
@@ -259,7 +263,7 @@ TEST_CASE("scheduler: a doubt in all proofs, a flaw or a blind ladder is never g
     const sweep::SweepResult result = fake.sweep();
     return std::pair(result.verdict, result.reason);
   };
-  const auto doubts_below = [](int terms) {
+  const auto remarks_below = [](int terms) {
     return [terms](FakeSearches& fake) {
       fake.remarks = [terms](const Settings& one) {
         return std::vector<Remark>(one["max_term"] < terms ? 1 : 0, {"vote_once", "idle", true});
@@ -267,13 +271,13 @@ TEST_CASE("scheduler: a doubt in all proofs, a flaw or a blind ladder is never g
     };
   };
   const auto unmet = [](std::string why) { return std::pair(Verdict::expectation_not_met, why); };
-  CHECK(verdict_with(doubts_below(3)).first == Verdict::holds);
-  CHECK(verdict_with(doubts_below(9)) == unmet("idle"));
+  CHECK(verdict_with(remarks_below(3)).first == Verdict::holds);
+  CHECK(verdict_with(remarks_below(9)) == unmet("idle"));
   CHECK(verdict_with([](FakeSearches& fake) {
-          fake.change_ladder = [](sweep::Ladder& one) { one.blindness = "blind"; };
+          fake.change_plan = [](sweep::BoundsPlan& one) { one.unobservable_reason = "blind"; };
         }) == unmet("blind"));
   CHECK(verdict_with([](FakeSearches& fake) {
-          fake.change_ladder = [](sweep::Ladder& one) { one.needs_trial = true; };
+          fake.change_plan = [](sweep::BoundsPlan& one) { one.needs_trial = true; };
           fake.remarks = [](const Settings&) {
             return std::vector<Remark>{{.subject = "view", .text = "slip", .is_final = true}};
           };
@@ -289,7 +293,7 @@ TEST_CASE("scheduler: variations share each phase evenly, and all of them have t
       fake.sweep({}, {{{"pre_vote", "true"}}, {{"pre_vote", "false"}}});
   CHECK(result.verdict == Verdict::incomplete);
   CHECK(result.reason.starts_with("with pre_vote true, "));
-  CHECK(earned_verdict(result.climbs.at(1).evidence) == Verdict::holds);
+  CHECK(earned_verdict(result.tables.at(1).evidence) == Verdict::holds);
   const auto slow =
       calls_where(fake, [&](auto& one) { return is_proof(one) && is_slow(one.settings); });
   CHECK(slow.back().end == doctest::Approx(42.5).epsilon(0.01));
@@ -300,7 +304,7 @@ TEST_CASE("scheduler: the phase of another strategy runs between the ladder's, b
   FakeSearches fake(target, 100);
   fake.cost_of_short_hunt = endless;
   const auto other = std::make_shared<Stopwatch>(0.5);
-  CHECK(fake.sweep({}, {{}}, {sweep::climbing(), other}).verdict == Verdict::holds);
+  CHECK(fake.sweep({}, {{}}, {sweep::rising_bounds(), other}).verdict == Verdict::holds);
   CHECK(other->begun == doctest::Approx(17));
   CHECK(other->granted == doctest::Approx(33));
   // A strategy that proves nothing earns nothing.
@@ -310,14 +314,14 @@ TEST_CASE("scheduler: the phase of another strategy runs between the ladder's, b
 TEST_CASE("scheduler: its table gets short heads if it would be too wide") {
   const sweep::Target target = fake_target();
   sweep::SweepResult result = FakeSearches(target, 100).sweep();
-  const auto heads = [&] {
+  const auto headings = [&] {
     const std::string text = table_text(result, {});
     return text.substr(0, text.find('\n'));
   };
-  CHECK(heads().find("  max_term  ") != std::string::npos);
-  result.climbs.at(0).ladder.axes.back().keys = {"max_" + std::string(46, 'x')};
-  CHECK(heads().find("  term  ") != std::string::npos);
-  CHECK(heads().size() <= 100);
+  CHECK(headings().find("  max_term  ") != std::string::npos);
+  result.tables.at(0).plan.axes.back().keys = {"max_" + std::string(46, 'x')};
+  CHECK(headings().find("  term  ") != std::string::npos);
+  CHECK(headings().size() <= 100);
 }
 
 TEST_CASE("scheduler: proofs do not hold beside a violation that a limit has left unconfirmed") {
@@ -341,7 +345,7 @@ TEST_CASE("scheduler: with random costs, it keeps its time, and holds only with 
     const auto factor = [&] { return 1 + static_cast<double>(random() % 400) / 20; };
     const double per_server = factor(), per_term = factor(), per_crash = factor();
     FakeSearches fake(target, 100);
-    fake.cost_of_judging = factor() - 1;
+    fake.cost_of_validation = factor() - 1;
     fake.cost_of_proof = [&](const Settings& one) {
       return 0.001 * std::pow(per_server, one["servers"]) * std::pow(per_term, one["max_term"]) *
              std::pow(per_crash, one["max_crashes"]);
@@ -350,7 +354,9 @@ TEST_CASE("scheduler: with random costs, it keeps its time, and holds only with 
     seen.insert(result.verdict);
     CHECK(fake.clock <= 100.001);
     const auto runs = sweep::proved_runs(result);
-    const auto is_large = [](const sweep::ProvedRun& one) { return may_earn(one.run.settings); };
+    const auto is_large = [](const sweep::ProvedRun& one) {
+      return may_decide_verdict(one.run.settings);
+    };
     CHECK((result.verdict == Verdict::holds) == std::ranges::any_of(runs, is_large));
     for (auto one = fake.calls.begin(); one != fake.calls.end(); ++one) {
       const auto has_proved_it = [&](const Call& earlier) {
