@@ -36,7 +36,7 @@ inline std::vector<Finding> defined_types(const SourceFile& file) {
   return found;
 }
 
-// Rule 9: two headers that define a type of the same name.
+// Finds two headers that define a type of the same name.
 inline Findings check_defined_once(const std::vector<SourceFile>& files) {
   Findings found;
   std::map<std::string, std::string> known;

@@ -32,7 +32,7 @@ inline std::string chain_to(const Includes& includes, const std::string& path,
   return "";
 }
 
-// Rule 11: the search includes what prints or parses, or the other way round.
+// Finds where the search includes what prints or parses, or the other way round.
 inline Findings check_search_apart(const std::vector<SourceFile>& files) {
   const std::string printing = "^(audit|checks/(report|suite)|traces/(formats|json|replay|text))/";
   // `record.h` is for the one source file of the explorer that writes JSON.

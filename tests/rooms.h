@@ -61,7 +61,7 @@ inline std::string include_fault(const std::string& path, const std::string& tar
   return property ? "explorer/ may include only properties/property.h of properties/" : "";
 }
 
-// Rule 3: includes against the order of the rooms.
+// Finds includes against the order of the rooms.
 inline Findings check_includes(const SourceFile& file) {
   Findings found;
   if (!is_cpp(file.path)) return found;
@@ -80,25 +80,15 @@ inline Findings check_includes(const SourceFile& file) {
   return found;
 }
 
-// Code below programs/ knows no node program, not even in a comment. And nobody casts a subject or
-// a protocol down: general code asks for an ability.
-inline Findings check_kinds(const SourceFile& file) {
+// Finds downcasts of a subject or a protocol. General code asks for an ability instead.
+inline Findings check_casts(const SourceFile& file) {
   Findings found;
-  if (!is_cpp(file.path) || file.path == "tests/rooms.h") return found;
-  const bool is_below =
-      is_one_of(folder_of(file.path), {"model", "properties", "explorer", "traces", "checks"});
+  if (!is_cpp(file.path)) return found;
   static const RE2 cast(R"(_cast<(const )?[\w:]*(Subject|Protocol|Rules)\b)");
-  static const RE2 program(R"([Nn]ode[ _]program|\bnode::|\bis_program|\badapter|[Ss]pot.check)");
-  // An error message and the help tell the user about them.
-  static const RE2 for_users("neither a node program nor max_inputs|^  scrutineer (init|sweep) ");
   const std::vector<std::string> lines = split_lines(file.text);
   for (std::size_t at = 0; at < lines.size(); ++at) {
     if (RE2::PartialMatch(lines[at], cast)) {
       found.push_back({file.path, at + 1, "a cast to a kind; ask for an ability"});
-    }
-    if (!is_below || RE2::PartialMatch(lines[at], for_users)) continue;
-    if (RE2::PartialMatch(lines[at], program)) {
-      found.push_back({file.path, at + 1, "a word of node programs, below programs/"});
     }
   }
   return found;

@@ -1,4 +1,4 @@
-// The lexer under the function-length rule, and the reading of the tree.
+// Reads the source tree, and strips comments and literals from its lines.
 #include "source_tree.h"
 
 #include <fstream>
@@ -48,14 +48,6 @@ std::vector<SourceFile> read_tree(const fs::path& root) {
     if (file.text.find('\0') == std::string::npos) files.push_back(std::move(file));
   }
   return files;
-}
-
-std::vector<std::string> read_top_level(const fs::path& root) {
-  std::vector<std::string> entries;
-  for (const fs::directory_entry& entry : fs::directory_iterator(root)) {
-    entries.push_back(entry.path().filename().string() + (entry.is_directory() ? "/" : ""));
-  }
-  return entries;
 }
 
 }  // namespace scrutineer::tidy

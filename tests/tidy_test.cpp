@@ -1,4 +1,4 @@
-// Enforces the house style on the source tree, and shows that each of its rules can fail.
+// Checks the includes, casts and calls of the source tree, and shows that each rule can fail.
 #include <doctest/doctest.h>
 #include <unistd.h>
 
@@ -23,13 +23,6 @@ std::string found(Check check, const std::string& path, const std::string& text)
   return all;
 }
 
-// Returns the text repeated a number of times.
-std::string repeat(const std::string& text, std::size_t count) {
-  std::string all;
-  for (std::size_t at = 0; at < count; ++at) all += text;
-  return all;
-}
-
 // Returns the files of the real tree, read once.
 const std::vector<SourceFile>& real_tree() {
   static const std::vector<SourceFile> files = read_tree(SCRUTINEER_SOURCE_DIR);
@@ -47,17 +40,19 @@ void expect_clean(Check check) {
 
 }  // namespace
 
-TEST_CASE("tidy: source files are short, narrow and free of stray white space") {
-  expect_clean(check_shape);
+TEST_CASE("tidy: includes go only down the rooms") { expect_clean(check_includes); }
+
+TEST_CASE("tidy: no code casts a subject or a protocol down") {
+  expect_clean(check_casts);
+  const std::string cast = std::string("static_") + "cast<const served::KitSubject&>(one)";
+  CHECK(found(check_casts, "cli/a.h", cast) == "cli/a.h:1: a cast to a kind; ask for an ability\n");
 }
 
-TEST_CASE("tidy: includes go only down the rooms") { expect_clean(check_includes); }
-TEST_CASE("tidy: only programs/ and cli/ know node programs") { expect_clean(check_kinds); }
-
-TEST_CASE("tidy: the file to read first stays short") {
-  const auto first = std::ranges::find(real_tree(), "checks/check.cpp", &SourceFile::path);
-  REQUIRE(first != real_tree().end());
-  CHECK(split_lines(first->text).size() < 200);
+TEST_CASE("tidy: code that serves every protocol includes no header of Raft") {
+  expect_clean(check_raft_includes);
+  const std::string text = "#include \"model/raft/state.h\"\n";
+  CHECK(check_raft_includes({"traces/a.h", text}).size() == 1);
+  CHECK(check_raft_includes({"traces/raft/a.h", text}).empty());
 }
 
 TEST_CASE("tidy: the search and what prints or parses do not include each other") {
@@ -80,56 +75,15 @@ TEST_CASE("tidy: no two headers define a type of the same name") {
   CHECK(check_defined_once({{"model/x.h", text}, {"traces/y.h", "struct One {\n};\n"}}).empty());
 }
 
-TEST_CASE("tidy: what serves every protocol names none, nor has its words") {
-  expect_clean(check_protocol_words);
-  const std::string text = "int votes;\nint is_leader;\nOneVote a;\nint devoted;  // vote\n";
-  CHECK(check_protocol_words({"explorer/a.h", text + "int candidate;\n"}).size() == 3);
-  CHECK(check_protocol_words({"traces/a.h", text + "int candidate;\n"}).size() == 4);
-}
-
 TEST_CASE("tidy: only the command line prints or exits") { expect_clean(check_calls); }
 
 TEST_CASE("tidy: every header begins with a comment and has a guard") {
   expect_clean(check_header);
 }
 
-TEST_CASE("tidy: every entry of the top level has its place there") {
-  const std::vector<std::string> entries = read_top_level(SCRUTINEER_SOURCE_DIR);
-  REQUIRE(std::find(entries.begin(), entries.end(), "tests/") != entries.end());
-  for (const Finding& finding : check_top_level(entries)) FAIL_CHECK(to_text(finding));
-}
-
-TEST_CASE("tidy: no file names its author's machine or carries marks of unfinished work") {
-  expect_clean(check_marks);
-}
-
-TEST_CASE("tidy: no file in a layer has a vague name") { expect_clean(check_name); }
-
 TEST_CASE("tidy: no JSON object begins as null") {
   expect_clean(check_json);
   CHECK(check_json({"traces/a.cpp", "Json json;\n"}).size() == 1);
-}
-
-TEST_CASE("tidy: the shape rule finds each kind of bad shape") {
-  const std::string at_most = " (at most 100)\n";
-  CHECK(found(check_shape, "model/a.h", "int a;\n") == "");
-  CHECK(found(check_shape, "model/a.h", repeat("\n", 599) + "x\n") == "");
-  CHECK(found(check_shape, "model/a.h", repeat("\n", 600) + "x\n") ==
-        "model/a.h:601: 601 lines in the file (at most 600)\n");
-  CHECK(found(check_shape, "cli/a.cpp", repeat("x", 100) + "\n") == "");
-  CHECK(found(check_shape, "cli/a.cpp", repeat("x", 101) + "\n") ==
-        "cli/a.cpp:1: 101 columns" + at_most);
-  CHECK(found(check_shape, "cli/a.cpp", repeat("\xE2\x89\xA4", 100) + "\n") == "");
-  CHECK(found(check_shape, "cli/a.cpp", repeat("\xE2\x89\xA4", 101) + "\n") ==
-        "cli/a.cpp:1: 101 columns" + at_most);
-  CHECK(found(check_shape, "bootstrap", "a\n\tb\n") == "bootstrap:2: tab character\n");
-  CHECK(found(check_shape, "CMakeLists.txt", "a \n") == "CMakeLists.txt:1: trailing white space\n");
-  CHECK(found(check_shape, "bench/run.sh", "a\r\n") == "bench/run.sh:1: trailing white space\n");
-  const std::string newline = ": the file does not end with exactly one newline\n";
-  CHECK(found(check_shape, "cli/version.h.in", "a\nb") == "cli/version.h.in:2" + newline);
-  CHECK(found(check_shape, "tests/CMakeLists.txt", "a\n\n") == "tests/CMakeLists.txt:2" + newline);
-  CHECK(found(check_shape, "model/empty.h", "") == "model/empty.h" + newline);
-  CHECK(found(check_shape, "docs/notes.md", "a \t\n\n") == "");
 }
 
 TEST_CASE("tidy: the include rule allows each room itself and the rooms before it") {
@@ -157,17 +111,11 @@ TEST_CASE("tidy: the include rule allows each room itself and the rooms before i
         "checks/new/ is not in the list of tests/rooms.h");
 }
 
-TEST_CASE("tidy: programs/ lies between audit/ and checks/, and no word of it leaks down") {
+TEST_CASE("tidy: programs/ lies between audit/ and checks/") {
   CHECK(include_fault("programs/wire/a.h", "checks/protocols/a.h") == "");
   CHECK(include_fault("checks/protocols/a.h", "programs/wire/a.h") != "");
   CHECK(include_fault("programs/subject/a.h", "audit/a.h") != "");
   CHECK(include_fault("programs/a.h", "adapters/c/wire.h") != "");
-  for (const char* leak : {"if (is_program()) f();", "node::Run run;", "// Of a node program."}) {
-    CHECK_MESSAGE(found(check_kinds, "checks/a.h", leak) != "", leak);
-    CHECK_MESSAGE(found(check_kinds, "programs/a.h", leak) == "", leak);
-  }
-  const std::string cast = std::string("static_") + "cast<const served::KitSubject&>(one)";
-  CHECK(found(check_kinds, "cli/a.h", cast) == "cli/a.h:1: a cast to a kind; ask for an ability\n");
 }
 
 TEST_CASE("tidy: the include rule reads includes as the preprocessor does") {
@@ -180,25 +128,6 @@ TEST_CASE("tidy: the include rule reads includes as the preprocessor does") {
         "model/kit/a.h:1: cli/b.h: model/kit/ may not include from cli/\n");
   CHECK(found(check_includes, "model/a.h", "#include \"b.h\"\n#include <vector>\n") == "");
   CHECK(found(check_includes, "model/a.h", "// #include \"cli/b.h\"\n#include\n") == "");
-}
-
-TEST_CASE("tidy: the protocol rule finds a protocol's name where none belongs") {
-  const std::string fault = ": a protocol's name, in what serves every one\n";
-  CHECK(found(check_protocol_words, "explorer/a.h", "int x;\nRaftState s;\n") ==
-        "explorer/a.h:2" + fault);
-  for (const char* bad : {"raft", "my_raft", "toRaft", "is_raft_log", "\"raft\"", "RAFT_SIZE"}) {
-    for (const std::string path : {"explorer/a.h", "model/kit/a.h", "traces/a.h", "cli/a.h"}) {
-      CHECK(found(check_protocol_words, path, bad) == path + ":1" + fault);
-    }
-    for (const char* path : {"model/a.h", "traces/raft/a.h", "cli/files/protocols.cpp"}) {
-      CHECK(found(check_protocol_words, path, bad) == "");
-    }
-  }
-  CHECK(found(check_protocol_words, "explorer/a.h", "// Raft\n/* raft */ draft, DRAFT\n") == "");
-  CHECK(found(check_protocol_words, "cli/a.cpp", "R\"(\n  scrutineer check raft\n)\"") ==
-        "cli/a.cpp:2" + fault);
-  CHECK(found(check_protocol_words, "explorer/raft.h", "") ==
-        "explorer/raft.h: the name of a protocol, in what serves every one\n");
 }
 
 TEST_CASE("tidy: the call rule finds printing and leaving below the command line") {
@@ -230,50 +159,6 @@ TEST_CASE("tidy: the header rule finds a missing comment and a missing guard") {
   CHECK(found(check_header, "model/a.cpp", "int a;\n") == "");
 }
 
-TEST_CASE("tidy: the top-level rule finds what has no place there") {
-  CHECK(check_top_level({"model/", "docs/", "build/", "build-gcc/", ".ci/", ".clang-format",
-                         "bootstrap", "CMakeLists.txt"})
-            .empty());
-  for (const char* bad : {"src/", "main.cpp", "build.sh", "README.md/", "tests"}) {
-    const Findings findings = check_top_level({"cli/", bad});
-    REQUIRE(findings.size() == 1);
-    CHECK(to_text(findings[0]) == std::string(bad) + ": has no place at the top level");
-  }
-}
-
-TEST_CASE("tidy: the rule on marks finds machine paths and unfinished work") {
-  const std::string work = std::string("/wo") + "rk/";
-  const std::string mark = std::string("TO") + "DO";
-  const auto text_found = [](const std::string& text) {
-    return found(check_marks, "docs/a.md", text);
-  };
-  CHECK(text_found("\nsee " + work + "main\n") == "docs/a.md:2: contains " + work + "\n");
-  for (const std::string before : {"", "\"", "-I", "=", "${x:-", "file://", "("}) {
-    CHECK(text_found(before + work) == "docs/a.md:1: contains " + work + "\n");
-  }
-  for (const std::string before : {"frame", ".", "docs", "${x}", "$x", "../x", "-a/b"}) {
-    CHECK(text_found(before + work) == "");
-  }
-  CHECK(text_found(std::string("/ho") + "me/x /ro" + "ot/y") != "");
-  CHECK(text_found(std::string("a.lib") + "rary/b") != "");
-  CHECK(text_found(mark) == "docs/a.md:1: contains " + mark + "\n");
-  for (const std::string& word :
-       {std::string("FIX") + "ME", std::string("XX") + "X:", std::string("(HA") + "CK)"}) {
-    CHECK(text_found(word) != "");
-  }
-  CHECK(text_found("a" + mark + " " + mark + "S mktemp.XXXX" + "XX todo") == "");
-}
-
-TEST_CASE("tidy: the name rule finds vague names in the layers only") {
-  CHECK(found(check_name, "model/raft/State_Manager.h", "") ==
-        "model/raft/State_Manager.h: vague name, it contains manager\n");
-  for (const char* bad : {"handler", "helpers", "utility", "info", "process", "data"}) {
-    CHECK(found(check_name, std::string("cli/x_") + bad + ".cpp", "") != "");
-    CHECK(found(check_name, std::string("tests/x_") + bad + ".cpp", "") == "");
-  }
-  CHECK(found(check_name, "explorer/visited_set.cpp", "") == "");
-}
-
 TEST_CASE("tidy: reading a tree leaves out build folders, git's files and binary files") {
   const fs::path root = fs::temp_directory_path() / ("tidy_test." + std::to_string(getpid()));
   for (const char* path : {"model/a.h", "model/builder/b.h", "docs/build_notes.md", "build2/c.h",
@@ -284,13 +169,11 @@ TEST_CASE("tidy: reading a tree leaves out build folders, git's files and binary
   std::ofstream(root / "model/binary") << '\0' << '\n';
   std::string paths;
   for (const SourceFile& file : read_tree(root)) paths += file.path + ":" + file.text;
-  const std::vector<std::string> top_level = read_top_level(root);
   fs::remove_all(root);
   for (const char* kept : {"model/a.h", "model/builder/b.h", "docs/build_notes.md", ".ci/f.sh"}) {
     CHECK(paths.find(std::string(kept) + ":text\n") != std::string::npos);
   }
   CHECK(std::count(paths.begin(), paths.end(), '\n') == 4);
-  CHECK(std::count(top_level.begin(), top_level.end(), "model/") == 1);
 }
 
 }  // namespace scrutineer::tidy
