@@ -21,28 +21,19 @@ import (
 	"fmt"
 	"os"
 	"runtime/debug"
+
+	"scrutineer/draft"
+	"scrutineer/rewriter/build"
+	"scrutineer/rewriter/load"
+	"scrutineer/rewriter/rewrite"
+	"scrutineer/rewriter/try"
+	"scrutineer/rewriter/workspace"
 )
-
-// A failure is a panic whose text is for the user.
-type failure string
-
-func fail(format string, values ...any) { panic(failure(fmt.Sprintf(format, values...))) }
-
-func check(err error) {
-	if err != nil {
-		fail("%v", err)
-	}
-}
-
-func must[T any](value T, err error) T {
-	check(err)
-	return value
-}
 
 func main() {
 	defer func() {
 		cause := recover()
-		if text, ok := cause.(failure); ok {
+		if text, ok := cause.(try.Failure); ok {
 			fmt.Fprintln(os.Stderr, text)
 			os.Exit(1)
 		} else if cause != nil {
@@ -50,19 +41,20 @@ func main() {
 		}
 	}()
 	if len(os.Args) != 5 {
-		fail("usage: rewriter GO SOURCES build|debug|program|draft FOLDER")
+		try.Fail("usage: rewriter GO SOURCES build|debug|program|draft FOLDER")
 	}
 	debug.SetGCPercent(400)
 	verb := os.Args[3]
-	w := openWorkspace(os.Args[1], os.Args[2], os.Args[4], verb == "debug")
-	p := load(w)
-	defer p.blameVersions()
+	w := workspace.Open(os.Args[1], os.Args[2], os.Args[4], verb == "debug")
+	p := load.Load(w)
+	defer p.MentionUntestedVersions()
+	rewrite.CopyDependencies(p)
 	answer := ""
 	if verb == "draft" {
-		p.typeCheck()
-		answer = draft(p)
+		p.TypeCheck()
+		answer = draft.Adapter(p)
 	} else {
-		answer = p.program(verb == "program")
+		answer = build.Program(p, verb == "program")
 	}
-	check(json.NewEncoder(os.Stdout).Encode(answer))
+	try.Check(json.NewEncoder(os.Stdout).Encode(answer))
 }

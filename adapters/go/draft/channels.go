@@ -1,0 +1,167 @@
+// Drafts the other end of each channel that a node gets or hands out.
+
+package draft
+
+import (
+	"fmt"
+	"go/types"
+	"strings"
+
+	"scrutineer/rewriter/query"
+)
+
+const (
+	inboxNames = "(in|inbox|inbound|incoming|input|recv|receive|rx|mailbox|requests?|rpcs?|" +
+		"messages|msgs?)_?(c|ch|chan|channel|queue)?"
+	outboxNames = "(out|outbox|outbound|outgoing|send|tx)_?(msgs?|messages)?" +
+		"(c|ch|chan|channel|queue)?"
+	messageNames = ".*(request|response|reply|args|req|resp|msg|message|vote|heartbeat|rpc|envelope)"
+)
+
+// makeQueue gives the channel room, since the node may drop what it cannot send at once.
+func (d *drafter) makeQueue(element types.Type) string {
+	return "make(chan " + d.typeText(element) + ", 16)"
+}
+
+// addQueue returns the field of a channel from which the node reads its messages. It has no room,
+// or else copies of a message would pile up there; max_handlers bounds those that wait.
+func (d *drafter) addQueue(name string, element types.Type) string {
+	t := types.NewChan(types.SendRecv, element)
+	return d.addReceiver("queue", name, t, "make("+d.typeText(t)+")")
+}
+
+func (d *drafter) channel(name string, t *types.Chan, who string) string {
+	hasMessages, plain := d.isMessage(t.Elem()), "make(chan "+d.typeText(t.Elem())+")"
+	switch {
+	case matches(".*(stop|done|quit|shutdown|close|cancel|exit).*", name):
+		return plain
+	case matches("(ready|start).*", name):
+		ready := d.fresh("ready")
+		d.addLine("%s := %s\nclose(%[1]s) %[3]s", ready, plain, guess("the node may begin at once"))
+		return ready
+	case hasMessages && t.Dir() != types.RecvOnly && (who != self || matches(outboxNames, name)):
+		outbox := d.fresh("outbox")
+		d.addLine("%s := %s", outbox, d.makeQueue(t.Elem()))
+		d.forward(outbox, t.Elem(), who)
+		return outbox
+	case hasMessages && t.Dir() != types.SendOnly && matches(inboxNames, name),
+		t.Dir() == types.RecvOnly && matches(messageNames, typeNameOf(t.Elem())):
+		return "$inbox." + d.addQueue(name, t.Elem())
+	case t.Dir() == types.RecvOnly:
+		return ""
+	}
+	events := d.fresh("events")
+	d.addLine("%s := %s\ngo func() { %s\nfor range %[1]s {\n}\n}()", events, d.makeQueue(t.Elem()),
+		guess("what goes into %s does not matter", name))
+	return events
+}
+
+// forward sends each message that the node puts into a channel.
+func (d *drafter) forward(channel string, element types.Type, who string) {
+	kind, value := d.newTransport(types.NewChan(types.SendRecv, element), who)
+	message := types.NewTuple(types.NewVar(0, nil, "message", element))
+	s := &sender{Signature: types.NewSignatureType(nil, nil, nil, message, nil, false),
+		exchange: exchange{name: "Send", payload: listOf(message)}, isForPeer: who != self}
+	d.declareSender(kind, s)
+	d.addLine("go func($t %s) { %s\nfor $request := range %s {\n$t.Send($request)\n}\n}(%s)", kind,
+		guess("the node sends through this channel"), channel, value)
+}
+
+// ownChannelAmong is for a node that gets the channels of all, and may read its own.
+func (d *drafter) ownChannelAmong(place string, t types.Type) {
+	if t.Underlying().(*types.Chan).Dir() != types.SendRecv || firstOf(d.recipients(),
+		func(r *recipient) bool {
+			return r.rank == namedByNode && query.Is[*types.Chan](r.kind) &&
+				isAlike(elementOf(r.kind), elementOf(t))
+		}) != nil {
+		return
+	}
+	d.addLine("%s = $inbox.%s %s", place, d.addQueue("its own channel", elementOf(t)),
+		guess("the node reads this one"))
+	d.inbox.receivers[len(d.inbox.receivers)-1].rank = lastResort // it may have made another
+}
+
+// forwardOwnOutbox is for a node that makes the channel itself.
+func (d *drafter) forwardOwnOutbox() {
+	outbox := d.fieldOrGetter(d.node, outboxNames, func(t types.Type) bool {
+		c, ok := t.Underlying().(*types.Chan)
+		return ok && c.Dir() != types.SendOnly && d.isMessage(c.Elem())
+	})
+	if outbox != nil && d.inbox.pending == nil && !d.hasServer() {
+		d.forward(d.typedText(outbox), elementOf(outbox.kind), self)
+	}
+}
+
+// replyChannel returns the field through which a request is answered; nil if it has none.
+func (d *drafter) replyChannel(t types.Type) *types.Var {
+	return firstOf(fieldsIn(t), func(f *types.Var) bool {
+		return d.isVisible(f) && query.Is[*types.Chan](f.Type())
+	})
+}
+
+func (d *drafter) fieldFor(envelope, content types.Type) *types.Var {
+	return best(fieldsIn(envelope), func(f *types.Var) int {
+		return pointsIf(d.isVisible(f) && fitsInto(content, f.Type()),
+			1+pointsIf(isAlike(content, f.Type()), 1))
+	})
+}
+
+// enqueueing returns the body that puts a request into a channel, perhaps in an envelope, and waits
+// for its reply; "" if the types do not fit.
+func (d *drafter) enqueueing(v *delivery, r *recipient) string {
+	element, given := elementOf(r.kind), v.payload[0].Type()
+	back, first, last := d.replyChannel(element), "", ""
+	if len(v.replies) > 0 {
+		if back == nil {
+			return ""
+		} else if last = d.awaiting(v, elementOf(back.Type())); last == "" {
+			return ""
+		}
+		first = "$answer := make(chan " + d.typeText(elementOf(back.Type())) + ", 1)"
+	}
+	message := pointerAs(element, given, v.values[0])
+	isInbox := r.rank == namedByNode || matches(inboxNames, r.name)
+	if isAny(element) && !isInbox {
+		return ""
+	} else if !fitsInto(given, element) {
+		content := d.fieldFor(element, given)
+		if content == nil || isAny(content.Type()) && !isInbox {
+			return ""
+		}
+		fields := []string{content.Name() + ": " + pointerAs(content.Type(), given, v.values[0])}
+		if from := d.fieldNamed(element, originNames, idKinds); from != nil && from != content {
+			fields = append(fields, from.Name()+": "+d.id(from.Type(), "$request.From"))
+			v.needsOrigin = true
+		}
+		if first != "" {
+			fields = append(fields, back.Name()+": $answer")
+		}
+		message = pointerAs(element, query.Pointee(element),
+			d.typeText(query.Pointee(element))+"{"+commas(fields)+"}")
+	} else if first != "" {
+		first += "\n" + v.values[0] + "." + back.Name() + " = $answer"
+	}
+	return statements(first, r.text+" <- "+message, last, "return nil")
+}
+
+// awaiting takes the reply from the channel $answer, where it may have an envelope too.
+func (d *drafter) awaiting(v *delivery, t types.Type) string {
+	wanted, text, lines := v.replies[0].Type(), "$result", []string{"$result := <-$answer"}
+	if !fitsInto(wanted, t) {
+		content := d.fieldFor(t, wanted)
+		if content == nil {
+			return ""
+		}
+		for _, f := range fieldsIn(t) {
+			if isError(f.Type()) && d.isVisible(f) {
+				lines = append(lines,
+					fmt.Sprintf("if $result.%s != nil {\nreturn $result.%[1]s\n}", f.Name()))
+			}
+		}
+		t, text = content.Type(), text+"."+content.Name()
+	}
+	if !isAlike(t, wanted) {
+		t, text = wanted, text+".("+d.typeText(wanted)+")"
+	}
+	return strings.Join(append(lines, v.keeping(0, t, text)), "\n")
+}

@@ -1,0 +1,245 @@
+// Drafts an adapter from the types of a package. It goes by names and shapes. A comment marks each
+// guess, and a sim.FillIn stands wherever there is no good one.
+//
+// This file puts the text together. The drafter writes its own names with a dollar sign, as in
+// $node, and gives them their final spelling last, so that none hides a name of the package.
+
+package draft
+
+import (
+	"fmt"
+	"go/format"
+	"go/parser"
+	"go/token"
+	"go/types"
+	"os"
+	"path"
+	"path/filepath"
+	"regexp"
+	"strings"
+
+	"scrutineer/rewriter/importpath"
+	"scrutineer/rewriter/load"
+	"scrutineer/rewriter/query"
+	"scrutineer/rewriter/try"
+	"scrutineer/rewriter/workspace"
+)
+
+const adapterFile = "scrutineer.go"
+
+type drafter struct {
+	*outline
+	node           *types.Named
+	skipsArguments bool // it guesses no arguments
+	firstID        int  // the id of n1, if ids are numbers
+	knowsSelf      bool // an argument has given the node its id
+
+	imports      map[string]string // names by path; the text may not use them all
+	taken        map[string]bool   // our own names
+	making       map[string]bool   // the types whose values are under way
+	lines        []string          // of the start function
+	declarations []string
+	disks        []draftedDisk
+	inbox        inbox
+}
+
+var patterns = map[string]*regexp.Regexp{}
+
+func matches(pattern, name string) bool {
+	if patterns[pattern] == nil {
+		patterns[pattern] = regexp.MustCompile("(?i)^(" + pattern + ")$")
+	}
+	return patterns[pattern].MatchString(name)
+}
+
+func commas(parts []string) string { return strings.Join(parts, ", ") }
+
+func capital(name string) string {
+	letters := []rune(name)
+	return strings.ToUpper(string(letters[:1])) + string(letters[1:])
+}
+
+func guess(format string, values ...any) string {
+	return "// guess: " + fmt.Sprintf(format, values...)
+}
+
+func (d *drafter) addLine(format string, values ...any) {
+	d.lines = append(d.lines, fmt.Sprintf(format, values...))
+}
+
+func (d *drafter) guess(format string, values ...any) { d.addLine("%s", guess(format, values...)) }
+
+func (d *drafter) declare(format string, values ...any) {
+	d.declarations = append(d.declarations, fmt.Sprintf(format, values...))
+}
+
+func unique(name string, taken map[string]bool) string {
+	free := name
+	for k := 2; taken[free] || token.IsKeyword(free) || types.Universe.Lookup(free) != nil; k++ {
+		free = fmt.Sprint(name, k)
+	}
+	taken[free] = true
+	return free
+}
+
+func (d *drafter) fresh(name string) string { return "$" + unique(name, d.taken) }
+
+// use imports a package, and returns its name in the draft.
+func (d *drafter) use(importPath, name string) string {
+	if d.imports[importPath] == "" {
+		if d.taken[name] || d.Root.Types.Scope().Lookup(name) != nil {
+			name += "pkg"
+		}
+		d.imports[importPath] = unique(name, d.taken)
+	}
+	return d.imports[importPath]
+}
+
+func (d *drafter) standard(importPath string) string {
+	return d.use(importPath, path.Base(importPath))
+}
+
+func (d *drafter) qualifier(other *types.Package) string {
+	if other == d.Root.Types {
+		return ""
+	}
+	// A relative import has to be written as the package's own files write it.
+	importPath := other.Path()
+	for written := range d.Root.ImportMap {
+		if d.Resolve(d.Root.ListedPackage, written) == other.Path() {
+			importPath = written
+		}
+	}
+	return d.use(importPath, other.Name())
+}
+
+func (d *drafter) typeText(t types.Type) string { return types.TypeString(t, d.qualifier) }
+
+func (d *drafter) nameText(o types.Object) string {
+	return strings.TrimPrefix(d.qualifier(o.Pkg())+"."+o.Name(), ".")
+}
+
+func (d *drafter) fillIn(t types.Type, what string) string {
+	return fmt.Sprintf("sim.FillIn[%s](%q)", d.typeText(t), what)
+}
+
+// unwritten is the body of a function for which there is no guess.
+func unwritten(what string) string { return fmt.Sprintf("panic(sim.FillIn[string](%q))", what) }
+
+var (
+	ownName         = regexp.MustCompile(`\$[\pL\d_]+`)
+	commentOrString = regexp.MustCompile(`"(\\.|[^"\\\n])*"|//.*`)
+)
+
+func (d *drafter) withFinalNames(text string) string {
+	return ownName.ReplaceAllStringFunc(text, func(marked string) string {
+		name := marked[1:]
+		for d.Root.Types.Scope().Lookup(name) != nil {
+			name = "the" + capital(name)
+		}
+		return name
+	})
+}
+
+func (d *drafter) importClause(body string) string {
+	code := commentOrString.ReplaceAllString(body, "")
+	var lines []string
+	for _, importPath := range query.SortedKeys(d.imports) {
+		name := d.imports[importPath]
+		if !regexp.MustCompile(`([^\w.]|\.\.\.)` + name + `\.`).MatchString(code) {
+			continue
+		} else if name == path.Base(importPath) {
+			name = ""
+		}
+		lines = append(lines, fmt.Sprintf("%s %q", name, importPath))
+	}
+	if len(lines) == 1 {
+		return "import " + lines[0]
+	}
+	return "import (\n" + strings.Join(lines, "\n") + "\n)"
+}
+
+// startPeer returns the statements that come before sim.Main, and the members of sim.Node.
+func (d *drafter) startPeer() (before, members string) {
+	d.findNode()
+	d.guess("the node is a %s", d.node.Obj().Name())
+	if d.runsMain() {
+		d.runMain()
+	} else {
+		d.makeAndStartNode()
+	}
+	members = d.viewAndWrite() + d.diskMember()
+	return d.wholeMessages(), members
+}
+
+func draftText(o *outline, isModest bool) string {
+	d := &drafter{outline: o, skipsArguments: isModest,
+		imports: map[string]string{importpath.Sim: "sim"},
+		taken:   map[string]bool{}, making: map[string]bool{}}
+	for _, name := range strings.Fields("sim h i t in to node inbox request reply err answer " +
+		"result entries disks simInbox") {
+		d.taken[name] = true
+	}
+	start := d.startPeer
+	if d.Client.Name != "" {
+		start = d.startClient
+	}
+	before, members := start()
+	body := d.withFinalNames(fmt.Sprintf("func $scrutineer() {\n%ssim.Main(%q, "+
+		"func(h sim.Host) sim.Node {\n%s\nreturn sim.Node{\n%s}\n})\n}\n\n%s\n", before,
+		filepath.Base(d.UserDir), strings.Join(d.lines, "\n"), members,
+		strings.Join(d.declarations, "\n\n")))
+	return fmt.Sprintf("//go:build %s\n\npackage %s\n\n%s\n\n%s", workspace.BuildTag, d.Root.Name,
+		d.importClause(body), body)
+}
+
+// problemIn type-checks a copy of the project with the draft in it. It returns "" if all is well.
+func problemIn(p *load.Project, draft string) (problem try.Failure) {
+	defer func() {
+		cause := recover()
+		if problem, _ = cause.(try.Failure); problem == "" && cause != nil {
+			panic(cause)
+		}
+	}()
+	defer func(imports []string) { p.Root.Imports = imports }(p.Root.Imports)
+	trial := *p
+	trial.Packages = nil
+	for _, one := range p.Packages {
+		source := *one
+		trial.Packages, trial.Root = append(trial.Packages, &source), &source
+	}
+	parsed := try.Must(parser.ParseFile(p.Fset, filepath.Join(p.UserDir, adapterFile), draft, 0))
+	trial.Root.Files = append(trial.Root.Files, parsed)
+	for _, spec := range parsed.Imports {
+		p.Root.Imports = append(p.Root.Imports, strings.Trim(spec.Path.Value, `"`))
+	}
+	trial.TypeCheck()
+	return ""
+}
+
+// adapterText returns a draft that compiles. No list of shapes is complete, so the type checker has
+// the last word.
+func adapterText(p *load.Project) string {
+	o := newOutline(p)
+	text := draftText(o, false)
+	if problem := problemIn(p, text); problem != "" {
+		first, _, _ := strings.Cut(string(problem), "\n")
+		_, cause, _ := strings.Cut(first, ": ")
+		text = draftText(o, true) + "\n// A draft with more guesses did not compile: " + cause + "\n"
+		if problemIn(p, text) != "" {
+			try.Fail("no draft for %s compiles (%s); docs/ordinary-go.md shows an adapter "+
+				"to write by hand", p.TypedDir, cause)
+		}
+	}
+	return string(try.Must(format.Source([]byte(text))))
+}
+
+// Adapter returns the adapter, a form feed, and the settings for an editor. The first part is empty
+// if the package has its adapter.
+func Adapter(p *load.Project) string {
+	text := ""
+	if _, err := os.Lstat(filepath.Join(p.UserDir, adapterFile)); err != nil {
+		text = adapterText(p)
+	}
+	return text + "\f" + editorSettings(p.Workspace)
+}

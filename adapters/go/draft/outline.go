@@ -1,0 +1,295 @@
+// What the drafter asks about the user's types and functions.
+
+package draft
+
+import (
+	"go/ast"
+	"go/constant"
+	"go/token"
+	"go/types"
+
+	"scrutineer/rewriter/load"
+	"scrutineer/rewriter/query"
+)
+
+const idKinds = types.IsInteger | types.IsString
+
+func isError(t types.Type) bool   { return t.String() == "error" }
+func isContext(t types.Type) bool { return t.String() == "context.Context" }
+func isRecord(t types.Type) bool  { return query.Is[*types.Struct](query.Pointee(t)) }
+func isBytes(t types.Type) bool   { return t.Underlying().String() == "[]byte" }
+
+func isAny(t types.Type) bool {
+	methods, ok := t.Underlying().(*types.Interface)
+	return ok && methods.Empty()
+}
+
+// isAlike ignores whether the types are pointers.
+func isAlike(a, b types.Type) bool { return types.Identical(query.Pointee(a), query.Pointee(b)) }
+
+func typeNameOf(t types.Type) string {
+	if named, ok := query.Pointee(t).(*types.Named); ok {
+		return named.Obj().Name()
+	}
+	return ""
+}
+
+func elementOf(t types.Type) types.Type {
+	return t.Underlying().(interface{ Elem() types.Type }).Elem()
+}
+
+func signatureOf(o types.Object) *types.Signature {
+	return o.Type().Underlying().(*types.Signature)
+}
+
+func listOf(tuple *types.Tuple) (all []*types.Var) {
+	for i := 0; i < tuple.Len(); i++ {
+		all = append(all, tuple.At(i))
+	}
+	return all
+}
+
+// neededParameters leaves out a variadic one.
+func neededParameters(f types.Object) []*types.Var {
+	all := listOf(signatureOf(f).Params())
+	if signatureOf(f).Variadic() {
+		return all[:len(all)-1]
+	}
+	return all
+}
+
+// valueResults leaves out a last error.
+func valueResults(s *types.Signature) []*types.Var {
+	all := listOf(s.Results())
+	if len(all) > 0 && isError(all[len(all)-1].Type()) {
+		return all[:len(all)-1]
+	}
+	return all
+}
+
+func fieldsIn(t types.Type) (all []*types.Var) {
+	structure, _ := query.Pointee(t).Underlying().(*types.Struct)
+	for i := 0; structure != nil && i < structure.NumFields(); i++ {
+		all = append(all, structure.Field(i))
+	}
+	return all
+}
+
+func methodsIn(t types.Type) (all []*types.Func) {
+	if !types.IsInterface(t) {
+		t = types.NewPointer(query.Pointee(t))
+	}
+	methods := types.NewMethodSet(t)
+	for i := 0; i < methods.Len(); i++ {
+		all = append(all, methods.At(i).Obj().(*types.Func))
+	}
+	return all
+}
+
+// firstOf returns nil if nothing fits.
+func firstOf[T any](all []*T, fits func(*T) bool) *T {
+	for _, one := range all {
+		if fits(one) {
+			return one
+		}
+	}
+	return nil
+}
+
+// An outline has the declarations of the packages that we rewrite.
+type outline struct {
+	*load.Project
+	visible  []types.Object // at the top level; the adapter's package comes first
+	bodies   map[types.Object]*ast.BlockStmt
+	assigned map[types.Object][]ast.Expr // to each field
+	isSource map[*types.Package]bool
+}
+
+func newOutline(p *load.Project) *outline {
+	o := &outline{Project: p, bodies: map[types.Object]*ast.BlockStmt{},
+		assigned: map[types.Object][]ast.Expr{}, isSource: map[*types.Package]bool{}}
+	for i := len(p.Packages) - 1; i >= 0; i-- {
+		scope := p.Packages[i].Types.Scope()
+		o.isSource[p.Packages[i].Types] = true
+		for _, name := range scope.Names() {
+			if o.isVisible(scope.Lookup(name)) {
+				o.visible = append(o.visible, scope.Lookup(name))
+			}
+		}
+	}
+	eachNode(o, func(f *ast.FuncDecl) { o.bodies[p.Info.Defs[f.Name]] = f.Body })
+	note := func(target, value ast.Expr) {
+		o.assigned[o.objectOf(target)] = append(o.assigned[o.objectOf(target)], value)
+	}
+	eachNode(o, func(pair *ast.KeyValueExpr) { note(pair.Key, pair.Value) })
+	eachNode(o, func(s *ast.AssignStmt) {
+		for i := 0; s.Tok == token.ASSIGN && len(s.Lhs) == len(s.Rhs) && i < len(s.Lhs); i++ {
+			note(s.Lhs[i], s.Rhs[i])
+		}
+	})
+	return o
+}
+
+func eachBelow[N ast.Node](top ast.Node, see func(N)) {
+	ast.Inspect(top, func(n ast.Node) bool {
+		if one, ok := n.(N); ok {
+			see(one)
+		}
+		return true
+	})
+}
+
+func eachNode[N ast.Node](o *outline, see func(N)) {
+	for _, one := range o.Packages {
+		for _, parsed := range one.Files {
+			eachBelow(parsed, see)
+		}
+	}
+}
+
+func (o *outline) objectOf(e ast.Expr) types.Object {
+	if s, ok := e.(*ast.SelectorExpr); ok {
+		e = s.Sel
+	}
+	name, _ := e.(*ast.Ident)
+	return o.Info.Uses[name]
+}
+
+func (o *outline) isVisible(x types.Object) bool { return x.Exported() || x.Pkg() == o.Root.Types }
+
+// isOurs says whether the user's code declares this type, or it has no name.
+func (o *outline) isOurs(t types.Type) bool {
+	named, ok := query.Pointee(t).(*types.Named)
+	return !ok || o.isSource[named.Obj().Pkg()]
+}
+
+func (o *outline) isConstant(e ast.Expr, number int64) bool {
+	value := o.Info.Types[e].Value
+	return value != nil && value.Kind() == constant.Int &&
+		constant.Compare(value, token.EQL, constant.MakeInt64(number))
+}
+
+func (o *outline) isEverSetTo(field types.Object, number int64) bool {
+	for _, value := range o.assigned[field] {
+		if o.isConstant(value, number) {
+			return true
+		}
+	}
+	return false
+}
+
+func (o *outline) functions() (all []*types.Func) {
+	for _, one := range o.visible {
+		if f, ok := one.(*types.Func); ok && signatureOf(f).TypeParams() == nil {
+			all = append(all, f)
+		}
+	}
+	return all
+}
+
+func (o *outline) structs() (all []*types.Named) {
+	for _, one := range o.visible {
+		if t, ok := one.Type().(*types.Named); ok && t.Obj() == one && isRecord(t) &&
+			t.TypeParams() == nil {
+			all = append(all, t)
+		}
+	}
+	return all
+}
+
+func (o *outline) fieldNamed(t types.Type, pattern string, kind types.BasicInfo) *types.Var {
+	return firstOf(fieldsIn(t), func(f *types.Var) bool {
+		return o.isVisible(f) && matches(pattern, f.Name()) && query.IsBasic(f.Type(), kind)
+	})
+}
+
+func (o *outline) methodsNamed(t types.Type, pattern string) (all []*types.Func) {
+	for _, m := range methodsIn(t) {
+		if o.isVisible(m) && o.isSource[m.Pkg()] && matches(pattern, m.Name()) {
+			all = append(all, m)
+		}
+	}
+	return all
+}
+
+// A reach has all that some functions name, directly or through others.
+type reach map[types.Object]bool
+
+func (o *outline) reachOf(functions ...*types.Func) reach {
+	r := reach{}
+	var visit func(types.Object)
+	visit = func(x types.Object) {
+		if x != nil && !r[x] {
+			if r[x] = true; o.bodies[x] != nil {
+				eachBelow(o.bodies[x], func(name *ast.Ident) { visit(o.Info.Uses[name]) })
+			}
+		}
+	}
+	for _, f := range functions {
+		visit(f)
+	}
+	// A call through an interface leads to the types that the functions have made.
+	for size := 0; size != len(r); {
+		size = len(r)
+		for x := range r {
+			if f, ok := x.(*types.Func); ok && query.IsOfInterface(f) {
+				for m := range o.bodies {
+					if t, ok := query.Pointee(query.ReceiverOf(m)).(*types.Named); ok &&
+						m.Name() == f.Name() &&
+						r[t.Obj()] && types.AssignableTo(types.NewPointer(t), query.ReceiverOf(f)) {
+						visit(m)
+					}
+				}
+			}
+		}
+	}
+	return r
+}
+
+// calls takes a pattern for texts such as "net/http.Serve".
+func (r reach) calls(pattern string) bool {
+	for x := range r {
+		if f, ok := x.(*types.Func); ok && f.Pkg() != nil &&
+			matches(pattern, f.Pkg().Path()+"."+f.Name()) {
+			return true
+		}
+	}
+	return false
+}
+
+// constructors returns the functions that make this struct, perhaps behind an interface.
+func (o *outline) constructors(t *types.Named) (all []*types.Func) {
+	for _, f := range o.functions() {
+		results := listOf(signatureOf(f).Results())
+		takesOne := firstOf(neededParameters(f), func(p *types.Var) bool {
+			return isAlike(p.Type(), t)
+		})
+		if len(results) == 0 || takesOne != nil {
+			continue
+		}
+		made := results[0].Type()
+		if isAlike(made, t) || !isAny(made) && !isError(made) &&
+			types.AssignableTo(types.NewPointer(t), made) && o.reachOf(f)[t.Obj()] {
+			all = append(all, f)
+		}
+	}
+	return all
+}
+
+// best returns the first with the highest score; nil if no score is positive.
+func best[T any](all []*T, score func(*T) int) (winner *T) {
+	most := 0
+	for _, one := range all {
+		if points := score(one); points > most {
+			winner, most = one, points
+		}
+	}
+	return winner
+}
+
+func pointsIf(condition bool, points int) int {
+	if condition {
+		return points
+	}
+	return 0
+}

@@ -1,0 +1,337 @@
+// Drafts the parts that a node gets from its owner: stores, which become the Disk, and state
+// machines or listeners, which do nothing.
+
+package draft
+
+import (
+	"fmt"
+	"go/types"
+	"strings"
+
+	"scrutineer/rewriter/query"
+)
+
+const (
+	storeNames = ".*(persist|stor|disk|durable|stable|save).*|wal|db"
+	idleNames  = ".*(fsm|machine|handler|observer|listener|callback|hook|logger|metric|config|" +
+		"applier|delegate|notif).*|app|application"
+	writerNames = "(save|set|store|write|put|persist)"
+	readerNames = "(load|get|read|restore)?"
+)
+
+type draftedDisk struct {
+	variable string // a pointer
+	kind     string
+	saved    types.Type // if the constructor takes the state, and a function that saves it
+}
+
+// header returns parameters and results. A parameter without an entry in `names` is blank.
+func (d *drafter) header(s *types.Signature, names map[*types.Var]string) string {
+	var parameters, results []string
+	for i, p := range listOf(s.Params()) {
+		name, kind := names[p], d.typeText(p.Type())
+		if s.Variadic() && i == s.Params().Len()-1 {
+			kind = "..." + kind[len("[]"):]
+		}
+		if name == "" && len(names) > 0 {
+			name = "_"
+		}
+		parameters = append(parameters, name+" "+kind)
+	}
+	for _, r := range listOf(s.Results()) {
+		results = append(results, d.typeText(r.Type()))
+	}
+	return "(" + commas(parameters) + ") (" + commas(results) + ")"
+}
+
+func (d *drafter) zero(t types.Type) string {
+	switch {
+	case query.IsBasic(t, types.IsBoolean):
+		return "false"
+	case query.IsBasic(t, types.IsString):
+		return `""`
+	case query.IsBasic(t, types.IsNumeric):
+		return "0"
+	case query.Is[*types.Struct](t) || query.Is[*types.Array](t):
+		return d.typeText(t) + "{}"
+	}
+	return "nil"
+}
+
+// returning returns these values, and zeros for the other results.
+func (d *drafter) returning(s *types.Signature, values ...string) string {
+	for _, r := range listOf(s.Results())[len(values):] {
+		values = append(values, d.zero(r.Type()))
+	}
+	if values == nil {
+		return ""
+	}
+	return "return " + commas(values)
+}
+
+func statements(all ...string) string {
+	return strings.TrimSpace(strings.ReplaceAll(strings.Join(all, "\n"), "\n\n", "\n"))
+}
+
+func (d *drafter) idleBody(name string, s *types.Signature) string {
+	if s.Results().Len() > 0 && query.IsBasic(s.Results().At(0).Type(), types.IsBoolean) &&
+		matches("(grant|allow|accept|can|may).*", name) {
+		return d.returning(s, "true")
+	}
+	return d.returning(s)
+}
+
+func (d *drafter) newType(t types.Type, otherwise string) string {
+	if name := typeNameOf(t); name != "" {
+		otherwise = name
+	}
+	return d.fresh("sim" + capital(otherwise))
+}
+
+func (d *drafter) canImplement(t types.Type) bool {
+	return firstOf(methodsIn(t), func(m *types.Func) bool { return !d.isVisible(m) }) == nil
+}
+
+func (d *drafter) implementation(name string, t types.Type) string {
+	both := name + " " + typeNameOf(t)
+	if isAny(t) {
+		return "nil"
+	} else if (matches(idleNames, name) || matches(idleNames, typeNameOf(t))) && d.canImplement(t) &&
+		!matches(storeNames, both) {
+		idle := d.newType(t, "idle")
+		text := guess("this %s does not affect an election", d.typeText(t)) + "\ntype " + idle +
+			" struct{}\n"
+		for _, m := range methodsIn(t) {
+			text += fmt.Sprintf("\nfunc (%s) %s%s {%s}", idle, m.Name(), d.header(signatureOf(m), nil),
+				d.idleBody(m.Name(), signatureOf(m)))
+		}
+		d.declare("%s", text)
+		return idle + "{}"
+	}
+	// A lock or a lease is shared, so a copy at each node would let them all lead.
+	if d.methodsNamed(t, ".*(acquire|ifabsent|compareand|setnx|trylock|lease).*") != nil {
+		return ""
+	}
+	if own := best(d.structs(), func(one *types.Named) int {
+		if one == d.node || !types.AssignableTo(types.NewPointer(one), t) {
+			return 0
+		}
+		return d.fitnessAsPart(one)
+	}); own != nil {
+		return d.constructed(both, own, self)
+	} else if matches(storeNames, both) && d.canImplement(t) {
+		return d.ownStore(t)
+	}
+	return ""
+}
+
+// A store on files is the one in production, so it wins if a path is all that it needs.
+func (d *drafter) fitnessAsPart(t *types.Named) int {
+	makers, name := d.constructors(t), typeNameOf(t)
+	isSimple := firstOf(makers, func(f *types.Func) bool { return len(neededParameters(f)) < 2 })
+	return pointsIf(makers != nil, 99-len(name)+pointsIf(matches(".*(mem|map|static).*", name), 100)+
+		pointsIf(isSimple != nil && d.usesFiles(t), 200)+
+		pointsIf(!matches(".*(mock|fake|noo?p|discard).*", name), 400))
+}
+
+func (d *drafter) usesFiles(t *types.Named) bool {
+	return d.reachOf(append(methodsIn(t), d.constructors(t)...)...).calls(
+		`(os|io/ioutil)\.(Create.*|OpenFile|WriteFile|TempFile)`)
+}
+
+// constructed makes one of the user's structs by its simplest constructor, and returns a pointer.
+func (d *drafter) constructed(name string, t *types.Named, who string) string {
+	f := best(d.constructors(t), func(f *types.Func) int {
+		return pointsIf(matches("(new|make|open|create).*", f.Name()), 99-len(neededParameters(f)))
+	})
+	isDisk := (matches(storeNames, name+" "+typeNameOf(t)) || matches(".*log", typeNameOf(t))) &&
+		!d.usesFiles(t) && who == self
+	if f == nil && !isDisk {
+		return ""
+	}
+	variable := "part"
+	if isDisk {
+		variable = "disk"
+	}
+	if variable = d.fresh(variable); f == nil {
+		d.addLine("%s := new(%s)", variable, d.typeText(t))
+	} else {
+		d.construct(variable, t, f, d.arguments(f, who))
+	}
+	if isDisk {
+		d.disks = append(d.disks, draftedDisk{variable: variable, kind: d.typeText(t)})
+	} else if len(neededParameters(f)) == 0 && matches(clusterNames, typeNameOf(t)) {
+		names, values := d.settingsOf(t, who, func(f *types.Var) bool {
+			return !matches(clusterNames, f.Name())
+		})
+		for i, field := range names {
+			d.addLine("%s.%s = %s %s", variable, field, values[i], guess("by its name"))
+		}
+	}
+	return variable
+}
+
+// findSavedState looks for two parameters such as (saved State, save func(State)).
+func (d *drafter) findSavedState(parameters []*types.Var) {
+	for _, state := range parameters {
+		saver := firstOf(parameters, func(p *types.Var) bool {
+			return matches(storeNames, p.Name()) && saves(p.Type(), state.Type())
+		})
+		if saver != nil && query.Is[*types.Struct](state.Type()) && !d.skipsArguments {
+			disk := draftedDisk{d.fresh("disk"), d.typeText(state.Type()), state.Type()}
+			d.disks = append(d.disks, disk)
+			d.addLine("%s := new(%s)", disk.variable, disk.kind)
+		}
+	}
+}
+
+func saves(t, state types.Type) bool {
+	s, ok := t.Underlying().(*types.Signature)
+	return ok && s.Params().Len() == 1 && types.Identical(s.Params().At(0).Type(), state)
+}
+
+// copied keeps later changes in memory from reaching the disk through a shared slice or pointer.
+func (d *drafter) copied(t types.Type, text string) string {
+	isFlat := query.Is[*types.Basic](t) || query.Is[*types.Struct](t) &&
+		firstOf(fieldsIn(t), func(f *types.Var) bool {
+			return !query.Is[*types.Basic](f.Type())
+		}) == nil
+	if isFlat {
+		return text
+	}
+	return "sim.Copy(" + text + ")"
+}
+
+func (d *drafter) savedState(t types.Type) string {
+	for _, disk := range d.disks {
+		if disk.saved != nil && types.Identical(t, disk.saved) {
+			return d.copied(t, "*"+disk.variable)
+		} else if disk.saved != nil && saves(t, disk.saved) {
+			s := t.Underlying().(*types.Signature)
+			return fmt.Sprintf("func%s { *%s = %s; sim.CrashPoint(); %s }",
+				d.header(s, map[*types.Var]string{s.Params().At(0): "$state"}), disk.variable,
+				d.copied(disk.saved, "$state"), d.returning(s))
+		}
+	}
+	return ""
+}
+
+// A draftedStore implements an interface of pairs such as Save and Load, or Set and Get.
+type draftedStore struct {
+	fields, initial []string
+	methods         map[*types.Func]string // from the parameters on
+	taken           map[string]bool
+}
+
+// pair drafts both methods if the reader returns what the writer takes, perhaps under a key.
+func (d *drafter) pair(store *draftedStore, writer, reader *types.Func) {
+	in, keys := neededParameters(writer), neededParameters(reader)
+	out := valueResults(signatureOf(reader))
+	if len(keys) > 1 || len(in) <= len(keys) || len(out) < len(in)-len(keys) {
+		return
+	}
+	values, names, index, table := in[len(keys):], map[*types.Var]string{}, "", ""
+	for i, one := range out {
+		if i < len(values) && !types.Identical(one.Type(), values[i].Type()) ||
+			i >= len(values) && !query.IsBasic(one.Type(), types.IsBoolean) {
+			return
+		}
+	}
+	if len(keys) == 1 {
+		if !isBytes(keys[0].Type()) && !query.IsBasic(keys[0].Type(), types.IsString) {
+			return
+		}
+		names[in[0]], names[keys[0]], index, table = "$key", "$key", "[string($key)]", "map[string]"
+	}
+	var writes, reads []string
+	for i, one := range out {
+		field, value := "isSaved", "true"
+		if i < len(values) {
+			field = "saved" + capital(nameOr(values[i], "value"))
+			names[values[i]] = fmt.Sprint("$value", i+1)
+			value = d.copied(one.Type(), names[values[i]])
+		}
+		field = unique(field, store.taken)
+		kind := table + d.typeText(one.Type())
+		if store.fields = append(store.fields, field+" "+kind); table != "" {
+			store.initial = append(store.initial, field+": "+kind+"{}")
+		} else if matches("saved"+voteNames, field) && query.IsBasic(one.Type(), types.IsInteger) &&
+			!query.IsBasic(one.Type(), types.IsUnsigned) && d.firstID == 0 {
+			store.initial = append(store.initial, field+": -1")
+		}
+		writes = append(writes, "$t."+field+index+" = "+value)
+		reads = append(reads, d.copied(one.Type(), "$t."+field+index))
+	}
+	store.methods[writer] = d.header(signatureOf(writer), names) + " {\n" +
+		statements(append(writes, "sim.CrashPoint()", d.returning(signatureOf(writer)))...) + "\n}"
+	store.methods[reader] = d.header(signatureOf(reader), names) + " {" +
+		d.returning(signatureOf(reader), reads...) + "}"
+}
+
+func nameOr(v *types.Var, otherwise string) string {
+	if v.Name() == "" || v.Name()[0] == '_' {
+		return otherwise
+	}
+	return v.Name()
+}
+
+func (d *drafter) ownStore(t types.Type) string {
+	store := &draftedStore{methods: map[*types.Func]string{}, taken: map[string]bool{}}
+	for _, writer := range d.methodsNamed(t, writerNames+".*") {
+		subject := strings.Join(wordsOf(writer.Name())[1:], "")
+		for _, reader := range d.methodsNamed(t, readerNames+subject) {
+			if store.methods[writer] == "" && store.methods[reader] == "" {
+				d.pair(store, writer, reader)
+			}
+		}
+	}
+	name, variable := d.newType(t, "store"), d.fresh("disk")
+	d.declare("%s\ntype %s struct {\n%s\n}",
+		guess("each write is whole and synced, and a read before the first write is no error"), name,
+		statements(store.fields...))
+	for _, m := range methodsIn(t) {
+		text := store.methods[m]
+		if s := signatureOf(m); text == "" && matches("close|open|init", m.Name()) {
+			text = d.header(s, nil) + " {" + d.returning(s) + "}"
+		} else if text == "" {
+			text = d.unwrittenMethod(m)
+		}
+		d.declare("func ($t *%s) %s%s", name, m.Name(), text)
+	}
+	d.addLine("%s := &%s{%s}", variable, name, commas(store.initial))
+	d.disks = append(d.disks, draftedDisk{variable: variable, kind: name})
+	return variable
+}
+
+// unwrittenMethod keeps the names of the parameters, for the user who writes the body.
+func (d *drafter) unwrittenMethod(m *types.Func) string {
+	names, taken := map[*types.Var]string{}, map[string]bool{"t": true, "sim": true}
+	for _, p := range listOf(signatureOf(m).Params()) {
+		names[p] = unique(nameOr(p, "value"), taken)
+	}
+	return d.header(signatureOf(m), names) + " {\n" + unwritten("the body of "+m.Name()) + "\n}"
+}
+
+// loadDisks joins several stores into one disk.
+func (d *drafter) loadDisks() {
+	if len(d.disks) > 1 {
+		var fields, variables []string
+		for _, one := range d.disks {
+			fields = append(fields, one.variable+" *"+one.kind)
+			variables = append(variables, one.variable)
+		}
+		d.addLine("$disks := &struct {\n%s\n}{%s}", statements(fields...), commas(variables))
+		d.disks = []draftedDisk{{variable: "$disks"}}
+	}
+	if d.disks != nil {
+		d.addLine("h.Load(%s)", d.disks[0].variable)
+	}
+}
+
+func (d *drafter) diskMember() string {
+	if d.disks == nil {
+		return guess("only files survive a crash. For another store, add Disk and h.Load") + "\n"
+	}
+	return fmt.Sprintf("Disk: func() any { return %s }, %s\n", d.disks[0].variable,
+		guess("all of it survives a crash"))
+}

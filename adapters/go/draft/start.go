@@ -1,0 +1,271 @@
+// Drafts the lines that make the node, start it, and let others reach it.
+
+package draft
+
+import (
+	"fmt"
+	"go/types"
+	"strings"
+
+	"scrutineer/rewriter/importpath"
+	"scrutineer/rewriter/query"
+)
+
+const (
+	listening = `net\.Listen.*|net/http\.(ListenAnd)?Serve(TLS)?|net/rpc\.Register.*|.*/grpc\.Serve`
+	runNames  = "(start|run)_?(node|raft|loop)?|(main|event)?_?loop"
+	// A node may have one of these too, or several loops.
+	furtherRunNames = "(listenand)?serve|listen|(start|run)(rpc|http|grpc)?server|.+loop|ticker|" +
+		"run.*timer"
+)
+
+func (d *drafter) nodeConstructor() *types.Func {
+	return best(d.constructors(d.node), func(f *types.Func) int {
+		return 1 + len(neededParameters(f)) + pointsIf(f.Exported(), 20) +
+			pointsIf(matches("(new|make|create).*", f.Name()), 40) +
+			pointsIf(!matches(".*(test|mock|fake).*", f.Name()), 80)
+	})
+}
+
+// arguments puts each on a line of its own, with the name of its parameter.
+func (d *drafter) arguments(f *types.Func, who string) string {
+	text := ""
+	for _, p := range neededParameters(f) {
+		if value := d.value(p.Name(), p.Type(), who); value != "" {
+			text += fmt.Sprintf("\n%s, %s", value, guess("for %s", nameOr(p, "this parameter")))
+		} else {
+			text += "\n" + d.fillIn(p.Type(), "the argument "+p.Name()) + ","
+		}
+	}
+	if text += d.transportOption(f); text == "" {
+		return ""
+	}
+	return text + "\n"
+}
+
+// shortArguments is for a call that has a mark of its own.
+func (d *drafter) shortArguments(f *types.Func, who string) string {
+	var all []string
+	for _, p := range neededParameters(f) {
+		all = append(all, d.valueOrMark(p.Name(), p.Type(), who))
+	}
+	return commas(all)
+}
+
+// transportOption finds a function such as WithTransport. If the default transport is simulated, it
+// stays, so that more of the user's code runs.
+func (d *drafter) transportOption(f *types.Func) string {
+	s := signatureOf(f)
+	if !s.Variadic() || d.skipsArguments || d.reachOf(append(d.starters(f), f)...).calls(listening) {
+		return ""
+	}
+	for _, option := range d.functions() {
+		in, out := neededParameters(option), listOf(signatureOf(option).Results())
+		if len(in) == 1 && len(out) == 1 && d.isTransport(in[0].Name(), in[0].Type(), false) &&
+			isAlike(out[0].Type(), elementOf(s.Params().At(s.Params().Len()-1).Type())) {
+			return fmt.Sprintf("\n%s(%s), %s", d.nameText(option), d.shortArguments(option, self),
+				guess("the only option"))
+		}
+	}
+	return ""
+}
+
+// construct calls a constructor, and leaves a pointer to the struct in the variable.
+func (d *drafter) construct(variable string, t *types.Named, f *types.Func, arguments string) {
+	s := signatureOf(f)
+	made, results := s.Results().At(0).Type(), []string{variable}
+	if !query.Is[*types.Pointer](made) {
+		results[0] = d.fresh("made")
+	}
+	for range valueResults(s)[1:] {
+		results = append(results, "_")
+	}
+	if len(results) < s.Results().Len() {
+		d.addLine("%s, $err := %s(%s)\nif $err != nil {\npanic($err)\n}", commas(results),
+			d.nameText(f),
+			arguments)
+	} else {
+		d.addLine("%s := %s(%s)", commas(results), d.nameText(f), arguments)
+	}
+	if types.IsInterface(made) {
+		d.addLine("%s := %s.(*%s)", variable, results[0], d.typeText(t))
+	} else if results[0] != variable {
+		d.addLine("%s := &%s", variable, results[0])
+	}
+}
+
+// makeNodeFromFields is for a node without a constructor.
+func (d *drafter) makeNodeFromFields() {
+	text, names := "", ownIDNames+"|"+addressNames+"|peers|others|members|nodes"
+	for _, f := range fieldsIn(d.node) {
+		if d.isVisible(f) && (matches(names, f.Name()) || types.IsInterface(f.Type())) {
+			text += f.Name() + ": " + d.valueOrMark(f.Name(), f.Type(), self) + ",\n"
+		}
+	}
+	if d.loadDisks(); text == "" {
+		d.addLine("$node := %s", d.fillIn(types.NewPointer(d.node),
+			"node h.Me, whose peers are h.Peers"))
+		return
+	}
+	d.addLine("$node := &%s{ %s\n%s}", d.typeText(d.node),
+		guess("each field by its name; the others stay zero"), text)
+}
+
+func (d *drafter) makeAndStartNode() {
+	f := d.nodeConstructor()
+	var running []*types.Func
+	if f != nil {
+		d.findSavedState(neededParameters(f))
+		arguments := d.arguments(f, self)
+		d.loadDisks()
+		d.construct("$node", d.node, f, arguments)
+		running = append(running, f)
+	} else {
+		d.makeNodeFromFields()
+	}
+	starters := d.starters(running...)
+	reached := d.reachOf(append(running, starters...)...)
+	if !d.skipsArguments {
+		d.introduce(reached)
+		d.forwardOwnOutbox()
+	}
+	if d.inbox.isUsed {
+		d.addLine("$inbox.node = $node")
+	} else if !reached.calls(listening) || d.inbox.callsByName {
+		d.serve()
+	}
+	for _, m := range starters {
+		d.start(m)
+	}
+	for _, m := range d.methodsNamed(d.node, "tick") {
+		if !reached[m] && len(neededParameters(m)) == 0 {
+			d.guess("the node's owner calls %s", m.Name())
+			d.addLine("go func() {\nfor range %s.Tick(%s) {\n$node.%s()\n}\n}()", d.standard("time"),
+				d.duration("tick"), m.Name())
+		}
+	}
+	d.finishInbox()
+}
+
+// introduce gives the node what its constructor has not taken: its id, peers and transport.
+func (d *drafter) introduce(reached reach) {
+	if id := d.fieldNamed(d.node, "id", types.IsString); id != nil && !d.knowsSelf {
+		d.addLine("$node.%s = %s %s", id.Name(), d.id(id.Type(), self),
+			guess("peers reach it by its id"))
+	}
+	for _, m := range d.methodsNamed(d.node, "set.*") {
+		in := neededParameters(m)
+		if !d.inbox.isUsed && len(in) == 1 && d.isTransport(m.Name(), in[0].Type(), false) {
+			d.addLine("$node.%s(%s) %s", m.Name(), d.shortArguments(m, self), guess("the transport"))
+		}
+	}
+	for _, m := range d.methodsNamed(d.node, "bootstrap(cluster)?|set(peers|members)") {
+		if !d.inbox.knowsPeers && !reached[m] && len(neededParameters(m)) > 0 {
+			d.addLine("$node.%s(%s) %s", m.Name(), d.shortArguments(m, self),
+				guess("harmless after a crash"))
+		}
+	}
+	for _, m := range d.methodsNamed(d.node, "(add|connect(to)?)peer") {
+		if !d.inbox.knowsPeers {
+			d.addLine("for _, $i := range h.Peers {")
+			d.addLine("$node.%s(%s) %s\n}", m.Name(), d.shortArguments(m, "$i"),
+				guess("so it knows them"))
+		}
+	}
+}
+
+// Start(command) is a client's write, and no start.
+func isForStart(p *types.Var) bool {
+	return isContext(p.Type()) || query.Is[*types.Chan](p.Type()) ||
+		matches(`net\.Listener|\*sync\.WaitGroup|time\.Duration`, p.Type().String()) ||
+		matches(addressNames+"|port|"+clusterNames, p.Name())
+}
+
+// starters returns the methods to start, without any that something else starts.
+func (d *drafter) starters(running ...*types.Func) (chosen []*types.Func) {
+	var all []*types.Func
+	for _, m := range append(d.methodsNamed(d.node, runNames),
+		d.methodsNamed(d.node, furtherRunNames)...) {
+		if firstOf(neededParameters(m), func(p *types.Var) bool { return !isForStart(p) }) == nil {
+			all = append(all, m)
+		}
+	}
+	for _, m := range all {
+		reached, own := d.reachOf(append(running, chosen...)...), d.reachOf(m)
+		caller := firstOf(methodsIn(d.node), func(other *types.Func) bool {
+			isStart := matches(runNames+"|"+furtherRunNames, other.Name())
+			return !own[other] && (isStart || !m.Exported()) && d.reachOf(other)[m]
+		})
+		// Start and Run are often two ways into one loop.
+		shared := firstOf(all, func(other *types.Func) bool { return own[other] && reached[other] })
+		if caller == nil && shared == nil {
+			chosen = append(chosen, m)
+		}
+	}
+	return chosen
+}
+
+func (d *drafter) start(m *types.Func) {
+	call := fmt.Sprintf("$node.%s(%s)", m.Name(), d.shortArguments(m, self))
+	results := listOf(signatureOf(m).Results())
+	if len(results) == 0 || !query.Is[*types.Chan](results[0].Type()) {
+		d.addLine("go %s %s", call, guess("this starts the node"))
+		return
+	}
+	d.guess("this starts the node, and its events do not matter")
+	d.addLine("go func() {\n$events%s := %s\nfor range $events {\n}\n}()",
+		strings.Repeat(", _", len(results)-1), call)
+}
+
+func (d *drafter) listener() string {
+	name := d.fresh("listener")
+	d.addLine("%s, _ := %s.Listen(\"tcp\", sim.Address(h.Me))", name, d.standard("net"))
+	return name
+}
+
+// httpHandler returns "" if the node has none.
+func (d *drafter) httpHandler() string {
+	for _, m := range d.methodsNamed(d.node, ".*") {
+		in, out := neededParameters(m), listOf(signatureOf(m).Results())
+		switch {
+		case m.Name() == "ServeHTTP":
+			return "$node"
+		case len(in) == 0 && len(out) == 1 &&
+			matches(`\*?net/http\.(Handler|ServeMux)`, out[0].Type().String()):
+			return "$node." + m.Name() + "()"
+		case len(in) == 1 && in[0].Type().String() == "*net/http.ServeMux":
+			mux := d.fresh("mux")
+			d.addLine("%s := %s.NewServeMux()\n$node.%s(%[1]s)", mux, d.standard("net/http"), m.Name())
+			return mux
+		}
+	}
+	return ""
+}
+
+// serve is for a node that opens no port itself.
+func (d *drafter) serve() {
+	mark := guess("peers call the node's methods")
+	if !d.hasServer() || d.inbox.callsByName {
+		if firstOf(methodsIn(d.node), func(m *types.Func) bool {
+			in := neededParameters(m)
+			return m.Exported() && len(in) == 2 && query.Is[*types.Pointer](in[1].Type())
+		}) != nil {
+			d.addLine("sim.Register($node) %s", mark)
+		}
+	} else if f := firstOf(d.functions(), func(f *types.Func) bool {
+		in := neededParameters(f)
+		return matches("Register.+Server", f.Name()) && len(in) == 2 &&
+			types.AssignableTo(types.NewPointer(d.node), in[1].Type())
+	}); f != nil {
+		server := d.fresh("server")
+		d.addLine("%s := %s.NewServer()\n%s(%[1]s, $node) %[4]s", server,
+			d.use(importpath.GRPC, "grpc"),
+			d.nameText(f), mark)
+		d.addLine("go %s.Serve(%s)", server, d.listener())
+	} else if handler := d.httpHandler(); handler != "" {
+		d.addLine("go %s.ListenAndServe(sim.Address(h.Me), %s) %s", d.standard("net/http"), handler,
+			guess("peers call this"))
+	} else {
+		d.addLine(`go sim.FillIn[func()]("what serves the node at sim.Address(h.Me)")()`)
+	}
+}

@@ -1,0 +1,344 @@
+// Drafts the sending end of a transport: an interface, a function, or a method like net/rpc's Call.
+
+package draft
+
+import (
+	"fmt"
+	"go/types"
+	"strings"
+
+	"scrutineer/rewriter/query"
+)
+
+const (
+	transportNames = ".*(transport|rpc|network|client|peer|send|messenger|broadcast|remote).*|" +
+		"trans|net|bus|call"
+	destinationNames = "(to|dst|dest|destination|target|receiver|recipient)_?(id|addr|address|node)?"
+	peerNames        = destinationNames + "|peer.*|node|server|candidate|" + ownIDNames + "|" +
+		addressNames
+	originNames = "(from|src|source|sender)_?(id|addr|address|node)?"
+	// These methods of a transport have nothing to do on a simulated network.
+	lifecycleNames = "(init|start|stop|close|shutdown|listen|serve|connect|disconnect|reg|set|" +
+		"subscribe|bind|addpeer|removepeer).*|run|open|flush"
+)
+
+// A sender is a function that sends a message, with the meaning of each parameter and result.
+type sender struct {
+	*types.Signature
+	exchange
+	to        *types.Var // nil if the message or the transport knows the peer, or all peers get it
+	context   *types.Var
+	reply     *types.Var // if a parameter takes it
+	status    types.Type // an error or a bool; nil if it reports no failure
+	isForPeer bool       // each peer has its own transport
+}
+
+func (d *drafter) isPeer(p *types.Var) bool {
+	if query.IsBasic(p.Type(), idKinds) {
+		return p.Name() == "" || matches(peerNames, p.Name())
+	}
+	return matches(".*(peer|node|member|server)(info)?", typeNameOf(p.Type())) &&
+		d.number(p.Type(), "") != ""
+}
+
+func (d *drafter) isNode(t types.Type) bool {
+	return !isAny(t) && types.AssignableTo(types.NewPointer(d.node), t)
+}
+
+func (d *drafter) isMessage(t types.Type) bool {
+	return isRecord(t) || isBytes(t) || types.IsInterface(t) && d.isOurs(t)
+}
+
+// senderOf returns nil if the function does not look like one.
+func (d *drafter) senderOf(name string, signature *types.Signature, isForPeer bool) *sender {
+	s := &sender{Signature: signature, exchange: exchange{name: name}, isForPeer: isForPeer}
+	for _, p := range listOf(s.Params()) {
+		switch t := p.Type(); {
+		case isContext(t):
+			s.context = p
+		case d.isNode(t) || t.String() == "time.Duration" ||
+			matches(`\[\].*CallOption`, t.String()) || matches(originNames, p.Name()):
+		case s.to == nil && s.payload == nil && !isForPeer && d.isPeer(p),
+			s.to == nil && matches(destinationNames+"|peer|addr|address", p.Name()) && d.isPeer(p):
+			s.to = p
+		case s.to != nil && matches(destinationNames+"|"+addressNames, p.Name()):
+		case query.Is[*types.Signature](t) || query.Is[*types.Chan](t) ||
+			types.IsInterface(t) && !d.isOurs(t):
+			return nil
+		default:
+			s.payload = append(s.payload, p)
+		}
+	}
+	s.findReplies()
+	hasMessage := len(s.payload) == 1 && d.isMessage(s.payload[0].Type())
+	// The error of something like Ping is its answer.
+	s.waits = len(s.replies) > 0 || s.status != nil && !hasMessage
+	switch {
+	case matches(lifecycleNames+"|(en|de)code.*|.*pipeline", name),
+		s.payload == nil && (s.status == nil || s.to == nil && !isForPeer),
+		s.to == nil && !isForPeer && (!hasMessage || s.waits && d.destination(s) == ""):
+		return nil
+	}
+	return s
+}
+
+func (s *sender) findReplies() {
+	s.replies = listOf(s.Results())
+	last := len(s.payload) - 1
+	hasPlace := last > 0 && query.Is[*types.Pointer](s.payload[last].Type())
+	if n := len(s.replies); n > 0 {
+		t := s.replies[n-1].Type()
+		if isError(t) || query.IsBasic(t, types.IsBoolean) &&
+			(hasPlace || isRecord(s.replies[0].Type())) {
+			s.status, s.replies = t, s.replies[:n-1]
+		}
+	}
+	if hasPlace && len(s.replies) == 0 {
+		s.reply, s.replies, s.payload = s.payload[last], s.payload[last:], s.payload[:last]
+	}
+}
+
+// destination returns the number of the peer; "" for a broadcast.
+func (d *drafter) destination(s *sender) string {
+	if s.to != nil {
+		return d.number(s.to.Type(), "$to")
+	} else if s.isForPeer {
+		return "$t.peer"
+	} else if f := d.fieldNamed(s.payload[0].Type(), destinationNames, idKinds); f != nil {
+		return d.number(f.Type(), "$request."+f.Name())
+	}
+	return ""
+}
+
+// transportMethods takes a function for an interface with one method.
+func transportMethods(name string, t types.Type) []*types.Func {
+	if s, ok := t.Underlying().(*types.Signature); ok && name != "" {
+		return []*types.Func{types.NewFunc(0, nil, capital(name), s)}
+	} else if types.IsInterface(t) {
+		return methodsIn(t)
+	}
+	return nil
+}
+
+func (d *drafter) isTransport(name string, t types.Type, isForPeer bool) bool {
+	isNamedSo := matches(transportNames, name) || matches(transportNames, typeNameOf(t))
+	if !d.canImplement(t) || matches(storeNames+"|on.*", name+" "+typeNameOf(t)) {
+		return false
+	}
+	return firstOf(transportMethods(name, t), func(m *types.Func) bool {
+		return (isNamedSo || matches("(send|broadcast).*|call|requestvote", m.Name())) &&
+			d.senderOf(m.Name(), signatureOf(m), isForPeer) != nil
+	}) != nil
+}
+
+// newTransport declares a type, and returns its name and a value.
+func (d *drafter) newTransport(t types.Type, who string) (name, value string) {
+	d.inbox.isUsed, name = true, d.newType(t, "transport")
+	mark := guess("this takes the place of the real transport, whose code is not checked")
+	if who == self {
+		d.declare("%s\ntype %s struct{ in *$simInbox }", mark, name)
+		return name, name + "{$inbox}"
+	}
+	d.declare("%s\ntype %s struct {\nin *$simInbox\npeer int\n}", mark, name)
+	return name, name + "{$inbox, " + who + "}"
+}
+
+func (d *drafter) transport(name string, t types.Type, who string) string {
+	kind, value := d.newTransport(t, who)
+	for _, m := range transportMethods(name, t) {
+		if s := d.senderOf(m.Name(), signatureOf(m), who != self); s == nil {
+			d.declare("func ($t %s) %s%s", kind, m.Name(), d.nonSendingMethod(m, who))
+		} else if isCallByName(s.Signature) {
+			d.declare("func ($t %s) %s%s", kind, m.Name(), d.callingByName(s, d.destination(s)))
+		} else {
+			d.declareSender(kind, s)
+		}
+		if !types.IsInterface(t) {
+			value += "." + m.Name()
+		}
+	}
+	return value
+}
+
+// The text of a sender depends on its receiver, which a later argument may bring.
+func (d *drafter) declareSender(kind string, s *sender) {
+	place := len(d.declarations)
+	d.declare("")
+	d.inbox.pending = append(d.inbox.pending, func() {
+		names := map[*types.Var]string{s.context: "$ctx", s.to: "$to", s.reply: "$reply"}
+		var values []string
+		for i, p := range s.payload {
+			if names[p] = "$request"; len(s.payload) > 1 {
+				names[p] = fmt.Sprint("$value", i+1)
+			}
+			values = append(values, names[p])
+		}
+		body := d.sending(s, values)
+		d.declarations[place] = fmt.Sprintf("func ($t %s) %s%s {\n%s\n}", kind, s.name,
+			d.header(s.Signature, names), body)
+	})
+}
+
+func (d *drafter) sending(s *sender, values []string) string {
+	to := d.destination(s)
+	if s.waits {
+		return d.calling(s, to, d.route(s.exchange, values))
+	} else if to != "" {
+		return statements(d.posting(s, to, values), d.returning(s.Signature))
+	}
+	return statements(fmt.Sprintf("for _, $to := range $t.in.%s { %s\n%s\n}",
+		d.inbox.constant("peers", "[]int", "h.Peers"), guess("all peers get it"),
+		d.posting(s, "$to", values)), d.returning(s.Signature))
+}
+
+// posting returns at once. If the message has a channel for its reply, a goroutine waits for that.
+func (d *drafter) posting(s *sender, to string, values []string) string {
+	back := d.replyChannel(s.payload[0].Type())
+	if len(s.payload) > 1 || back == nil {
+		return fmt.Sprintf("sim.Send(%s, %s)", to, d.route(s.exchange, values).arguments)
+	}
+	reply := types.NewVar(0, nil, "", elementOf(back.Type()))
+	asking := d.route(exchange{s.name, s.payload, []*types.Var{reply}, true}, values)
+	oneWay := d.route(exchange{name: s.name + "OneWay", payload: s.payload}, values)
+	return fmt.Sprintf("if $request.%s == nil {\nsim.Send(%s, %s)\n} else {\ngo func($to int) { %s\n"+
+		"var $reply %s\nif sim.Call($to, %s, &$reply) == nil {\n$request.%[1]s <- %[7]s\n"+
+		"}\n}(%[2]s)\n}",
+		back.Name(), to, oneWay.arguments, guess("a call that fails gets no reply"), asking.replyType,
+		asking.arguments, asking.replies[0])
+}
+
+func (s *sender) opening() string {
+	if s.context != nil {
+		return "sim.CallContext($ctx, "
+	}
+	return "sim.Call("
+}
+
+// outcome turns the error of a call into what the sender returns.
+func (s *sender) outcome(call string) string {
+	if s.status == nil {
+		return "_ = " + call
+	} else if isError(s.status) {
+		return "return " + call
+	}
+	return "return " + call + " == nil"
+}
+
+func (d *drafter) calling(s *sender, to string, r route) string {
+	call := s.opening() + to + ", " + r.arguments
+	if s.reply != nil {
+		return s.outcome(call + ", $reply)")
+	} else if len(s.replies) == 0 {
+		return s.outcome(call + ", nil)")
+	}
+	var failed []string
+	for _, one := range s.replies {
+		failed = append(failed, d.zero(one.Type()))
+	}
+	if s.status != nil && isError(s.status) {
+		failed = append(failed, "$err")
+	} else if s.status != nil {
+		r.replies = append(r.replies, "true")
+	}
+	return fmt.Sprintf("var $reply %s\nif $err := %s, &$reply); $err != nil {\n%s\n}\n%s",
+		r.replyType, call, d.returning(s.Signature, failed...),
+		d.returning(s.Signature, r.replies...))
+}
+
+// nonSendingMethod drafts a method that sends nothing. It may take a handler, or hand out the requests.
+func (d *drafter) nonSendingMethod(m *types.Func, who string) string {
+	s, names := signatureOf(m), map[*types.Var]string{}
+	var body, values []string
+	for _, p := range listOf(s.Params()) {
+		if t := p.Type(); len(valueResults(s)) == 0 &&
+			(query.Is[*types.Signature](t) || query.Is[*types.Chan](t) ||
+				types.IsInterface(t) && !isAny(t) && d.isOurs(t) && !matches(".*config", typeNameOf(t))) {
+			names[p] = fmt.Sprint("$handler", len(body)+1)
+			field := d.addReceiver("handler", m.Name()+"'s argument", t, "")
+			body = append(body, "$t.in."+field+" = "+names[p])
+		}
+	}
+	if out := valueResults(s); len(out) > 0 {
+		values = []string{d.handedOut(m, out[0].Type(), who)}
+		if len(out) == 2 && query.IsBasic(out[1].Type(), types.IsBoolean) {
+			values = append(values, "true")
+		}
+		if values[0] == "" || len(values) < len(out) {
+			return d.unwrittenMethod(m)
+		}
+	} else if body == nil && !matches(lifecycleNames, m.Name()) {
+		return d.unwrittenMethod(m)
+	}
+	return d.header(s, names) + " {" + statements(append(body, d.returning(s, values...))...) + "}"
+}
+
+func (d *drafter) handedOut(m *types.Func, t types.Type, who string) string {
+	name := strings.TrimPrefix(m.Name(), "Get")
+	switch {
+	case query.Is[*types.Chan](t):
+		return "$t.in." + d.addQueue(name, elementOf(t))
+	case matches("(recv|receive|next|read).*", name) && d.isMessage(t):
+		return "<-$t.in." + d.addQueue(name, t)
+	case len(neededParameters(m)) > 0:
+	case query.IsBasic(t, idKinds) && matches(ownIDNames+"|"+addressNames, name) && who != self:
+		return d.id(t, "$t.peer")
+	case query.IsBasic(t, idKinds) && matches(ownIDNames+"|"+addressNames, name):
+		return d.id(t, "$t.in."+d.inbox.constant("me", "int", self))
+	case query.Is[*types.Slice](t) && matches(clusterNames, name) && who == self:
+		field := d.inbox.add("cluster", d.typeText(t), "")
+		d.addLine("$inbox.%s = %s %s", field, d.valueOrMark(name, t, self), guess("%s", m.Name()))
+		return "$t.in." + field
+	}
+	return ""
+}
+
+// isCallByName says whether the parameters end like those of Client.Call in net/rpc.
+func isCallByName(s *types.Signature) bool {
+	in, n := listOf(s.Params()), s.Params().Len()
+	return n >= 3 && in[n-3].Type() == types.Typ[types.String] && isAny(in[n-2].Type()) &&
+		isAny(in[n-1].Type()) && s.Results().Len() == 1
+}
+
+// callByName returns such a method of one of the user's structs; nil if it has none.
+func (d *drafter) callByName(t types.Type) *types.Func {
+	return firstOf(d.methodsNamed(t, ".*call.*"), func(m *types.Func) bool {
+		return isCallByName(signatureOf(m))
+	})
+}
+
+func (d *drafter) callingByName(s *sender, to string) string {
+	d.inbox.callsByName = true
+	in, n := listOf(s.Params()), s.Params().Len()
+	s.status = s.Results().At(0).Type()
+	names := map[*types.Var]string{s.context: "$ctx", s.to: "$to", in[n-3]: "$method",
+		in[n-2]: "$request", in[n-1]: "$reply"}
+	return d.header(s.Signature, names) + " {\n" +
+		s.outcome(s.opening()+to+", $method, $request, $reply)") + "\n}"
+}
+
+func (d *drafter) replaceCall(t types.Type, receiver string, s *sender, to string) {
+	d.guess("%s is the whole transport", s.name)
+	d.addLine("sim.Replace((%s).%s, func(%s %[1]s, %[4]s)", d.typeText(t), s.name, receiver,
+		d.callingByName(s, to)[len("("):])
+}
+
+// replacedCaller is for a struct whose Call takes the peer.
+func (d *drafter) replacedCaller(t types.Type, call *types.Func) string {
+	s := d.senderOf(call.Name(), signatureOf(call), false)
+	if s == nil || s.to == nil {
+		return ""
+	}
+	d.replaceCall(t, "_", s, d.destination(s))
+	return "new(" + d.typeText(query.Pointee(t)) + ")"
+}
+
+// clientEndpoints is for a slice with one such struct for each node, whose index is the node's id.
+func (d *drafter) clientEndpoints(t types.Type, call *types.Func) string {
+	d.inbox.knowsPeers, d.firstID = true, 0
+	d.addLine("$ends, $peerOf := make([]%s, h.N), map[%[1]s]int{}", d.typeText(t))
+	d.addLine("for $i := range $ends {\n$ends[$i] = new(%s)\n$peerOf[$ends[$i]] = $i\n}",
+		d.typeText(query.Pointee(t)))
+	s := &sender{Signature: signatureOf(call), exchange: exchange{name: call.Name()}}
+	d.replaceCall(t, "$end", s, "$peerOf[$end]")
+	return "$ends"
+}

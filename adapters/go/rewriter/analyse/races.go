@@ -1,0 +1,90 @@
+// Operations that never wait, but whose order among goroutines matters, such as an atomic access.
+// The scheduler may stop a goroutine before each, so their statements note their variables too.
+
+package analyse
+
+import (
+	"go/ast"
+	"go/types"
+
+	"scrutineer/loggers"
+	"scrutineer/rewriter/query"
+)
+
+type races struct {
+	Operations map[*ast.CallExpr]string // with the name that a trace gives each
+	mayRace    map[types.Object]bool    // the functions that lead to one
+	TriesLocks bool
+}
+
+const (
+	tryNames    = "Mutex.TryLock RWMutex.TryLock RWMutex.TryRLock"
+	unlockNames = "Mutex.Unlock RWMutex.Unlock RWMutex.RUnlock"
+)
+
+var racingNames = map[string]string{
+	"sync":    "Cond.* Map.* WaitGroup.Add WaitGroup.Wait " + tryNames,
+	"time":    "Timer.* Ticker.*",
+	"context": "Context.Err Cause",
+}
+
+// findRaces leaves out the libraries beside a store's client, whose atomics are mostly counters.
+func (a *Analysis) findRaces() {
+	var calls []*ast.CallExpr
+	for _, one := range a.Packages {
+		if loggers.Has(one.Path, true) || !one.IsOwn && a.Client.Name != "" {
+			continue
+		}
+		for _, file := range one.Files {
+			ast.Inspect(file, func(n ast.Node) bool {
+				if call, ok := n.(*ast.CallExpr); ok {
+					calls = append(calls, call)
+					a.TriesLocks = a.TriesLocks || a.callsOneOf(call, "sync", tryNames)
+				}
+				return true
+			})
+		}
+	}
+	a.Operations, a.mayRace = map[*ast.CallExpr]string{}, map[types.Object]bool{}
+	for _, call := range calls {
+		if name := a.operationOf(call); name != "" {
+			a.Operations[call] = name
+		}
+	}
+	a.spread(a.mayRace)
+}
+
+func (a *Analysis) callsOneOf(call *ast.CallExpr, path, names string) bool {
+	f, ok := a.Named(call.Fun).(*types.Func)
+	return ok && f.Pkg() != nil && f.Pkg().Path() == path && query.HasName(names, query.NameOf(f))
+}
+
+// Only TryLock can tell that an Unlock comes late.
+func (a *Analysis) operationOf(call *ast.CallExpr) string {
+	switch f := a.Named(call.Fun).(type) {
+	case *types.Builtin:
+		if query.HasName("close len", f.Name()) && query.Is[*types.Chan](a.Info.TypeOf(call.Args[0])) {
+			return f.Name()
+		}
+	case *types.Func:
+		if f.Pkg() == nil {
+			return ""
+		} else if path := f.Pkg().Path(); path == "sync/atomic" {
+			return "atomic " + f.Name()
+		} else if query.HasName(racingNames[path], query.NameOf(f)) ||
+			a.TriesLocks && a.callsOneOf(call, "sync", unlockNames) {
+			return f.Name()
+		}
+	case *types.Var:
+		if query.HasName("context.CancelFunc context.CancelCauseFunc", f.Type().String()) {
+			return "cancel"
+		}
+	}
+	return ""
+}
+
+// CallStops says whether a goroutine may wait or be preempted in this call, or just before it.
+func (a *Analysis) CallStops(call *ast.CallExpr) bool {
+	f, ok := a.Named(call.Fun).(*types.Func)
+	return a.callWaits(call) || a.Operations[call] != "" || ok && a.mayRace[f.Origin()]
+}

@@ -1,0 +1,354 @@
+// Which statements may touch what another goroutine changes.
+//
+// A delay before a handler's first lock is the same as a delay of its message, unless the handler
+// has touched such a thing on its way there. Most handlers have not, and a choice for each of them
+// would multiply the states. So each such statement tells the scheduler. In doubt it does: that
+// costs only a choice.
+
+package analyse
+
+import (
+	"go/ast"
+	"go/token"
+	"go/types"
+	"strings"
+
+	"scrutineer/loggers"
+	"scrutineer/rewriter/importpath"
+	"scrutineer/rewriter/query"
+)
+
+type Sharing struct {
+	*Analysis
+	isChanged       map[*types.Var]bool   // fields
+	escapes         map[types.Object]bool // local variables that a closure or a pointer reaches
+	isInForeignCall map[ast.Node]bool     // the function and the arguments of a foreign call
+	foreignTypes    map[*types.Named]bool // whose methods may touch something
+	hasForeignValue bool                  // a variable may hold a foreign function that does
+
+	Touches      map[ast.Stmt]bool
+	touchesLater map[token.Pos]bool // by the place of an At
+	pollingLoops []*ast.ForStmt     // their conditions touch something
+}
+
+func NewSharing(a *Analysis) *Sharing {
+	s := &Sharing{Analysis: a, isChanged: map[*types.Var]bool{}, escapes: map[types.Object]bool{},
+		isInForeignCall: map[ast.Node]bool{}, foreignTypes: map[*types.Named]bool{},
+		Touches: map[ast.Stmt]bool{}, touchesLater: map[token.Pos]bool{}}
+	for _, kind := range a.Info.Types {
+		named, ok := query.Pointee(kind.Type).(*types.Named)
+		if ok && s.isForeign(named.Obj()) && !isHarmless(named.Obj()) {
+			s.foreignTypes[named] = true
+		}
+	}
+	for _, pass := range []func(ast.Node) bool{s.noteChanges, s.noteStatement} {
+		for _, one := range a.Packages {
+			for _, file := range one.Files {
+				ast.Inspect(file, pass)
+			}
+		}
+	}
+	return s
+}
+
+func (s *Sharing) TouchesAfter(place token.Pos, body *ast.BlockStmt) bool {
+	touches := s.touchesLater[place]
+	for _, loop := range s.pollingLoops {
+		touches = touches || body.Pos() < loop.Pos() && loop.Pos() <= place && place < loop.End()
+	}
+	return touches
+}
+
+func (s *Sharing) isForeign(o types.Object) bool { return o.Pkg() != nil && !s.IsSource[o.Pkg()] }
+
+// These work on a message or on plain values, or else their stand-ins tell the scheduler. An empty
+// list stands for the whole package.
+var harmless = map[string]string{
+	"errors": "", "strconv": "", "context": "", "io": "", "io/ioutil": "", "net": "", "net/url": "",
+	"net/http": "", "net/rpc": "", importpath.Sim: "", importpath.GRPC: "",
+	importpath.GRPC + "/status": "",
+
+	"fmt":           "Print Printf Println Errorf",
+	"encoding/json": "NewDecoder Decoder Decoder.* Unmarshal",
+	"sync":          "Mutex Mutex.* RWMutex RWMutex.* Locker Locker.* WaitGroup WaitGroup.*",
+	"time":          "Sleep Duration Duration.* Time Time.*",
+}
+
+func isHarmless(o types.Object) bool {
+	path := importpath.WithoutVendor(o.Pkg().Path())
+	names, isListed := harmless[path]
+	return isListed && (names == "" || query.HasName(names, query.NameOf(o))) ||
+		loggers.Has(path, false)
+}
+
+func (s *Sharing) noteChanges(n ast.Node) bool {
+	_, assigns := n.(ast.Stmt)
+	for _, target := range s.WrittenBy(n) {
+		if field, ok := s.Named(target).(*types.Var); ok && field.IsField() {
+			s.isChanged[field.Origin()] = true
+		}
+		if assigns && target != nil {
+			s.noteOverwritten(s.Info.TypeOf(target))
+		} else if !assigns && !s.isInForeignCall[n] {
+			s.escapes[s.variableOf(target)] = true
+		}
+	}
+	switch n := n.(type) {
+	case *ast.FuncLit:
+		for _, v := range s.Captured(n) {
+			s.escapes[v] = true
+		}
+	case *ast.CallExpr:
+		if f, ok := s.Named(n.Fun).(*types.Func); ok && s.isForeign(f) {
+			s.isInForeignCall[query.Unparen(n.Fun)] = true
+			for _, argument := range n.Args {
+				s.isInForeignCall[argument] = true
+				if t := s.Info.TypeOf(argument); decodes(f) && !s.isOwnAddress(argument) {
+					s.noteOverwritten(query.Pointee(t))
+				}
+			}
+		}
+	case *ast.SelectorExpr:
+		if f, ok := s.Named(n).(*types.Func); ok && s.isForeign(f) && !isHarmless(f) &&
+			!s.isInForeignCall[n] {
+			s.hasForeignValue = true
+		}
+	}
+	return true
+}
+
+func decodes(f *types.Func) bool {
+	return strings.HasPrefix(f.Name(), "Decode") || strings.HasPrefix(f.Name(), "Unmarshal")
+}
+
+// A handler decodes its request into a variable of its own.
+func (s *Sharing) isOwnAddress(e ast.Expr) bool {
+	address, ok := e.(*ast.UnaryExpr)
+	return ok && query.IsLocalVariable(s.variableOf(address.X)) && !s.escapes[s.variableOf(address.X)]
+}
+
+// eachField visits the fields in a value's own memory.
+func eachField(t types.Type, see func(*types.Var)) {
+	if t == nil {
+		return
+	}
+	switch t := t.Underlying().(type) {
+	case *types.Array:
+		eachField(t.Elem(), see)
+	case *types.Struct:
+		for i := 0; i < t.NumFields(); i++ {
+			see(t.Field(i).Origin())
+			eachField(t.Field(i).Type(), see)
+		}
+	}
+}
+
+func (s *Sharing) noteOverwritten(t types.Type) {
+	eachField(t, func(field *types.Var) { s.isChanged[field] = true })
+}
+
+// ownParts returns what a statement evaluates outside the statements in its blocks.
+func ownParts(n ast.Stmt) (parts []ast.Node) {
+	switch n := n.(type) {
+	case *ast.BlockStmt, *ast.LabeledStmt, *ast.SelectStmt, *ast.CaseClause, *ast.CommClause:
+		return nil
+	case *ast.IfStmt:
+		return []ast.Node{n.Init, n.Cond}
+	case *ast.ForStmt:
+		return []ast.Node{n.Init, n.Cond, n.Post}
+	case *ast.RangeStmt:
+		return []ast.Node{n.X}
+	case *ast.TypeSwitchStmt:
+		return []ast.Node{n.Init, n.Assign}
+	case *ast.SwitchStmt:
+		for _, clause := range n.Body.List {
+			for _, value := range clause.(*ast.CaseClause).List {
+				parts = append(parts, value)
+			}
+		}
+		return append(parts, n.Init, n.Tag)
+	}
+	return []ast.Node{n}
+}
+
+// A reply makes a goroutine fresh again in the middle of a statement. The site then says whether
+// the rest of that statement touches something.
+func (s *Sharing) noteStatement(code ast.Node) bool {
+	n, ok := code.(ast.Stmt)
+	if !ok {
+		return true
+	}
+	w, places := &walk{Sharing: s}, []token.Pos{n.Pos()}
+	for _, part := range ownParts(n) {
+		if part != nil {
+			w.value(part)
+			places = append(places, part.Pos())
+		}
+	}
+	s.Touches[n] = s.Touches[n] || w.touched != nil
+	for i := 0; i < len(places) && w.touchesAfterWait(); i++ {
+		s.touchesLater[places[i]] = true
+	}
+	switch loop := n.(type) {
+	case *ast.ForStmt:
+		if w.touched != nil {
+			s.pollingLoops = append(s.pollingLoops, loop)
+		}
+	case *ast.RangeStmt:
+		if hasElements(s.Info.TypeOf(loop.X)) && len(loop.Body.List) > 0 {
+			first := loop.Body.List[0]
+			for labelled, ok := first.(*ast.LabeledStmt); ok; labelled, ok = first.(*ast.LabeledStmt) {
+				first = labelled.Stmt
+			}
+			s.Touches[n], s.Touches[first] = true, true
+		}
+	}
+	return true
+}
+
+func hasElements(t types.Type) bool {
+	return query.Is[*types.Map](t) || query.Is[*types.Slice](t) ||
+		query.Is[*types.Array](query.Pointee(t))
+}
+
+// A walk finds the expressions of one statement that touch something, and its calls that may wait.
+type walk struct {
+	*Sharing
+	touched, waiting []ast.Node
+}
+
+func (w *walk) touchesAfterWait() bool {
+	for _, call := range w.waiting {
+		for _, one := range w.touched {
+			if one.Pos() < call.Pos() || one.End() > call.End() {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+func (w *walk) value(code ast.Node) {
+	ast.Inspect(code, func(n ast.Node) bool {
+		touches, descends := false, true
+		switch n := n.(type) {
+		case *ast.FuncLit:
+			descends = false
+		case *ast.Ident:
+			touches = w.isSharedVariable(w.Info.Uses[n])
+		case *ast.SelectorExpr:
+			if selection := w.Info.Selections[n]; selection != nil {
+				touches, descends = w.selects(n, selection), false
+			}
+		case *ast.UnaryExpr:
+			if descends = n.Op != token.AND; !descends {
+				w.address(n.X)
+			}
+		case *ast.StarExpr:
+			touches = w.Info.Types[n].IsValue()
+		case *ast.IndexExpr:
+			touches = hasElements(w.Info.TypeOf(n.X))
+		case *ast.CallExpr:
+			if touches = w.callTouches(n); w.callWaits(n) {
+				w.waiting = append(w.waiting, n)
+			}
+		}
+		if touches {
+			w.touched = append(w.touched, n)
+		}
+		return descends
+	})
+}
+
+// address walks what is needed to find a variable, which is not read itself.
+func (w *walk) address(e ast.Expr) {
+	switch e := query.Unparen(e).(type) {
+	case *ast.Ident:
+	case *ast.SelectorExpr:
+		if w.Info.Selections[e] != nil {
+			w.operand(e.X)
+		}
+	default:
+		w.value(e)
+	}
+}
+
+// operand walks the x of x.f.
+func (w *walk) operand(x ast.Expr) {
+	if query.Is[*types.Struct](w.Info.TypeOf(x)) {
+		w.address(x)
+	} else {
+		w.value(x)
+	}
+}
+
+func (w *walk) selects(n *ast.SelectorExpr, selection *types.Selection) (touches bool) {
+	if selection.Kind() == types.MethodExpr {
+		return false
+	}
+	t, way := selection.Recv(), selection.Index()
+	for _, index := range way[:len(way)-1] { // the embedded fields
+		field := query.Pointee(t.Underlying()).Underlying().(*types.Struct).Field(index)
+		t = field.Type()
+		touches = touches || !query.Is[*types.Struct](t) && w.mayChange(field)
+	}
+	if field, isField := selection.Obj().(*types.Var); isField {
+		w.operand(n.X)
+		return (touches || w.mayChange(field)) && !w.isPrivate(n)
+	} else if query.Is[*types.Pointer](query.ReceiverOf(selection.Obj())) {
+		w.operand(n.X)
+		return touches
+	}
+	w.value(n.X) // the method gets a copy
+	eachField(query.Pointee(t), func(field *types.Var) {
+		touches = touches || selection.Indirect() && w.mayChange(field)
+	})
+	return touches
+}
+
+func (s *Sharing) mayChange(field *types.Var) bool {
+	may := s.isChanged[field.Origin()] || s.isForeign(field) && !isHarmless(field) ||
+		query.Is[*types.Array](field.Type())
+	eachField(field.Type(), func(inner *types.Var) { may = may || s.isChanged[inner] })
+	return may
+}
+
+func (s *Sharing) isPrivate(e ast.Expr) bool {
+	switch e := query.Unparen(e).(type) {
+	case *ast.Ident:
+		return query.IsLocalVariable(s.Info.Uses[e]) && !s.escapes[s.Info.Uses[e]]
+	case *ast.SelectorExpr:
+		return s.Info.Selections[e] != nil && !s.Info.Selections[e].Indirect() && s.isPrivate(e.X)
+	}
+	return false
+}
+
+func (s *Sharing) isSharedVariable(o types.Object) bool {
+	v, ok := o.(*types.Var)
+	return ok && !v.IsField() && s.Changes[v] && (s.escapes[v] || !query.IsLocalVariable(v))
+}
+
+// A rewritten function speaks for itself.
+func (s *Sharing) callTouches(call *ast.CallExpr) bool {
+	switch f := s.Named(call.Fun).(type) {
+	case *types.Builtin:
+		return query.HasName("append copy delete clear", f.Name()) ||
+			f.Name() == "len" && query.Is[*types.Map](s.Info.TypeOf(call.Args[0]))
+	case *types.Func:
+		if s.isForeign(f) {
+			return !isHarmless(f)
+		}
+		return query.IsOfInterface(f) && s.mayBeForeign(f)
+	}
+	_, isLiteral := query.Unparen(call.Fun).(*ast.FuncLit)
+	return s.hasForeignValue && !isLiteral && s.Info.Types[call.Fun].IsValue()
+}
+
+func (s *Sharing) mayBeForeign(method *types.Func) bool {
+	for t := range s.foreignTypes {
+		if found, _, _ := types.LookupFieldOrMethod(t, true, nil, method.Name()); found != nil {
+			return true
+		}
+	}
+	return false
+}

@@ -1,0 +1,133 @@
+package analyse
+
+import (
+	"go/ast"
+	"go/token"
+	"go/types"
+	"strings"
+
+	"scrutineer/loggers"
+	"scrutineer/rewriter/importpath"
+	"scrutineer/rewriter/query"
+)
+
+var waitingNames = map[string]string{
+	"sync":    " Lock RLock Wait ",
+	"time":    " Sleep After NewTimer NewTicker Tick ",
+	"context": " WithTimeout WithDeadline WithTimeoutCause WithDeadlineCause ",
+	"net/rpc": " Call Accept ",
+	"net/http": " Serve ServeTLS ListenAndServe ListenAndServeTLS Shutdown ServeHTTP " +
+		"Do Get Head Post PostForm RoundTrip ",
+	importpath.Sim: " Call Get Set Delete Expire CompareAndSet SetIfAbsent DeleteIfEqual Acquire " +
+		"SetFenced Ask Pick WaitFor ",
+	"scrutineer/sched": " AnyTicks Sleep ",
+}
+
+// spread adds each function that waits to the set, which `waits` reads in turn.
+func (a *Analysis) spread(set map[types.Object]bool) {
+	for hasGrown := true; hasGrown; {
+		hasGrown = false
+		for function, body := range a.Bodies {
+			if !set[function] && a.Waits(body) {
+				set[function], hasGrown = true, true
+			}
+		}
+	}
+}
+
+// Waits says whether the code may wait or be preempted, or needs its place, as a new timer does.
+func (a *Analysis) Waits(code ast.Node) (does bool) {
+	if code == nil {
+		return false
+	}
+	ast.Inspect(code, func(n ast.Node) bool {
+		switch n := n.(type) {
+		case *ast.FuncLit:
+			return false
+		case *ast.GoStmt:
+			for _, argument := range n.Call.Args {
+				does = does || a.Waits(argument)
+			}
+			does = does || a.Waits(n.Call.Fun)
+			return false
+		case *ast.SendStmt, *ast.SelectStmt:
+			does = true
+		case *ast.BranchStmt:
+			does = does || a.GoesBack(n)
+		case *ast.ForStmt:
+			does = does || a.MaySpin(n)
+		case *ast.UnaryExpr:
+			does = does || n.Op == token.ARROW
+		case *ast.RangeStmt:
+			over := a.Info.TypeOf(n.X)
+			does = does || query.Is[*types.Chan](over) || query.Is[*types.Signature](over)
+		case *ast.CallExpr:
+			does = does || a.CallStops(n)
+		}
+		return !does
+	})
+	return does
+}
+
+func (a *Analysis) callWaits(call *ast.CallExpr) bool {
+	if literal, ok := query.Unparen(call.Fun).(*ast.FuncLit); ok {
+		return a.Waits(literal.Body)
+	}
+	f, ok := a.Named(call.Fun).(*types.Func)
+	if !ok {
+		return a.Info.Types[call.Fun].IsValue()
+	}
+	if a.mayWait[f.Origin()] || query.IsOfInterface(f) {
+		return true
+	}
+	if a.IsSource[f.Pkg()] {
+		return false
+	}
+	// Beside a store, a draw of jitter waits for its value.
+	if a.UsesStore && query.HasName("math/rand math/rand/v2 crypto/rand", f.Pkg().Path()) {
+		return true
+	}
+	// A dependency may serve a port, or call the user's code through an interface.
+	if path := f.Pkg().Path(); !a.IsStandard(path) && !loggers.Has(path, false) {
+		return true
+	}
+	for _, argument := range call.Args {
+		if query.Is[*types.Signature](a.Info.TypeOf(argument)) {
+			return true
+		}
+	}
+	return strings.Contains(waitingNames[f.Pkg().Path()], " "+f.Name()+" ")
+}
+
+// A loop may be a busy wait unless its condition reads what its last clause counts.
+func (a *Analysis) MaySpin(loop *ast.ForStmt) bool {
+	counts := false
+	for _, target := range a.WrittenBy(loop.Post) {
+		a.eachUse(loop.Cond, func(_ token.Pos, v types.Object) {
+			counts = counts || v == a.variableOf(target)
+		})
+	}
+	return !counts
+}
+
+func (a *Analysis) GoesBack(branch *ast.BranchStmt) bool {
+	return branch.Tok == token.GOTO && a.Info.Uses[branch.Label].Pos() < branch.Pos()
+}
+
+// UnlocksFirst says whether a goroutine gives a lock back before it takes one.
+func (a *Analysis) UnlocksFirst(started ast.Expr) bool {
+	var body ast.Node = started
+	if declared := a.Bodies[a.Named(started)]; declared != nil {
+		body = declared
+	}
+	first := ""
+	ast.Inspect(body, func(n ast.Node) bool {
+		if s, ok := n.(*ast.SelectorExpr); ok && first == "" {
+			if name := strings.TrimPrefix(s.Sel.Name, "R"); name == "Lock" || name == "Unlock" {
+				first = name
+			}
+		}
+		return first == ""
+	})
+	return first == "Unlock"
+}

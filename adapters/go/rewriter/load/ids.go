@@ -1,0 +1,174 @@
+// Random ids in globals. One process plays all nodes, and Go initialises it once, so all nodes
+// would share such an id. Each start must therefore evaluate that global again. If the global is a
+// dependency's, or a dependency draws the id from math/rand, that dependency is rewritten too.
+
+package load
+
+import (
+	"go/ast"
+	"go/token"
+	"regexp"
+
+	"scrutineer/loggers"
+	"scrutineer/rewriter/importpath"
+	"scrutineer/rewriter/patch"
+	"scrutineer/rewriter/query"
+)
+
+var (
+	// To name a source of random numbers is not yet to draw from it, as these functions do.
+	drawingName = regexp.MustCompile(`^(Read(Full|AtLeast)?|(Int|Uint|Float)\d*[nN]?|N|Text|Perm|` +
+		`Shuffle|GenerateKey)$`)
+	storingName = regexp.MustCompile(`^(Do|Store|LoadOrStore|Swap|CompareAndSwap)$`)
+)
+
+// followIDs sets hasID and isRewrittenForIDs. Each package comes after its imports.
+func (p *Project) followIDs(all []*ListedPackage) {
+	g := p.graphOfDraws(all)
+	hasSource := g.leadingTo(func(d *definition) bool { return d.names("crypto/rand", "math/rand") })
+	hasDraw := g.leadingTo(func(d *definition) bool {
+		return d.contains(func(n ast.Node) bool {
+			selector, ok := n.(*ast.SelectorExpr)
+			return ok && drawingName.MatchString(selector.Sel.Name)
+		})
+	})
+	namesProcess := g.leadingTo(func(d *definition) bool {
+		return d.of.IsRewritten && d.names("os.Hostname", "os.Getpid")
+	})
+	isInGlobal := g.reachedFrom(func(d *definition) bool {
+		return d.isVariable() && !d.of.IsRewritten
+	})
+	keepsDraw := func(d *definition) bool {
+		return hasSource[d] && hasDraw[d] && g.setsGlobal(d, isInGlobal)
+	}
+	isNeeded := map[*ListedPackage]bool{}
+	for d := range g.reachedFrom(keepsDraw) {
+		isNeeded[d.of] = isNeeded[d.of] || d.names("math/rand") || keepsDraw(d)
+	}
+	for _, one := range all {
+		one.HasID = map[string]bool{}
+		for name, found := range g.byName[one] {
+			one.HasID[name] = name != "_" && (keepsDraw(found[0]) || namesProcess[found[0]])
+		}
+		if isNeeded[one] && !one.IsRewritten && !p.rewriteForIDs(one, all) {
+			p.SharedIDs = append(p.SharedIDs, one.Path)
+		}
+	}
+}
+
+// graphOfDraws begins at the rewritten packages, and skips those that cannot draw.
+func (p *Project) graphOfDraws(all []*ListedPackage) *mentionGraph {
+	mayDraw := map[*ListedPackage]bool{}
+	for _, one := range all {
+		mayDraw[one] = !p.hasOwnSupport(one) &&
+			(one.IsRewritten || p.importsAny(one, func(other *ListedPackage) bool {
+				return mayDraw[other] || other.Standard && other.Name == "rand"
+			}))
+	}
+	g := &mentionGraph{p, func(one *ListedPackage) bool { return mayDraw[one] },
+		map[*ListedPackage]map[string][]*definition{}, map[*definition]bool{}}
+	// This function keeps random bytes in a global, but it runs only after EnableRandPool.
+	delete(g.definitionsIn(p.Listed["github.com/google/uuid"]), "newRandomFromPool")
+	for _, one := range all {
+		if !one.IsRewritten {
+			continue
+		}
+		for _, found := range g.definitionsIn(one) {
+			for _, d := range found {
+				g.reach(d)
+			}
+		}
+	}
+	return g
+}
+
+// hasOwnSupport says whether the runtime has its own plan for this library.
+func (p *Project) hasOwnSupport(one *ListedPackage) bool {
+	return patch.IsStoreClient(one.Path) || loggers.Has(one.Path, false) && !one.IsRewritten ||
+		importpath.IsBelowAny(one.Path,
+			[]string{importpath.Clients, importpath.GRPC, "google.golang.org/protobuf"}) ||
+		importpath.MatchesAny(one.Path, p.Client.NotRewritten) ||
+		importpath.MatchesAny(one.Path, p.Client.Rewritten)
+}
+
+// rewriteForIDs also takes the dependencies that import `source`. It declines if one of those has
+// goroutines, since that would put a whole framework on the scheduler unasked.
+func (p *Project) rewriteForIDs(source *ListedPackage, all []*ListedPackage) bool {
+	isTaken := map[*ListedPackage]bool{}
+	for _, one := range all {
+		if one.IsRewritten || importpath.MatchesAny(one.Path, p.Client.NotRewritten) || one != source &&
+			!p.importsAny(one, func(other *ListedPackage) bool { return isTaken[other] }) {
+			continue
+		} else if isTaken[one] = true; len(one.CgoFiles) > 0 || p.hasOwnSupport(one) {
+			return false
+		}
+		for _, f := range one.Sources {
+			if one != source && startsGoroutine(f.Text) {
+				return false
+			}
+		}
+	}
+	for one := range isTaken {
+		one.IsRewrittenForIDs = true
+	}
+	return true
+}
+
+// setsGlobal says whether the definition may store a result in a global. A method does so by its
+// receiver too, if a global may have that type.
+func (g *mentionGraph) setsGlobal(d *definition, isInGlobal map[*definition]bool) bool {
+	f, isFunction := d.Node.(*ast.FuncDecl)
+	if !isFunction {
+		return d.isVariable() && d.contains(func(n ast.Node) bool {
+			_, isCall := n.(*ast.CallExpr)
+			return isCall
+		})
+	}
+	return f.Recv == nil && f.Name.Name == "init" || d.contains(func(n ast.Node) bool {
+		for _, target := range storedInto(n) {
+			name := leftmostName(target)
+			if f.Recv != nil && name.Obj != nil && name.Obj.Decl == f.Recv.List[0] {
+				name = leftmostName(f.Recv.List[0].Type)
+			}
+			for _, meant := range g.definitionsOf(d, name) {
+				if meant.isVariable() || isInGlobal[meant] {
+					return true
+				}
+			}
+		}
+		return false
+	})
+}
+
+func storedInto(n ast.Node) []ast.Expr {
+	switch n := n.(type) {
+	case *ast.AssignStmt:
+		return n.Lhs
+	case *ast.SliceExpr:
+		return []ast.Expr{n.X}
+	case *ast.UnaryExpr:
+		if n.Op == token.AND {
+			return []ast.Expr{n.X}
+		}
+	case *ast.SelectorExpr:
+		if storingName.MatchString(n.Sel.Name) {
+			return []ast.Expr{n.X}
+		}
+	}
+	return nil
+}
+
+// leftmostName returns a for (*a).b[c], and the blank name for what is no variable.
+func leftmostName(e ast.Expr) *ast.Ident {
+	switch e := query.Unparen(e).(type) {
+	case *ast.Ident:
+		return e
+	case *ast.SelectorExpr:
+		return leftmostName(e.X)
+	case *ast.IndexExpr:
+		return leftmostName(e.X)
+	case *ast.StarExpr:
+		return leftmostName(e.X)
+	}
+	return ast.NewIdent("_")
+}

@@ -1,0 +1,191 @@
+// What a build chooses beside the sources: the version of the language for each file, and the
+// GODEBUG settings of the library. The workspace is a GOPATH, which would have the newest language
+// and the library's ways of an old Go, so the rewriter restores what the user's own build has.
+
+package load
+
+import (
+	"fmt"
+	"go/ast"
+	"go/build/constraint"
+	"go/token"
+	"os"
+	"regexp"
+	"strconv"
+	"strings"
+
+	"scrutineer/rewriter/query"
+	"scrutineer/rewriter/try"
+	"scrutineer/rewriter/workspace"
+)
+
+// Versions are minor ones.
+const (
+	withoutGoLine  = 16 // of a go.mod
+	FirstRenewing  = 22 // from here on, each turn of a loop has its own variables
+	firstNewTimers = 23
+	lastOldTimers  = 26 // a later Go has only the new ones, whatever go.mod says
+)
+
+var (
+	goDirective = regexp.MustCompile(`(?m)^\s*go\s+1\.(\d+)`)
+	goTag       = regexp.MustCompile(`^go1\.(\d+)`)
+)
+
+func minorIn(pattern *regexp.Regexp, text string, otherwise int) int {
+	if match := pattern.FindStringSubmatch(text); match != nil {
+		return try.Must(strconv.Atoi(match[1]))
+	}
+	return otherwise
+}
+
+// versionOf returns 0 if no go.mod counts for the package.
+func (p *Project) versionOf(one *ListedPackage) int {
+	if one.Module != nil {
+		return minorIn(goDirective, "go "+one.Module.GoVersion, withoutGoLine)
+	} else if goMod := nearestGoMod(one.Dir); goMod != "" && p.Env.GOMOD != "" {
+		return minorIn(goDirective, string(try.Must(os.ReadFile(goMod))), withoutGoLine)
+	}
+	return 0
+}
+
+// chooseLanguage tells the compiler the version of a package where that matters. Each flag slows
+// every command of Go.
+func (p *Project) chooseLanguage(one *ListedPackage) {
+	// Go 1.22 heeds the version in a file's //go:build only if the package has one.
+	if workspace.Toolchain < FirstRenewing || one.Version == 0 ||
+		one.Version >= FirstRenewing && workspace.Toolchain > 22 {
+		return
+	}
+	// Go 1.20 runs all older code as it is, and has the generics that our own text needs.
+	version := one.Version
+	if version < 20 {
+		version = 20
+	}
+	p.Flags = append(p.Flags, fmt.Sprintf("-gcflags=%s=-lang=go1.%d", one.Path, version))
+}
+
+// leastVersion returns the oldest Go for which a build constraint can have this value; 0 if any.
+func leastVersion(e constraint.Expr, value bool) int {
+	var x, y constraint.Expr
+	needsBoth := value
+	switch e := e.(type) {
+	case *constraint.NotExpr:
+		return leastVersion(e.X, !value)
+	case *constraint.TagExpr:
+		if !value {
+			return 0
+		}
+		return minorIn(goTag, e.Tag, 0)
+	case *constraint.AndExpr:
+		x, y = e.X, e.Y
+	case *constraint.OrExpr:
+		x, y, needsBoth = e.X, e.Y, !value
+	}
+	first, second := leastVersion(x, value), leastVersion(y, value)
+	if (first > second) == needsBoth {
+		return first
+	}
+	return second
+}
+
+// A Language is what one file means by a loop.
+type Language struct {
+	RenewsVariables bool
+	LineDirective   token.Pos // the first of the file's own; NoPos if it has none
+}
+
+func (p *Project) LanguageOf(one *SourcePackage, parsed *ast.File) (l Language) {
+	version := one.Version
+	if version == 0 {
+		version = workspace.Toolchain
+	}
+	heedsFile := one.Version > 0 || workspace.Toolchain > 22 // see chooseLanguage
+	for _, group := range parsed.Comments {
+		for _, comment := range group.List {
+			if strings.HasPrefix(comment.Text[2:], "line ") && !l.LineDirective.IsValid() {
+				l.LineDirective = comment.Pos()
+			} else if heedsFile && comment.Pos() < parsed.Package && constraint.IsGoBuild(comment.Text) {
+				if own := leastVersion(try.Must(constraint.Parse(comment.Text)), true); own > 0 {
+					version = own
+				}
+			}
+		}
+	}
+	l.RenewsVariables = version >= FirstRenewing || query.HasName(
+		strings.ReplaceAll(p.Env.GOEXPERIMENT, ",", " "), "loopvar")
+	return l
+}
+
+var (
+	lineComment  = regexp.MustCompile(`//.*`)
+	godebugLines = regexp.MustCompile(`(?m)^\s*godebug\s*(?:\(([^)]*)\)|(.*))`)
+)
+
+// debugSettings returns the GODEBUG settings of the user's build. The key "default" has the version
+// whose ways hold otherwise; a build in a GOPATH lacks it, since Go chooses as it does for ours.
+// `inRoot` has the keys that the root's own text sets.
+func (p *Project) debugSettings() (settings map[string]string, inRoot map[string]bool) {
+	settings, inRoot = map[string]string{}, map[string]bool{}
+	set := func(text string) (key string) {
+		key, value, _ := strings.Cut(strings.TrimSpace(text), "=")
+		settings[key] = value
+		return key
+	}
+	file := p.Env.GOWORK
+	if file == "" || file == "off" {
+		file = p.Env.GOMOD
+	}
+	if file != "" {
+		text := lineComment.ReplaceAllString(string(try.Must(os.ReadFile(file))), "")
+		if version := minorIn(goDirective, text, withoutGoLine); file != os.DevNull {
+			settings["default"] = fmt.Sprint("go1.", version)
+		}
+		for _, match := range godebugLines.FindAllStringSubmatch(text, -1) {
+			for _, one := range strings.Fields(match[1] + match[2]) {
+				set(one)
+			}
+		}
+	}
+	for _, parsed := range p.Root.Files {
+		for _, group := range parsed.Comments {
+			for _, comment := range group.List {
+				words := strings.Fields(comment.Text)
+				if len(words) == 2 && words[0] == "//go:debug" && comment.Pos() < parsed.Package &&
+					p.Root.Name == "main" {
+					inRoot[set(words[1])] = true
+				}
+			}
+		}
+	}
+	return settings, inRoot
+}
+
+// Go knows the key "default" from 1.23 on. These settings changed before, and so did one of DNS,
+// which no node can reach.
+var earlySettings = map[string]int{"panicnil": 21, "httplaxcontentlength": 22, "httpmuxgo121": 22,
+	"tls10server": 22, "tlsrsakex": 22, "tlsunsafeekm": 22}
+
+// DebugDirectives returns the head of the program's main file. The timers are our own, so the
+// runtime has to be told of theirs.
+func (p *Project) DebugDirectives() (text string, hasNewTimers bool) {
+	settings, inRoot := p.debugSettings()
+	version := minorIn(goTag, settings["default"], 0)
+	if hasNewTimers = version >= firstNewTimers; settings["asynctimerchan"] != "" {
+		hasNewTimers = settings["asynctimerchan"] == "0"
+	}
+	if workspace.Toolchain < 23 {
+		delete(settings, "default")
+		for key, since := range earlySettings {
+			if workspace.Toolchain >= since && version >= since && settings[key] == "" {
+				settings[key] = "0"
+			}
+		}
+	}
+	for _, key := range query.SortedKeys(settings) {
+		if !inRoot[key] {
+			text += fmt.Sprintf("//go:debug %s=%s\n", key, settings[key])
+		}
+	}
+	return text, hasNewTimers || workspace.Toolchain > lastOldTimers
+}

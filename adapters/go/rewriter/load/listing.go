@@ -1,0 +1,185 @@
+// Finds the user's package and all that it imports, without a network.
+
+package load
+
+import (
+	"bytes"
+	"encoding/json"
+	"go/build"
+	"os"
+	"path"
+	"path/filepath"
+	"regexp"
+	"strings"
+
+	"scrutineer/rewriter/importpath"
+	"scrutineer/rewriter/patch"
+	"scrutineer/rewriter/query"
+	"scrutineer/rewriter/try"
+	"scrutineer/rewriter/workspace"
+)
+
+const debianGopath = "/usr/share/gocode"
+
+// A ListedPackage has what `go list` says of a package.
+type ListedPackage struct {
+	Dir, ImportPath, Name, Root               string
+	Standard                                  bool
+	GoFiles, CgoFiles, CFiles, HFiles, SFiles []string
+	EmbedFiles, Imports                       []string
+	ImportMap                                 map[string]string
+	Module                                    *patch.Module
+	Error                                     *struct{ Pos, Err string }
+
+	Path              string // in the workspace
+	Version           int    // of the language; see versionOf
+	Sources           []patch.File
+	StartsGoroutines  bool
+	IsRewritten       bool
+	IsRewrittenForIDs bool            // see ids.go
+	HasID             map[string]bool // by the name of a global: its value may differ in each process
+	// It is rewritten, or imports such a package. What the compiler exports of it would bring a
+	// second copy of the rewritten types.
+	needsSource bool
+}
+
+// Asked for all fields, Go would read every file to tell which packages are stale.
+const listedFields = "Dir,ImportPath,Name,Root,Standard,GoFiles,CgoFiles,CFiles,HFiles,SFiles," +
+	"EmbedFiles,Imports,ImportMap,Module,Error"
+
+// list returns the first problem too. `target` is an import path, or "." for the user's folder.
+func (p *Project) list(folder, target string, environment ...string,
+) (all []*ListedPackage, problem string) {
+	output, err := p.Run(folder, environment, "list", "-e", "-json="+listedFields, "-deps",
+		"-tags", p.Tags, target)
+	if err != nil {
+		return nil, err.Error()
+	}
+	p.Note(workspace.Digest(output))
+	for reader := json.NewDecoder(bytes.NewReader(output)); reader.More(); {
+		one := &ListedPackage{}
+		try.Check(reader.Decode(one))
+		if one.Error != nil && importpath.IsSim(one.ImportPath) {
+			continue
+		}
+		// We build package main as any other, so an adapter may import it.
+		if all = append(all, one); one.Error != nil && problem == "" &&
+			!strings.HasSuffix(one.Error.Err, "is a program, not an importable package") {
+			problem = one.Error.Err
+			if one.Error.Pos != "" {
+				problem = filepath.Join(p.TypedDir, one.Error.Pos) + ": " + problem
+			}
+		}
+		if folder, err := filepath.EvalSymlinks(one.Dir); err == nil && !one.Standard {
+			one.Dir = folder
+			one.Version = p.versionOf(one)
+		}
+	}
+	return all, problem
+}
+
+// nearestGoMod returns "" if the folder is in no module. Go drops the go.mod of a vendored one.
+func nearestGoMod(folder string) string {
+	for ; len(folder) > 1 && filepath.Base(folder) != "vendor"; folder = filepath.Dir(folder) {
+		if _, err := os.Stat(filepath.Join(folder, "go.mod")); err == nil {
+			return filepath.Join(folder, "go.mod")
+		}
+	}
+	return ""
+}
+
+func (p *Project) listPackages() []*ListedPackage {
+	goMod, gopath := p.Env.GOMOD, p.Env.GOPATH+":"+debianGopath
+	if goMod != "" && goMod != os.DevNull {
+		return p.listModule(goMod, gopath)
+	}
+	all, problem := p.list(p.UserDir, ".", workspace.InGopath(gopath)...)
+	// A folder named src above the package may be its GOPATH. That is only the second guess, since a
+	// GOPATH forbids relative imports.
+	if place := strings.LastIndex(p.UserDir, "/src/"); problem != "" && place > 0 {
+		all, problem = p.list(p.UserDir, ".", workspace.InGopath(p.UserDir[:place], gopath)...)
+	}
+	if problem != "" {
+		try.Fail("%s", problem)
+	}
+	return all
+}
+
+var lacksModule = regexp.MustCompile(`GOPROXY=off|missing go\.sum entry|no required module|` +
+	`updates to go\.mod needed`)
+
+// If the modules that go.mod requires are not on this machine, a GOPATH may have their packages.
+func (p *Project) listModule(goMod, gopath string) []*ListedPackage {
+	all, problem := p.list(p.UserDir, ".")
+	if problem == "" {
+		return all
+	} else if !lacksModule.MatchString(problem) {
+		try.Fail("%s", problem)
+	}
+	name, links := p.linkModule(goMod)
+	target := path.Join(name, try.Must(filepath.Rel(filepath.Dir(goMod), p.UserDir)))
+	all, other := p.list(p.UserDir, target, workspace.InGopath(links, gopath)...)
+	if other != "" {
+		other, _, _ = strings.Cut(other, " in any of")
+		try.Fail("%s\nrun 'go mod download', or install the package in a GOPATH (there: %s)", problem,
+			other)
+	}
+	for _, one := range all {
+		if nearestGoMod(one.Dir) == goMod {
+			one.Module = &patch.Module{Path: name}
+		}
+	}
+	p.HasOtherVersions = true
+	return all
+}
+
+// linkModule makes a GOPATH with the module and the folders that replace others in it.
+func (p *Project) linkModule(goMod string) (name, gopath string) {
+	type version struct{ Path, Version string }
+	var file struct {
+		Module  version
+		Replace []struct{ Old, New version }
+	}
+	try.Check(json.Unmarshal(try.Must(p.Run(p.UserDir, nil, "mod", "edit", "-json")), &file))
+	folders := map[string]string{file.Module.Path: filepath.Dir(goMod)}
+	for _, one := range file.Replace {
+		if filepath.IsAbs(one.New.Path) {
+			folders[one.Old.Path] = one.New.Path
+		} else if one.New.Version == "" {
+			folders[one.Old.Path] = filepath.Join(filepath.Dir(goMod), one.New.Path)
+		}
+	}
+	gopath = filepath.Join(p.Dir, "links")
+	try.Check(os.RemoveAll(gopath))
+	var linked []string
+	for _, importPath := range query.SortedKeys(folders) {
+		// A link below another link would be written into the user's tree.
+		if link := filepath.Join(gopath, "src", importPath); !importpath.IsBelowAny(importPath,
+			linked) {
+			linked = append(linked, importPath)
+			try.Check(os.MkdirAll(filepath.Dir(link), 0o777))
+			try.Check(os.Symlink(folders[importPath], link))
+		}
+	}
+	return file.Module.Path, gopath
+}
+
+// runtimeFolder lists a folder of the runtime. It has no files if there is no such folder.
+func (p *Project) runtimeFolder(importPath string) *ListedPackage {
+	context := build.Default
+	context.BuildTags = []string{workspace.BuildTag}
+	folder := filepath.Join(p.RuntimeGopath, "src", importPath)
+	found, _ := context.ImportDir(folder, 0)
+	return &ListedPackage{Dir: folder, ImportPath: importPath, Path: importPath, Name: found.Name,
+		GoFiles: found.GoFiles, Imports: found.Imports}
+}
+
+// FindsImportPaths says whether `go tool cover` would find the user's files by their import paths,
+// if it ran in the folder of this command. It finds an absolute path anywhere.
+func (p *Project) FindsImportPaths() bool {
+	here, err := os.Getwd()
+	if err == nil {
+		here, err = filepath.EvalSymlinks(here)
+	}
+	return err == nil && p.Env.GOMOD != "" && nearestGoMod(here) == p.Env.GOMOD && !p.HasOtherVersions
+}

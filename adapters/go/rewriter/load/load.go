@@ -1,0 +1,245 @@
+// Decides which packages to rewrite, and parses those.
+
+package load
+
+import (
+	"fmt"
+	"go/ast"
+	"go/parser"
+	"go/scanner"
+	"go/token"
+	"go/types"
+	"os"
+	"path"
+	"path/filepath"
+	"regexp"
+	"strings"
+
+	"scrutineer/loggers"
+	"scrutineer/rewriter/importpath"
+	"scrutineer/rewriter/patch"
+	"scrutineer/rewriter/try"
+	"scrutineer/rewriter/workspace"
+)
+
+const (
+	RewriteDirective = "//scrutineer:rewrite"
+	loggerDirective  = "//scrutineer:logger"
+)
+
+// A SourcePackage is one that we rewrite.
+type SourcePackage struct {
+	*ListedPackage
+	Files       []*ast.File
+	Types       *types.Package
+	InitOrder   []*types.Initializer
+	ShortFolder string // what traces put before the name of a file
+	IsOwn       bool   // it is the user's, and no logger
+}
+
+type Project struct {
+	*workspace.Workspace
+	Fset      *token.FileSet
+	Info      *types.Info
+	Texts     map[*token.File][]byte
+	Listed    map[string]*ListedPackage
+	Packages  []*SourcePackage // each after those that it imports
+	Root      *SourcePackage
+	Client    patch.Client    // whose store the adapter uses; empty if none
+	Foreign   map[string]bool // imports beyond the standard library that run as they are
+	Untested  []string        // sentences about the client's modules; see versions.go
+	SharedIDs []string        // packages whose random globals all nodes share; see ids.go
+	Needed    []*ListedPackage
+
+	HasOtherVersions bool                         // see listModule
+	standInNames     map[string]map[string]string // see standIns
+	// fileConflict is a line that does not compile with the stand-in of os.File, since it mixes that
+	// type with a dependency's. The code then keeps the real type, and may open no file.
+	FileConflict string
+}
+
+// These start goroutines or wait, on behalf of their callers.
+var alwaysRewritten = []string{"golang.org/x/sync", "golang.org/x/time"}
+
+// namedPackages returns the import paths that the adapter gives with this directive.
+func (p *Project) namedPackages(directive, rootText string) (named []string) {
+	line := regexp.MustCompile(`(?m)^` + directive + ` +(\S+)`)
+	for _, match := range line.FindAllStringSubmatch(rootText, -1) {
+		isImported := false
+		for _, one := range p.Listed {
+			isImported = isImported || !one.Standard && importpath.IsBelow(one.ImportPath, match[1])
+		}
+		if !isImported {
+			try.Fail("%s: %s names %s, which the package does not import", p.TypedDir, directive,
+				match[1])
+		}
+		named = append(named, match[1])
+	}
+	return named
+}
+
+func isLocal(p *ListedPackage) bool { return strings.HasPrefix(p.ImportPath, "_/") }
+
+// In a GOPATH, the user's own code has no host in its path, or lies in the root's repository.
+func isOwn(p, root *ListedPackage) bool {
+	if importpath.IsBelow(p.ImportPath, importpath.Clients) {
+		return false
+	} else if root.Module != nil {
+		return p.Module != nil && p.Module.Path == root.Module.Path
+	}
+	parts := strings.Split(root.ImportPath+"//", "/")
+	isNear := !strings.Contains(strings.Split(p.ImportPath, "/")[0], ".") ||
+		importpath.IsBelow(p.ImportPath, path.Join(parts[:3]...))
+	return p == root || isLocal(p) ||
+		p.Root == root.Root && isNear && importpath.WithoutVendor(p.ImportPath) == p.ImportPath
+}
+
+func NewProject(w *workspace.Workspace) *Project {
+	return &Project{Workspace: w, Fset: token.NewFileSet(), Texts: map[*token.File][]byte{},
+		Listed: map[string]*ListedPackage{}, Foreign: map[string]bool{},
+		standInNames: map[string]map[string]string{}}
+}
+
+func Load(w *workspace.Workspace) *Project {
+	p := NewProject(w)
+	p.ReadPackages(p.listPackages())
+	return p
+}
+
+func (p *Project) ReadPackages(all []*ListedPackage) {
+	root := all[len(all)-1]
+	rootText := ""
+	for _, f := range readFiles(root) {
+		rootText += f.Text + "\n"
+	}
+	p.layOut(all)
+	named := p.namedPackages(RewriteDirective, rootText)
+	loggers.Declared = p.namedPackages(loggerDirective, rootText)
+	p.chooseClient(rootText)
+	needed := p.readNeeded(root, named)
+	for _, one := range needed {
+		one.IsRewritten = isOwn(one, root) || importpath.IsBelowAny(one.ImportPath, named) ||
+			p.mustRewrite(one)
+	}
+	p.followIDs(needed)
+	for _, one := range needed {
+		p.add(one, one.IsRewritten || one.IsRewrittenForIDs)
+		if isOwn(one, root) && !loggers.Has(one.Path, true) {
+			p.Packages[len(p.Packages)-1].IsOwn = true
+		}
+	}
+	p.Root = p.Packages[len(p.Packages)-1]
+	p.Needed = needed
+}
+
+// mustRewrite decides on a dependency that the adapter does not name. One that imports a rewritten
+// package would mix real channels and timers with ours.
+func (p *Project) mustRewrite(one *ListedPackage) bool {
+	if importpath.IsBelowAny(one.ImportPath, alwaysRewritten) ||
+		importpath.MatchesAny(one.Path, p.Client.Rewritten) {
+		return true
+	}
+	stays := importpath.MatchesAny(one.Path, p.Client.NotRewritten) ||
+		importpath.IsBelow(one.Path, importpath.Clients)
+	return !stays && p.importsAny(one, func(other *ListedPackage) bool {
+		return other.IsRewritten || importpath.MatchesAny(other.Path, p.Client.RewritesImporters)
+	})
+}
+
+func (p *Project) importsAny(one *ListedPackage, isMeant func(*ListedPackage) bool) bool {
+	for _, imported := range one.Imports {
+		if other := p.Listed[imported]; other != nil && isMeant(other) {
+			return true
+		}
+	}
+	return false
+}
+
+// layOut gives each package its path in the workspace. A vendored package leaves its vendor folder
+// unless another has its path, so that the stand-ins can import it too.
+func (p *Project) layOut(all []*ListedPackage) {
+	copies := map[string]int{}
+	for _, one := range all {
+		if !one.Standard {
+			copies[importpath.WithoutVendor(one.ImportPath)]++
+		}
+	}
+	for i, one := range all {
+		one.Path = one.ImportPath
+		if plain := importpath.WithoutVendor(one.Path); isLocal(one) {
+			one.Path = fmt.Sprintf("local/%s%d", one.Name, i)
+		} else if !one.Standard && copies[plain] == 1 {
+			one.Path = plain
+		}
+		p.Listed[one.ImportPath], p.Listed[one.Path] = one, one
+	}
+}
+
+func (p *Project) add(one *ListedPackage, isRewritten bool) {
+	p.chooseLanguage(one)
+	p.Note(one.Path, fmt.Sprint(one.Version, isRewritten))
+	p.copyFiles(one, one.EmbedFiles, one.SFiles, one.HFiles)
+	one.IsRewritten = isRewritten
+	one.needsSource = isRewritten ||
+		p.importsAny(one, func(other *ListedPackage) bool { return other.needsSource })
+	if !isRewritten {
+		p.copyFiles(one, one.CFiles)
+		for _, f := range one.Sources {
+			one.StartsGoroutines = one.StartsGoroutines || startsGoroutine(f.Text)
+		}
+		return
+	}
+	if len(one.CgoFiles) > 0 {
+		try.Fail("%s: cgo cannot be rewritten; put the file behind //go:build !%s",
+			p.DisplayPath(filepath.Join(one.Dir, one.CgoFiles[0])), workspace.BuildTag)
+	}
+	source := &SourcePackage{ListedPackage: one, ShortFolder: filepath.Base(one.Dir) + "/"}
+	for _, other := range p.Packages {
+		if other.ShortFolder == source.ShortFolder {
+			source.ShortFolder = one.Path + "/"
+		}
+	}
+	if one.Dir == p.UserDir {
+		source.ShortFolder = ""
+	}
+	for _, f := range one.Sources {
+		name, text := f.Origin, []byte(f.Text)
+		p.Note(name, workspace.Digest(text))
+		file, err := parser.ParseFile(p.Fset, name, text, parser.ParseComments)
+		if list, ok := err.(scanner.ErrorList); ok {
+			try.Fail("%s: %s", p.Place(list[0].Pos), list[0].Msg)
+		}
+		p.Texts[p.Fset.File(file.Pos())] = text
+		source.Files = append(source.Files, file)
+	}
+	p.Packages = append(p.Packages, source)
+}
+
+func (p *Project) IsStandard(path string) bool {
+	return path == importpath.Sim || p.Listed[path] == nil || p.Listed[path].Standard
+}
+
+func (p *Project) Place(position token.Position) string {
+	return fmt.Sprintf("%s:%d", p.DisplayPath(position.Filename), position.Line)
+}
+
+// Resolve returns the path in the workspace of what a package imports.
+func (p *Project) Resolve(from *ListedPackage, importPath string) string {
+	if mapped, ok := from.ImportMap[importPath]; ok {
+		importPath = mapped
+	}
+	if one := p.Listed[importPath]; one != nil {
+		return one.Path
+	} else if importpath.IsSim(importPath) {
+		return importpath.Sim
+	}
+	return importPath // only a patch imports it
+}
+
+func (p *Project) copyFiles(one *ListedPackage, lists ...[]string) {
+	for _, list := range lists {
+		for _, name := range list {
+			p.Write(one.Path, name, try.Must(os.ReadFile(filepath.Join(one.Dir, name))))
+		}
+	}
+}

@@ -1,0 +1,145 @@
+// The texts from which the packages are built.
+
+package load
+
+import (
+	"go/parser"
+	"os"
+	"path/filepath"
+	"regexp"
+	"sort"
+	"strconv"
+	"strings"
+
+	"scrutineer/rewriter/importpath"
+	"scrutineer/rewriter/patch"
+	"scrutineer/rewriter/query"
+	"scrutineer/rewriter/try"
+	"scrutineer/rewriter/workspace"
+)
+
+var goStatement = regexp.MustCompile(`(^|[{;])\s*go [\w.]+\(`)
+
+func readFiles(one *ListedPackage) (all []patch.File) {
+	for _, name := range append(one.GoFiles[:len(one.GoFiles):len(one.GoFiles)], one.CgoFiles...) {
+		origin := filepath.Join(one.Dir, name)
+		text := string(try.Must(os.ReadFile(origin)))
+		all = append(all, patch.File{Name: name, Origin: origin, Text: text})
+	}
+	return all
+}
+
+// read gives the package its texts, with the changes that the client asks for.
+func (p *Project) read(one *ListedPackage, staysWhole bool) {
+	isChanged := false
+	if one.Sources = readFiles(one); !staysWhole {
+		isChanged = p.trim(one)
+	}
+	if folder := p.Client.Patches[one.Path]; folder != "" {
+		patches := readFiles(p.runtimeFolder(importpath.Clients + "/" + folder))
+		one.Sources, isChanged = p.Client.Patched(one.Sources, patches), true
+	}
+	if p.Client.RefuseDials(one.Path, one.Sources); isChanged {
+		imports := map[string]bool{}
+		for _, f := range one.Sources {
+			for _, spec := range f.Parsed(parser.ImportsOnly).Imports {
+				imports[p.Resolve(one, try.Must(strconv.Unquote(spec.Path.Value)))] = true
+			}
+		}
+		one.Imports = query.SortedKeys(imports)
+	}
+}
+
+// trim drops and hollows files, and says whether there were any.
+func (p *Project) trim(one *ListedPackage) (isChanged bool) {
+	c, all := p.Client, one.Sources
+	one.Sources = nil
+	isUnseen := c.IsRemovable != nil && !p.hasHandwrittenImporter(one)
+	for _, f := range all {
+		if importpath.MatchesAny(one.Path+"/"+f.Name, c.Dropped) {
+			isChanged = true
+			continue
+		} else if c.StubReason != nil && c.StubReason(one.Path, f.Name) != "" {
+			why := c.StubReason(one.Path, f.Name)
+			if isUnseen && c.IsRemovable(one.Path, f.Name) {
+				why = patch.Unseen
+			}
+			f.Text, isChanged = p.stubbedText(one, f, why), true
+		}
+		one.Sources = append(one.Sources, f)
+	}
+	return isChanged
+}
+
+// hasHandwrittenImporter says whether a package has an importer beside the library's generated code.
+func (p *Project) hasHandwrittenImporter(one *ListedPackage) bool {
+	for _, other := range p.Listed {
+		for _, imported := range other.Imports {
+			if imported == one.ImportPath && !importpath.MatchesAny(other.Path, p.Client.Generated) {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+// readNeeded reads the packages beyond Go's library that the root still imports, and forgets the
+// others. Each comes after its imports.
+func (p *Project) readNeeded(root *ListedPackage, named []string) (all []*ListedPackage) {
+	isMet := map[*ListedPackage]bool{nil: true}
+	var visit func(importPath string)
+	visit = func(importPath string) {
+		if p.Listed[importPath] == nil && importpath.IsBelow(importPath, importpath.Clients) {
+			p.Listed[importPath] = p.runtimeFolder(importPath)
+		}
+		if one := p.Listed[importPath]; !isMet[one] && !one.Standard {
+			isMet[one] = true
+			p.read(one, isOwn(one, root) || importpath.IsBelowAny(one.Path, named))
+			for _, imported := range one.Imports {
+				visit(imported)
+			}
+			all = append(all, one)
+		}
+	}
+	visit(root.ImportPath)
+	for importPath, one := range p.Listed {
+		if !isMet[one] && !one.Standard {
+			delete(p.Listed, importPath)
+		}
+	}
+	if p.Client.Name == "" { // stored traces depend on this order
+		return all
+	}
+	// The rewriter numbers the places of all packages in a row. With the user's packages last, an
+	// edit changes no text of the library.
+	isLate := map[*ListedPackage]bool{}
+	for _, one := range all {
+		isLate[one] = isOwn(one, root) ||
+			p.importsAny(one, func(other *ListedPackage) bool { return isLate[other] })
+	}
+	sort.SliceStable(all, func(i, j int) bool { return !isLate[all[i]] && isLate[all[j]] })
+	return all
+}
+
+// The pattern alone would take seconds for a large library.
+func startsGoroutine(text string) bool {
+	for _, line := range strings.Split(text, "\n") {
+		if strings.Contains(line, "go ") && goStatement.MatchString(line) {
+			return true
+		}
+	}
+	return strings.Contains(text, ".AfterFunc(")
+}
+
+// stubbedText keeps its results, since parsing would be most of the work after an edit.
+func (p *Project) stubbedText(one *ListedPackage, f patch.File, why string) string {
+	kept := filepath.Join(p.Dir, "copies", workspace.Digest([]byte(why+f.Text)))
+	if text, err := os.ReadFile(kept); err == nil {
+		return string(text)
+	}
+	text := patch.Stubbed(f, why,
+		func(path string) string { return p.Listed[p.Resolve(one, path)].Name })
+	try.Check(os.MkdirAll(filepath.Dir(kept), 0o777))
+	p.WriteAtomically(kept, text)
+	return text
+}

@@ -1,0 +1,100 @@
+// Type-checks the packages that are rewritten.
+
+package load
+
+import (
+	"go/ast"
+	"go/importer"
+	"go/parser"
+	"go/types"
+	"io"
+	"os"
+	"strings"
+
+	"scrutineer/rewriter/importpath"
+	"scrutineer/rewriter/query"
+	"scrutineer/rewriter/try"
+)
+
+type importerFunc func(string) (*types.Package, error)
+
+func (f importerFunc) Import(importPath string) (*types.Package, error) { return f(importPath) }
+
+// compiledPackages reads what the compiler has exported of the packages that need no source.
+func (p *Project) compiledPackages() types.Importer {
+	wanted := map[string]bool{importpath.Sim: true}
+	for _, one := range p.Listed {
+		for i := 0; one.needsSource && i < len(one.Imports); i++ {
+			resolved := p.Resolve(one, one.Imports[i])
+			other := p.Listed[resolved]
+			if other == nil || !other.needsSource {
+				wanted[resolved] = true
+			}
+			if one.IsRewritten && !p.IsStandard(resolved) && !other.IsRewritten &&
+				!importpath.IsBelow(resolved, importpath.Clients) {
+				p.Foreign[importpath.WithoutVendor(resolved)] = true
+			}
+		}
+	}
+	words := append([]string{"-export", "-f", "{{.ImportPath}} {{.Export}}"},
+		query.SortedKeys(wanted)...)
+	exports := map[string]string{}
+	for _, line := range strings.Split(string(try.Must(p.RunInside("list", words...))), "\n") {
+		importPath, file, _ := strings.Cut(line, " ")
+		exports[importPath] = file
+	}
+	return importer.ForCompiler(p.Fset, "gc", func(importPath string) (io.ReadCloser, error) {
+		return os.Open(exports[importPath])
+	})
+}
+
+func (p *Project) TypeCheck() { p.TypeCheckWith(p.compiledPackages()) }
+
+func (p *Project) TypeCheckWith(compiled types.Importer) {
+	p.Info = &types.Info{Types: map[ast.Expr]types.TypeAndValue{},
+		Defs: map[*ast.Ident]types.Object{}, Uses: map[*ast.Ident]types.Object{},
+		Implicits: map[ast.Node]types.Object{}, Selections: map[*ast.SelectorExpr]*types.Selection{}}
+	c := typeChecker{p, compiled, map[string]*types.Package{}}
+	for _, one := range p.Packages {
+		one.Types = c.check(one.ListedPackage, one.Files, p.Info)
+		one.InitOrder = append(one.InitOrder, p.Info.InitOrder...)
+	}
+}
+
+type typeChecker struct {
+	*Project
+	compiled types.Importer
+	checked  map[string]*types.Package
+}
+
+func (c typeChecker) imported(importPath string) (*types.Package, error) {
+	one := c.Listed[importPath]
+	if one == nil || !one.needsSource {
+		return c.compiled.Import(importPath)
+	} else if c.checked[importPath] == nil {
+		var files []*ast.File
+		for _, f := range one.Sources {
+			files = append(files, try.Must(parser.ParseFile(c.Fset, f.Origin, f.Text, 0)))
+		}
+		c.check(one, files, nil)
+	}
+	return c.checked[importPath], nil
+}
+
+// Without `info`, it checks only the declarations.
+func (c typeChecker) check(one *ListedPackage, files []*ast.File, info *types.Info) *types.Package {
+	var problems []string
+	config := types.Config{IgnoreFuncBodies: info == nil,
+		Importer: importerFunc(func(importPath string) (*types.Package, error) {
+			return c.imported(c.Resolve(one, importPath))
+		}),
+		Error: func(err error) {
+			if problem, ok := err.(types.Error); ok && len(problems) < 10 {
+				problems = append(problems, c.Place(c.Fset.Position(problem.Pos))+": "+problem.Msg)
+			}
+		}}
+	if c.checked[one.Path], _ = config.Check(one.Path, c.Fset, files, info); problems != nil {
+		try.Fail("%s", strings.Join(problems, "\n"))
+	}
+	return c.checked[one.Path]
+}

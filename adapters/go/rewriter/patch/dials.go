@@ -1,0 +1,67 @@
+// Clients of stores that the adapter does not play. Most dial in a goroutine of their own, or try
+// again in real time, so a check would crawl, and take the store for down.
+
+package patch
+
+import (
+	"fmt"
+	"go/ast"
+	"strings"
+
+	"scrutineer/rewriter/query"
+)
+
+// A dialer is the function that a client passes on each way to its server.
+type dialer struct{ function, store, simulatedBy string }
+
+var dialers = map[string]dialer{
+	"github.com/redis/go-redis/v9":      {"(*baseClient)._getConn", "Redis", "Redis"},
+	"github.com/go-redis/redis/v8":      {"(*baseClient)._getConn", "Redis", "Redis"},
+	"github.com/go-redis/redis/v7":      {"(*baseClient)._getConn", "Redis", ""},
+	"github.com/go-redis/redis":         {"(*baseClient)._getConn", "Redis", ""},
+	"github.com/gomodule/redigo/redis":  {"DialContext", "Redis", ""},
+	"github.com/redis/rueidis":          {"NewClient", "Redis", ""},
+	"go.etcd.io/etcd/client/v3":         {"(*Client).dial", "etcd", "Etcd"},
+	"go.etcd.io/etcd/clientv3":          {"(*Client).dial", "etcd", ""},
+	"github.com/coreos/etcd/clientv3":   {"(*Client).dial", "etcd", ""},
+	clientGo + "rest":                   {"NewRequest", "Kubernetes", "Kubernetes"},
+	"github.com/hashicorp/consul/api":   {"(*Client).doRequest", "Consul", ""},
+	"github.com/go-zookeeper/zk":        {"Connect", "ZooKeeper", ""},
+	"github.com/samuel/go-zookeeper/zk": {"Connect", "ZooKeeper", ""},
+
+	"sigs.k8s.io/controller-runtime/pkg/manager": {"New", "Kubernetes for its cache", ""},
+}
+
+// refusalStatement returns a statement that the runtime takes for a refusal. It needs no import, so a
+// change of the runtime does not compile its package again.
+func refusalStatement(why string) string { return fmt.Sprintf("panic(%q)", "(not played) "+why) }
+
+func (d dialer) advice(played string) string {
+	const replace = "replace this function with sim.Replace"
+	switch {
+	case played != "":
+		return "sim.Use" + played + " does not play this call; " + replace
+	case d.simulatedBy != "":
+		return "call sim.Use" + d.simulatedBy + "(sim.StoreOptions{}) before sim.Main, or " + replace
+	}
+	return "this client is not played; " + replace + ", and let that call the store of sim.UseStore"
+}
+
+func (c *Client) RefuseDials(importPath string, files []File) {
+	d, isClient := dialers[importPath]
+	for i := 0; isClient && i < len(files); i++ {
+		f := &files[i]
+		if !strings.Contains(f.Text, d.function[strings.LastIndex(d.function, ".")+1:]+"(") {
+			continue
+		}
+		for _, found := range query.FunctionsIn(f.Parsed(0)) {
+			if query.DeclaredName(found) == d.function {
+				why := fmt.Sprintf("%s dials a real %s; %s", importPath, d.store, d.advice(c.Name))
+				brace := &ast.BadStmt{From: found.Body.Lbrace, To: found.Body.Lbrace + 1}
+				f.Text = edited(f.Text, map[ast.Node]string{brace: "{ " + refusalStatement(why) + "; "})
+			}
+		}
+	}
+}
+
+func IsStoreClient(importPath string) bool { return dialers[importPath] != dialer{} }

@@ -1,0 +1,35 @@
+package patch
+
+import (
+	"go/ast"
+	"go/parser"
+	"go/token"
+	"sort"
+	"strings"
+
+	"scrutineer/rewriter/try"
+)
+
+type File struct{ Name, Origin, Text string }
+
+// edited takes nodes of sourceFile.parsed that do not overlap.
+func edited(text string, edits map[ast.Node]string) string {
+	var nodes []ast.Node
+	for n := range edits {
+		nodes = append(nodes, n)
+	}
+	sort.Slice(nodes, func(i, j int) bool { return nodes[i].Pos() < nodes[j].Pos() })
+	var all strings.Builder
+	done := 0
+	for _, n := range nodes {
+		all.WriteString(text[done:n.Pos()-1] + edits[n])
+		done = int(n.End() - 1)
+	}
+	return all.String() + text[done:]
+}
+
+// The offset of a position in the text is one less.
+func (f File) Parsed(mode parser.Mode) *ast.File {
+	mode |= parser.SkipObjectResolution
+	return try.Must(parser.ParseFile(token.NewFileSet(), f.Origin, f.Text, mode))
+}

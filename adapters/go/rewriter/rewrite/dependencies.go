@@ -1,0 +1,146 @@
+// Dependencies that run as they are. They keep their own goroutines, locks and clock. Only their
+// ways to the real system change, so that none of them fails in silence or touches a real file.
+
+package rewrite
+
+import (
+	"fmt"
+	"go/ast"
+	"go/parser"
+	"go/token"
+	"path"
+	"regexp"
+	"strconv"
+	"strings"
+
+	"scrutineer/rewriter/importpath"
+	"scrutineer/rewriter/load"
+	"scrutineer/rewriter/query"
+	"scrutineer/rewriter/try"
+)
+
+// These stand-ins have the types of the real functions.
+var swapped = map[string]string{
+	"os": "ReadFile WriteFile ReadDir Stat Lstat Mkdir MkdirAll MkdirTemp Remove RemoveAll Rename " +
+		"Truncate Chmod Exit",
+	"io/ioutil":   "ReadFile WriteFile ReadDir TempDir",
+	"net":         "Listen",
+	"net/http":    "ListenAndServe ListenAndServeTLS Serve",
+	"crypto/rand": "Read Reader",
+}
+
+var guarded = map[string]string{
+	"os":        "Open OpenFile Create CreateTemp Link Symlink",
+	"io/ioutil": "TempFile",
+	"net":       "Dial DialTimeout DialTCP DialUDP ListenTCP ListenUDP ListenPacket",
+}
+
+var (
+	// Only a GOPATH enforces such a comment.
+	importComment = regexp.MustCompile(`(?m)^(package \w+) +// import ".*"`)
+	// Most files have none of these, and parsing takes long.
+	importsSystem = regexp.MustCompile(`"(os|io/ioutil|net|net/http|crypto/rand)"`)
+)
+
+func CopyDependencies(p *load.Project) {
+	for _, one := range p.Needed {
+		if !one.IsRewritten {
+			copyDependency(p, one)
+		}
+	}
+}
+
+func copyDependency(p *load.Project, one *load.ListedPackage) {
+	for _, f := range one.Sources {
+		text := f.Text
+		if strings.Contains(text, `// import "`) {
+			text = importComment.ReplaceAllString(text, "$1")
+		}
+		for written, meant := range one.ImportMap { // such as a path with /v2 in a GOPATH
+			if other := p.Listed[meant]; other != nil && other.Path == importpath.WithoutVendor(meant) {
+				text = strings.ReplaceAll(text, strconv.Quote(written), strconv.Quote(other.Path))
+			}
+		}
+		if importsSystem.MatchString(text) {
+			text = withoutSystem(text, importpath.WithoutVendor(one.Path))
+		}
+		p.Write(one.Path, f.Name, []byte(text))
+	}
+}
+
+// withoutSystem keeps every line in its place.
+//
+//	(in a dependency)
+//	os.Remove("a"); use(&http.Transport{})
+//	=> __os.Remove("a"); use(__net_http.Routed(&http.Transport{}))
+//	=> var _ = os.Remove
+//	   var _ = __s.Me
+//
+//	(in a dependency)
+//	os.Open("a")
+//	=> __s.Guarded(os.Open, "library runs as it is, and calls os.Open; ...")("a")
+//
+//	(in a dependency)
+//	new(net.Dialer).Dial("tcp", "n1")
+//	=> __s.Watched(new(net.Dialer).Dial, ...)("tcp", "n1")
+func withoutSystem(text, ownPath string) string {
+	parsed, err := parser.ParseFile(token.NewFileSet(), "", text, 0)
+	if err != nil {
+		return text // the compiler says where
+	}
+	paths := map[string]string{} // by the name in this file
+	for _, spec := range parsed.Imports {
+		imported := try.Must(strconv.Unquote(spec.Path.Value))
+		if spec.Name != nil {
+			paths[spec.Name.Name] = imported
+		} else {
+			paths[path.Base(imported)] = imported
+		}
+	}
+	nameIn := func(e ast.Expr) (importPath, name string) {
+		if s, ok := e.(*ast.SelectorExpr); ok {
+			if x, ok := s.X.(*ast.Ident); ok && x.Obj == nil {
+				return paths[x.Name], s.Sel.Name
+			}
+		}
+		return "", ""
+	}
+	raw := func(from, to token.Pos) string { return text[from-1 : to-1] }
+	f, done := &file{standIns: map[string]bool{}}, parsed.Name.End()
+	var body strings.Builder
+	put := func(n ast.Node, format string, values ...any) bool {
+		fmt.Fprintf(&body, "%s"+format, append([]any{raw(done, n.Pos())}, values...)...)
+		done = n.End()
+		return false
+	}
+	isDial := dialsIn(parsed)
+	ast.Inspect(parsed, func(n ast.Node) bool {
+		if address, ok := n.(*ast.UnaryExpr); ok && address.Op == token.AND {
+			if made, ok := address.X.(*ast.CompositeLit); ok {
+				if importPath, name := nameIn(made.Type); importPath == "net/http" && name == "Transport" {
+					return put(n, "%s.Routed(%s)", f.standIn(importPath), raw(n.Pos(), n.End()))
+				}
+			}
+		}
+		e, _ := n.(ast.Expr)
+		importPath, name := nameIn(e)
+		if name != "" && query.HasName(swapped[importPath], name) {
+			f.extra += fmt.Sprintf("var _ = %s\n", raw(n.Pos(), n.End())) // the import stays in use
+			return put(n, "%s.%s", f.standIn(importPath), name)
+		} else if name != "" && query.HasName(guarded[importPath], name) {
+			return put(n, "__s.Guarded(%s, %q)", raw(n.Pos(), n.End()), fmt.Sprintf("%s runs as it is, "+
+				"and calls %s.%s; add %s %s to the adapter, or use sim.Replace", ownPath,
+				path.Base(importPath), name, load.RewriteDirective, ownPath))
+		} else if isDial[n] {
+			return put(n, "__s.Watched(%s, %q)", raw(n.Pos(), n.End()), fmt.Sprintf("%s runs as it is, "+
+				"and dials; add %s %s to the adapter, or use sim.Replace", ownPath, load.RewriteDirective,
+				ownPath))
+		}
+		return true
+	})
+	if body.Len() == 0 {
+		return text
+	}
+	return fmt.Sprintf("%s; %s%s%s\n%svar _ = __s.Me\n", text[:parsed.Name.End()-1],
+		strings.Join(f.runtimeImports(), "; "), &body, text[done-1:], f.extra)
+}

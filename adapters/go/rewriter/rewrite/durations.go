@@ -1,0 +1,44 @@
+// What the clock of a store needs to know of the code's durations.
+
+package rewrite
+
+import (
+	"fmt"
+	"go/ast"
+	"go/token"
+	"strings"
+
+	"scrutineer/rewriter/query"
+)
+
+// durations returns the constant ones, as the elements of a list.
+//
+//	(beside a store)
+//	var lease time.Duration = 3e9
+//	=> Durations: __s.Durations{3000000000}
+func (r *rewriter) durations() string {
+	found := map[string]bool{}
+	for e, known := range r.Info.Types {
+		if r.UsesStore && known.Value != nil && r.IsDuration(e) && !r.IsInClient(e.Pos()) {
+			found[known.Value.ExactString()] = true
+		}
+	}
+	return strings.Join(query.SortedKeys(found), ", ")
+}
+
+// comparedDurations lets the runtime see both sides of a comparison. It returns "" for any other
+// expression.
+//
+//	(beside a store)
+//	use(d < time.Second)
+//	=> use(__s.Compared(d) < __s.Compared(time.Second))
+func (r *rewriter) comparedDurations(n *ast.BinaryExpr) string {
+	isOrder := n.Op == token.LSS || n.Op == token.LEQ || n.Op == token.GTR || n.Op == token.GEQ
+	if !r.UsesStore || !isOrder || r.Info.Types[n].Value != nil || !r.IsDuration(n.X) ||
+		r.IsInClient(n.Pos()) {
+		return ""
+	}
+	return r.splice(n, func(side ast.Node) string {
+		return fmt.Sprintf("__s.Compared(%s)", r.text(side))
+	})
+}

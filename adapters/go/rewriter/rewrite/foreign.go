@@ -1,0 +1,207 @@
+// Names of packages that are not rewritten. Each has a stand-in, stays as it is, or is refused. A
+// refusal comes when the code calls the name, so code that no run reaches may use anything.
+
+package rewrite
+
+import (
+	"fmt"
+	"go/ast"
+	"go/types"
+	"strings"
+
+	"scrutineer/loggers"
+	"scrutineer/rewriter/importpath"
+	"scrutineer/rewriter/load"
+	"scrutineer/rewriter/query"
+	"scrutineer/rewriter/try"
+	"scrutineer/rewriter/workspace"
+)
+
+const (
+	noFiles = "it has no stand-in for the disk in memory; replace this function, " +
+		"or its caller, with sim.Replace"
+	noSockets = "only net/rpc, HTTP and gRPC are simulated; let the adapter pass in a transport " +
+		"that uses sim.Call, or replace yours with sim.Replace"
+	mixedFiles = "the code shares a *os.File with a package that runs as it is, so only ReadFile " +
+		"and WriteFile work; put this code behind //go:build !" + workspace.BuildTag + ": "
+	noSystem = "the real system is out of reach; put another function in its place with sim.Replace"
+	noWaits  = "it would wait outside the scheduler; use a channel, or sim.Replace"
+	noOrder  = "its order is random; use a range loop"
+)
+
+// A rule refuses names of a package and of the packages below it. "Type.*" stands for all methods.
+type rule struct {
+	path, why string
+	only      string // the names that it refuses; empty for all
+	except    string
+}
+
+// Of the paths that fit, the first decides, with all its rules.
+var rules = []rule{
+	{path: "net/url"}, {path: "net/netip"}, {path: "net/mail"},
+	{"os/exec", noSystem, "", ""},
+	{"os/user", noSystem, "", ""},
+	{"os", noFiles, "", "Getenv LookupEnv Environ Expand ExpandEnv IsExist IsNotExist IsPermission " +
+		"IsTimeout IsPathSeparator NewSyscallError Signal.* File.Write File.WriteString " +
+		"File.Sync File.Name File.Fd LinkError.* SyscallError.*"},
+	{"io/ioutil", noFiles, "", "ReadAll NopCloser"},
+	{"archive/zip", noFiles, "OpenReader", ""},
+	{"text/template", noFiles, "ParseFiles ParseGlob Template.ParseFiles Template.ParseGlob", ""},
+	{"html/template", noFiles, "ParseFiles ParseGlob Template.ParseFiles Template.ParseGlob", ""},
+	{"crypto/x509", noFiles, "SystemCertPool", ""},
+	{"time", noFiles, "LoadLocation", ""},
+	{"debug", noFiles, "", ""},
+	{"go", noFiles, "", ""},
+	{"net/rpc", noSockets, "", "ServerError.*"},
+	{"net/http/httptest", noSockets, "NewServer NewTLSServer NewUnstartedServer", ""},
+	{"net/http/httputil", noSockets, "ReverseProxy.ServeHTTP DumpRequestOut", ""},
+	{"net/http/pprof", noSystem, "", ""},
+	{"net/http", noFiles, "ServeFile", ""},
+	{"net/http", noWaits, "TimeoutHandler", ""},
+	{"net", noSockets, "", "JoinHostPort SplitHostPort ParseIP ParseCIDR IPv4 IP.* IPNet.* Addr.* " +
+		"TCPAddr.* Conn.* Listener.* Error.* OpError.*"},
+	{"crypto/tls", noFiles, "LoadX509KeyPair", ""},
+	{"crypto/tls", noSockets, "Dial DialWithDialer Listen Client Server Dialer.*", ""},
+	{"log/syslog", noSockets, "", ""},
+	{"golang.org/x/net/context", "it uses the real clock; use package context", "", "Background"},
+	{"golang.org/x/net", noSockets, "", "NewHandler"},
+	{"database/sql", noSystem, "", ""},
+	{"syscall", noSystem, "", "Errno.* Signal.*"},
+	{"golang.org/x/sys", noSystem, "", ""},
+	{"plugin", noSystem, "", ""},
+	{"runtime/pprof", noSystem, "", ""},
+	{"fmt", noSystem, "Scan Scanf Scanln", ""},
+	{"io", noWaits, "Pipe", ""},
+	{"iter", noWaits, "Pull Pull2", ""},
+	{"reflect", noWaits, "Select Value.Send Value.Recv Value.TrySend Value.TryRecv Value.Close", ""},
+	{"golang.org/x/exp/maps", noOrder, "Keys Values", ""},
+}
+
+func has[Kind types.Type](tuple *types.Tuple) bool {
+	for i := 0; i < tuple.Len(); i++ {
+		if query.Is[Kind](tuple.At(i).Type()) {
+			return true
+		}
+	}
+	return false
+}
+
+// refusal says why rewritten code must not call this function; it is empty if it may.
+func (r *rewriter) refusal(f *types.Func) string {
+	path, name := f.Pkg().Path(), query.NameOf(f)
+	typeName, _, isMethod := strings.Cut(name, ".")
+	if r.HasStandIn(path, typeName) {
+		return ""
+	} else if isMethod && r.IsWrapped(path, typeName, f.Name()) {
+		return fmt.Sprintf("%s.%s is supported only as the method of a value", f.Pkg().Name(), name)
+	}
+	decides := ""
+	for _, one := range rules {
+		if !importpath.IsBelow(path, one.path) || decides != "" && one.path != decides {
+			continue
+		}
+		decides = one.path
+		if one.why != "" && !query.HasName(one.except, name) &&
+			(one.only == "" || query.HasName(one.only, name)) {
+			why := one.why
+			if r.StandIns(path)[typeName] != "" {
+				why = mixedFiles + r.FileConflict
+			}
+			return fmt.Sprintf("%s.%s is not supported: %s", f.Pkg().Name(), name, why)
+		}
+	}
+	signature := f.Type().(*types.Signature)
+	// The stand-in of gRPC runs the interceptors, and ignores the other functions that it gets.
+	if r.IsStandard(path) || loggers.Has(path, false) || path == importpath.GRPC ||
+		importpath.IsBelow(path, importpath.Clients) {
+		return ""
+	}
+	if has[*types.Chan](signature.Params()) || has[*types.Chan](signature.Results()) ||
+		has[*types.Signature](signature.Params()) && r.Listed[path].StartsGoroutines &&
+			r.Client.Patches[path] == "" {
+		return fmt.Sprintf("%s.%s is not supported: its package has channels or goroutines of its "+
+			"own; add %s %s to the adapter", f.Pkg().Name(), name, load.RewriteDirective,
+			importpath.WithoutVendor(path))
+	}
+	return ""
+}
+
+// refusedByClient says why only the client library may use this name; it is empty if anybody may.
+func (r *rewriter) refusedByClient(o types.Object) string {
+	if r.Client.Refused == nil || o == nil || o.Pkg() == nil ||
+		r.Client.Refused[query.KeyOf(o)] == "" ||
+		r.IsInClient(r.position) {
+		return ""
+	}
+	return query.NameOf(o) + " is not supported: " + r.Client.Refused[query.KeyOf(o)]
+}
+
+// refusedField returns the text for such a field; else "".
+//
+//	(term is refused)
+//	work(n.term + node{}.term)
+//	=> (*__s.RefusedValue(&n.term, "term is not ...")) + __s.RefusedValue(node{}.term, ...)
+func (r *rewriter) refusedField(n *ast.SelectorExpr) string {
+	field, _ := r.Info.Uses[n.Sel].(*types.Var)
+	if field == nil || !field.IsField() || r.refusedByClient(field) == "" {
+		return ""
+	}
+	format := "__s.RefusedValue(%s.%s, %q)"
+	if r.Info.Types[n].Addressable() {
+		format = "(*__s.RefusedValue(&%s.%s, %q))"
+	}
+	return fmt.Sprintf(format, r.text(n.X), field.Name(), r.refusedByClient(field))
+}
+
+// reference returns the text for a name that is not local. `plain` writes it as it stands.
+//
+//	time.Sleep(time.Second)
+//	=> __time.Sleep(time.Second)
+//
+//	io.Pipe()
+//	=> __s.Refused(io.Pipe, "io.Pipe is not supported: ...")()
+//
+//	log.Default().Fatal("lost")
+//	=> __s.Fatal(log.Default().Fatal, "log.Fatal")("lost")
+//
+//	(work is replaced)
+//	work(x)
+//	=> __s.Replaced("example.work", work)(x)
+func (r *rewriter) reference(o types.Object, plain func() string) string {
+	if o == nil || o.Pkg() == nil {
+		return plain()
+	}
+	path, isGlobal := o.Pkg().Path(), o.Parent() == o.Pkg().Scope()
+	f, isFunction := o.(*types.Func)
+	text := ""
+	switch {
+	case isFunction && r.refusedByClient(o) != "":
+		text = fmt.Sprintf("__s.Refused(%s, %q)", plain(), r.refusedByClient(o))
+	case r.IsSource[o.Pkg()]:
+		text = plain()
+	case isGlobal && r.HasStandIn(path, o.Name()):
+		text = r.file.standIn(path) + "." + o.Name()
+		r.writesFiles = r.writesFiles || query.HasName(fileWriters, o.Name())
+	case isFunction && r.refusal(f) != "" && isGeneric(f):
+		try.Fail("%s: %s", r.Place(r.Fset.Position(r.position)), r.refusal(f))
+	case isFunction && r.refusal(f) != "":
+		text = fmt.Sprintf("__s.Refused(%s, %q)", plain(), r.refusal(f))
+	case isFunction && isFatal(f):
+		text = fmt.Sprintf("__s.Fatal(%s, %q)", plain(), o.Pkg().Name()+"."+o.Name())
+	default:
+		text = plain()
+	}
+	// The adapter's own calls reach the original, so that a replacement can wrap it.
+	if r.IsReplaced[o] && isGlobal && !r.file.isAdapter {
+		return fmt.Sprintf("__s.Replaced(%q, %s)", query.KeyOf(o), text)
+	}
+	return text
+}
+
+const fileWriters = "Create CreateTemp OpenFile TempFile WriteFile"
+
+func isFatal(f *types.Func) bool {
+	return strings.HasPrefix(f.Name(), "Fatal") && f.Type().(*types.Signature).Results() == nil
+}
+
+func isGeneric(f *types.Func) bool { return f.Type().(*types.Signature).TypeParams().Len() > 0 }

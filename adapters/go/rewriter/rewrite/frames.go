@@ -1,0 +1,146 @@
+package rewrite
+
+import (
+	"fmt"
+	"go/ast"
+	"go/token"
+	"go/types"
+	"path/filepath"
+	"sort"
+	"strings"
+
+	"scrutineer/rewriter/analyse"
+)
+
+type function struct {
+	kind      *ast.FuncType
+	body      *ast.BlockStmt
+	loops     []analyse.Loop
+	positions []string // for each loop, the variable that has its position; "" if it needs none
+	ranges    int      // how many hidden variables it declares
+	hasFrame  bool
+}
+
+// nameAt renames a variable that another one hides, since a frame may need both.
+//
+//	{ x := x + 1; work(x) }
+//	=> { x := x__... + 1; work(x) }
+func (r *rewriter) nameAt(name string, declared token.Pos) string {
+	if r.IsShadowed[declared] {
+		return fmt.Sprintf("%s__%d", name, declared)
+	}
+	return name
+}
+
+// site declares a place with `more` fields, and returns it with the addresses of the variables, as
+// arguments. `hidden` has variables of our own.
+//
+//	x++; c <- x
+//	=> __f.At(&__sites[0], &c, &x)
+//	=> {Where: "node.go:4", Order: 1, Names: []__s.Name{"c", "&x"}}
+//
+//	use(n.run)
+//	=> &__sites[0], &*__s.Held(n)
+//	=> Names: []__s.Name{"(receiver)"}
+func (r *rewriter) site(at token.Pos, variables []types.Object, more string,
+	hidden ...string) string {
+	sort.Slice(variables, func(i, j int) bool { return variables[i].Pos() < variables[j].Pos() })
+	arguments := []string{fmt.Sprintf("&__sites[%d]", len(r.sites))}
+	var names []string
+	isTaken := map[string]bool{}
+	add := func(name, text string, mayChange bool) {
+		for isTaken[name] {
+			name += "'"
+		}
+		if isTaken[name] = true; mayChange {
+			name = "&" + name
+		}
+		names, arguments = append(names, fmt.Sprintf("%q", name)), append(arguments, "&"+text)
+	}
+	for i, v := range variables {
+		if i == 0 || v != variables[i-1] {
+			add(v.Name(), r.nameAt(v.Name(), v.Pos()), r.Changes[v])
+		}
+	}
+	for _, text := range hidden {
+		name, _, _ := strings.Cut(strings.Replace(text, "__s.Held(", "receiver.", 1), ".")
+		add("("+strings.Trim(name, "*_0123456789")+")", text, false)
+	}
+	position := r.Fset.PositionFor(at, false)
+	where := fmt.Sprint(r.source.ShortFolder, filepath.Base(position.Filename), ":", position.Line)
+	r.siteCount++
+	if r.sitesPerLine[where]++; r.sitesPerLine[where] > 1 {
+		more += fmt.Sprintf(", Name: %q", fmt.Sprint(where, "#", r.sitesPerLine[where]))
+	}
+	r.sites = append(r.sites, fmt.Sprintf("{Where: %q, Order: %d, Names: []__s.Name{%s}%s}", where,
+		r.siteCount, strings.Join(names, ", "), more))
+	return strings.Join(arguments, ", ")
+}
+
+// frameUpdate notes the place and its live variables in the frame. `code` runs next, and may be nil.
+//
+//	work(x); v := <-c; work(v + n.term)
+//	=> work(x); __f.At(&__sites[0], &c, &n); v := __s.Receive(c).Value()
+//
+//	work(ask() + ask())
+//	=> __f.At(&__sites[0], &*__range0.Cleared()); work(__s.Keep(&__range0, ask()) + ask())
+func (r *rewriter) frameUpdate(place token.Pos, code ast.Node) string {
+	r.function.hasFrame = true
+	var hidden []string
+	for _, one := range r.function.positions {
+		if one != "" {
+			hidden = append(hidden, one)
+		}
+	}
+	for _, e := range r.Temporaries(code) {
+		r.kept[e] = r.newRange()
+		hidden = append(hidden, "*"+r.kept[e]+".Cleared()")
+	}
+	more := r.touchesLaterField(place)
+	live := r.Live(r.function.kind, r.function.body, r.function.loops, place)
+	at := "__f.At(" + r.site(place, live, more, hidden...) + ")"
+	return r.racing(at, place, code)
+}
+
+// withFrameUpdate returns an expression in the head of a statement, with its own At if it may wait.
+//
+//	if ask() > x {}
+//	=> if ; __s.After(__f.At(&__sites[0], &x), ask() > x) {}
+func (r *rewriter) withFrameUpdate(e ast.Expr) string {
+	if !r.Waits(e) {
+		return r.text(e)
+	}
+	return fmt.Sprintf("__s.After(%s, %s)", r.frameUpdate(e.Pos(), e), r.text(e))
+}
+
+// closure tells the runtime what a function captures.
+//
+//	use(func() { work(x) })
+//	=> use(__s.Closure(func() { __s.Admit(); work(x) }, &__sites[0], &x))
+func (r *rewriter) closure(text string, n ast.Node) string {
+	variables := r.Captured(n)
+	if variables == nil {
+		return text
+	}
+	return fmt.Sprintf("__s.Closure(%s, %s)", text, r.site(n.Pos(), variables, ""))
+}
+
+// body gives a function a frame if it may wait.
+//
+//	func double(v int) int { return 2 * v }
+//	=> func double(v int) int { __s.Admit(); return 2 * v }
+//
+//	func drain(m map[int]chan int) { for _, c := range m { <-c } }
+//	=> { __s.Admit(); var __range0 __s.Range; __f := __s.Enter(); defer __f.Leave(); ... }
+func (r *rewriter) body(kind *ast.FuncType, block *ast.BlockStmt, prologue string) string {
+	defer func(outer *function) { r.function = outer }(r.function)
+	r.function = &function{kind: kind, body: block}
+	text := strings.TrimPrefix(r.text(block), "{")
+	for k := 0; k < r.function.ranges; k++ {
+		prologue += fmt.Sprintf("var __range%d __s.Range; ", k)
+	}
+	if r.function.hasFrame {
+		prologue += "__f := __s.Enter(); defer __f.Leave(); "
+	}
+	return "{__s.Admit(); " + prologue + text
+}

@@ -1,0 +1,196 @@
+// Receivers and arguments, above all those of a real type, where a stand-in has to take over.
+
+package rewrite
+
+import (
+	"fmt"
+	"go/ast"
+	"go/types"
+	"sort"
+	"strings"
+
+	"scrutineer/rewriter/query"
+)
+
+// boundReceiver returns what a method value holds, which its variable may have lost by the time of
+// the call. It returns "" for any other expression, or if the receiver cannot be evaluated again.
+func (r *rewriter) boundReceiver(e ast.Expr) string {
+	n, _ := query.Unparen(e).(*ast.SelectorExpr)
+	s := r.Info.Selections[n]
+	if s == nil || s.Kind() != types.MethodVal || !r.IsPure(n.X) {
+		return ""
+	}
+	if query.Is[*types.Pointer](query.ReceiverOf(s.Obj())) && !query.Is[*types.Pointer](s.Recv()) &&
+		r.Info.Types[n.X].Addressable() {
+		return "&" + r.text(n.X)
+	}
+	return r.text(n.X)
+}
+
+// A transport that a real client gets hold of must not dial, and fail in silence.
+func (r *rewriter) makesTransport(n *ast.UnaryExpr) bool {
+	_, isLiteral := n.X.(*ast.CompositeLit)
+	return isLiteral && r.Info.TypeOf(n).String() == "*net/http.Transport"
+}
+
+// wrapperOf returns the stand-in's function OfT for a method of T; else "".
+//
+//	http.DefaultClient.Get("/vote")
+//	=> __net_http.OfClient(http.DefaultClient).Get("/vote")
+func (r *rewriter) wrapperOf(method types.Object) string {
+	typeName, _, isMethod := strings.Cut(query.NameOf(method), ".")
+	if !isMethod || method.Pkg() == nil ||
+		!r.IsWrapped(method.Pkg().Path(), typeName, method.Name()) {
+		return ""
+	}
+	return r.file.standIn(method.Pkg().Path()) + ".Of" + typeName
+}
+
+// wrappedReceiver returns the operand of such a method inside its wrapper; else "".
+func (r *rewriter) wrappedReceiver(n *ast.SelectorExpr) string {
+	s := r.Info.Selections[n]
+	if s == nil || s.Kind() != types.MethodVal || r.wrapperOf(s.Obj()) == "" {
+		return ""
+	}
+	return r.wrapped(r.text(n.X), s)
+}
+
+// wrapped spells out the way to the real value, and takes its address.
+//
+//	func serve(api struct{ http.Server }) { api.ListenAndServe() }
+//	=> __net_http.OfServer(&api.Server).ListenAndServe()
+func (r *rewriter) wrapped(text string, s *types.Selection) string {
+	t := s.Recv()
+	for _, index := range s.Index()[:len(s.Index())-1] { // the embedded fields on the way
+		field := query.Pointee(t.Underlying()).Underlying().(*types.Struct).Field(index)
+		if t = field.Type(); field.Exported() || field.Pkg() == r.source.Types {
+			text += "." + field.Name()
+		}
+	}
+	if !query.Is[*types.Pointer](t) {
+		text = "&" + text
+	}
+	return r.wrapperOf(s.Obj()) + "(" + text + ")"
+}
+
+// forwarders returns the file that gives the package's structs their own copy of each such method
+// that they have by embedding. A call through an interface would reach the real one.
+//
+//	type api struct{ *http.Server }
+//	=> func (x api) Close() (error) { return __net_http.OfServer(x.Server).Close() }
+//	=> var _ = __s.Me
+func (r *rewriter) forwarders() string {
+	r.file = &file{standIns: map[string]bool{}}
+	imports, text := map[string]string{}, ""
+	qualifier := func(p *types.Package) string {
+		imports[p.Path()] = "__real" + standInName(p.Path())
+		return imports[p.Path()]
+	}
+	scope := r.source.Types.Scope()
+	for _, name := range scope.Names() {
+		declared, _ := scope.Lookup(name).(*types.TypeName)
+		t, ok := scope.Lookup(name).Type().(*types.Named)
+		if declared == nil || declared.IsAlias() || !ok || t.TypeParams() != nil {
+			continue
+		}
+		methods, ofValue := types.NewMethodSet(types.NewPointer(t)), types.NewMethodSet(t)
+		for i := 0; i < methods.Len(); i++ {
+			m, receiver := methods.At(i), name
+			if r.wrapperOf(m.Obj()) == "" {
+				continue
+			} else if ofValue.Lookup(nil, m.Obj().Name()) == nil {
+				receiver = "*" + name
+			}
+			parameters, arguments, results := query.SignatureText(m.Type().(*types.Signature), qualifier)
+			call := fmt.Sprintf("%s.%s(%s)", r.wrapped("x", m), m.Obj().Name(), arguments)
+			if results != nil {
+				call = "return " + call
+			}
+			text += fmt.Sprintf("func (x %s) %s(%s) (%s) { %s }\n", receiver, m.Obj().Name(), parameters,
+				strings.Join(results, ", "), call)
+		}
+	}
+	all := r.file.runtimeImports()
+	for _, path := range query.SortedKeys(imports) {
+		all = append(all, fmt.Sprintf("import %s %q", imports[path], path))
+	}
+	return fmt.Sprintf("package %s\n%s\n%svar _ = __s.Me\n", r.packageName(), strings.Join(all, "\n"),
+		text)
+}
+
+// needsRealFile says whether this argument goes to a *os.File of a package that runs as it is.
+func (r *rewriter) needsRealFile(call *ast.CallExpr, argument ast.Node) bool {
+	f, ok := r.Named(call.Fun).(*types.Func)
+	if !ok || f.Pkg() == nil || r.IsSource[f.Pkg()] || !r.HasStandIn("os", "File") ||
+		r.HasStandIn(f.Pkg().Path(), strings.Split(query.NameOf(f), ".")[0]) {
+		return false
+	}
+	parameters := f.Type().(*types.Signature).Params()
+	for i, one := range call.Args {
+		if one == argument && i < parameters.Len() {
+			return parameters.At(i).Type().String() == "*os.File"
+		}
+	}
+	return false
+}
+
+// refusedMethods finds the methods that must not run as they are, of all types that the code has,
+// by their names. An interface may hide such a type.
+func (r *rewriter) refusedMethods() map[string][]*types.Func {
+	all, isSeen := map[string][]*types.Func{}, map[*types.Named]bool{}
+	for _, kind := range r.Info.Types {
+		named, ok := query.Pointee(kind.Type).(*types.Named)
+		if !ok || isSeen[named] || r.IsSource[named.Obj().Pkg()] {
+			continue
+		}
+		isSeen[named] = true
+		for i := 0; i < named.NumMethods(); i++ {
+			if m := named.Method(i); m.Exported() && r.refusal(m) != "" {
+				all[m.Name()] = append(all[m.Name()], m)
+			}
+		}
+	}
+	for _, list := range all {
+		sort.Slice(list, func(i, j int) bool { return query.KeyOf(list[i]) < query.KeyOf(list[j]) })
+	}
+	return all
+}
+
+// receiver returns the operand of a selector.
+//
+//	io.Closer(&http.Server{}).Close()
+//	=> __s.Wrapped(io.Closer(&http.Server{}), __net_http.OfServer).Close()
+//
+//	io.ReaderFrom(&net.TCPConn{}).ReadFrom(nil)
+//	=> __s.RefusedType(io.ReaderFrom(&net.TCPConn{}), "net.TCPConn", ...).ReadFrom(nil)
+func (r *rewriter) receiver(n *ast.SelectorExpr) string {
+	text := r.text(n.X)
+	f, isMethod := r.Info.Uses[n.Sel].(*types.Func)
+	operand := r.Info.Types[n.X]
+	if !isMethod || !operand.IsValue() || !types.IsInterface(operand.Type) {
+		return text
+	}
+	for _, m := range r.hiddenMethods[f.Name()] {
+		typeName, _, _ := strings.Cut(query.NameOf(m), ".")
+		if wrapper := r.wrapperOf(m); wrapper != "" {
+			text = fmt.Sprintf("__s.Wrapped(%s, %s)", text, wrapper)
+		} else {
+			text = fmt.Sprintf("__s.RefusedType(%s, %q, %q)", text, m.Pkg().Name()+"."+typeName,
+				r.refusal(m))
+		}
+	}
+	return text
+}
+
+// groupReceiver tells such a group what it is. It returns "" for any other operand.
+//
+//	var running sync.WaitGroup
+//	func begin() { running.Add(1) }
+//	func stop() { running.Wait() }
+//	=> running.Unawaited().Add(1)
+func (r *rewriter) groupReceiver(n *ast.SelectorExpr) string {
+	if !r.isUnawaited[n.X] {
+		return ""
+	}
+	return r.text(n.X) + ".Unawaited()"
+}

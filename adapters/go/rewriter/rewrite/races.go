@@ -1,0 +1,92 @@
+package rewrite
+
+import (
+	"fmt"
+	"go/ast"
+	"go/token"
+	"path/filepath"
+)
+
+// racing adds the place for a preemption to the At of some code.
+//
+//	close(c)
+//	=> __s.Races(__f.At(&__sites[0], &c), "close at node.go:4", 1); __s.Close(c)
+func (r *rewriter) racing(at string, place token.Pos, code ast.Node) string {
+	if code == nil {
+		return at
+	}
+	var all []*ast.CallExpr
+	var later *ast.CallExpr
+	ast.Inspect(code, func(n ast.Node) bool {
+		switch n := n.(type) {
+		case *ast.FuncLit, *ast.SelectStmt:
+			return false
+		case *ast.GoStmt:
+			later = n.Call
+		case *ast.DeferStmt:
+			later = n.Call
+		case *ast.CallExpr:
+			if n != later && r.Operations[n] != "" {
+				all = append(all, n)
+			}
+		}
+		return true
+	})
+	if all == nil {
+		return at
+	}
+	return r.racesCall(at, all[0], len(all)) + r.line(place)
+}
+
+// racesCall names the first of so many operations.
+//
+//	work(len(c) + len(c))
+//	=> __s.Races(__f.At(...), "len at node.go:4", 2)
+func (r *rewriter) racesCall(at string, call *ast.CallExpr, count int) string {
+	position := r.Fset.PositionFor(call.Pos(), false)
+	what := fmt.Sprintf("%s at %s%s:%d", r.Operations[call], r.source.ShortFolder,
+		filepath.Base(position.Filename), position.Line)
+	return fmt.Sprintf("%s__s.Races(%s, %q, %d)", r.line(call.Pos()), at, what, count)
+}
+
+// deferred returns a defer statement. A deferred cancel or Stop only tidies up.
+//
+//	defer close(c)
+//	=> defer __s.Close(c); defer __s.Races(__s.Yes, "close at node.go:4", 1)
+//
+//	func last() int { defer ask(); return 1 }
+//	=> defer __s.Deferring(-1); defer ask(); defer __s.Deferring(1)
+func (r *rewriter) deferred(n *ast.DeferStmt) string {
+	text, name := r.splice(n, r.text), r.Operations[n.Call]
+	if name == "cancel" || name == "Stop" || !r.CallStops(n.Call) {
+		return text
+	} else if name != "" {
+		text += "; defer " + r.racesCall(boolText(true), n.Call, 1)
+	}
+	if results := r.function.kind.Results; results.NumFields() > 0 && results.List[0].Names == nil {
+		return "defer __s.Deferring(-1); " + text + "; defer __s.Deferring(1)"
+	}
+	return text
+}
+
+// before returns the text that precedes a statement.
+//
+//	work(x); work(s[0])
+//	=> work(x); __s.Touch(); work(s[0])
+func (r *rewriter) touchCall(n ast.Stmt) string {
+	if r.sharing.Touches[n] {
+		return "__s.Touch(); "
+	}
+	return ""
+}
+
+// ofSite returns a further field of the site at this place of a function.
+//
+//	work(ask() + s[0])
+//	=> {Where: "node.go:4", ..., TouchesLater: __s.Yes}
+func (r *rewriter) touchesLaterField(place token.Pos) string {
+	if r.sharing.TouchesAfter(place, r.function.body) {
+		return ", TouchesLater: __s.Yes"
+	}
+	return ""
+}

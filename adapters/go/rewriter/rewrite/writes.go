@@ -1,0 +1,73 @@
+// Hooks after assignments, by which a trace shows what each line has changed.
+
+package rewrite
+
+import (
+	"fmt"
+	"go/ast"
+	"go/token"
+	"go/types"
+	"strings"
+
+	"scrutineer/rewriter/query"
+)
+
+// afterWrites lets a trace show what a statement has written, unless only its function can see it.
+//
+//	n.term = x
+//	=> n.term = x;
+//	   if __s.Watching { __s.Wrote("n.term", func() __s.Values { return __s.Values{n.term} }) }
+//
+//	use(func() { x++ })
+//	=> x++; if __s.Watching { __s.WroteCaptured("x", ...) }
+func (r *rewriter) afterWrites(n ast.Stmt) string {
+	var targets []ast.Expr
+	switch n := n.(type) {
+	case *ast.AssignStmt, *ast.IncDecStmt:
+		targets = r.WrittenBy(n)
+	case *ast.ExprStmt:
+		targets = r.writtenByCall(n.X)
+	}
+	var shown, values []string
+	hook := "Wrote"
+	for _, target := range targets {
+		name, isName := query.Unparen(target).(*ast.Ident)
+		isLocal := isName && query.IsLocalVariable(r.Info.Uses[name])
+		if isLocal && r.Info.Uses[name].Pos() > r.function.kind.Pos() || !r.IsPure(target) {
+			continue
+		}
+		shown, values = append(shown, types.ExprString(target)), append(values, r.text(target))
+		if isLocal {
+			hook = "WroteCaptured"
+		}
+	}
+	if shown == nil || r.IsInAdapter(n) || r.IsInClient(n.Pos()) {
+		return ""
+	}
+	reader := "func() __s.Values { return __s.Values{" + strings.Join(values, ", ") + "} }"
+	return fmt.Sprintf("; if __s.Watching { %s__s.%s(%q, %s) }", r.line(n.Pos()), hook,
+		strings.Join(shown, ", "), reader)
+}
+
+// writtenByCall knows delete, and the functions and methods of sync/atomic.
+//
+//	var votes map[int]bool
+//	func forget() { delete(votes, 1) }
+//	=> delete(votes, 1); if __s.Watching { __s.Wrote("votes", ...) }
+func (r *rewriter) writtenByCall(e ast.Expr) []ast.Expr {
+	call, ok := e.(*ast.CallExpr)
+	if !ok {
+		return nil
+	}
+	f, ok := r.Named(call.Fun).(*types.Func)
+	if r.Builtin(call) == "delete" {
+		return call.Args[:1]
+	} else if !ok || f.Pkg() == nil || f.Pkg().Path() != "sync/atomic" {
+		return nil
+	} else if method, ok := call.Fun.(*ast.SelectorExpr); ok && query.ReceiverOf(f) != nil {
+		return []ast.Expr{method.X}
+	} else if address, ok := call.Args[0].(*ast.UnaryExpr); ok && address.Op == token.AND {
+		return []ast.Expr{address.X}
+	}
+	return call.Args[:1]
+}
