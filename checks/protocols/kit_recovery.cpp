@@ -1,4 +1,4 @@
-// The recovery of a kit protocol, as an outcome like any other.
+// Samples the property `recovers` for a kit protocol, and returns the result as a CheckOutcome.
 #include <algorithm>
 #include <chrono>
 #include <utility>
@@ -31,7 +31,8 @@ CheckOutcome KitSubject::sample_recovery(const Values& values, const PropertyCho
   recovery::Sample sample =
       recovery::take_sample(*nodes_in(here), prefix, *choice.recovery(), watched, options, tally);
   if (sample.path) {
-    // The walks may have kept history that a trace without a property does not have.
+    // The walks record history for the watched properties. A trace of `recovers` has no history, so
+    // its steps are replayed under rules without it.
     const Model own(rulebook_.for_traces(values, no_property));
     Trace trace = trace_of(here, *sample.path);
     if (own.settings().rules != here.rules)

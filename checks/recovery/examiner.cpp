@@ -12,15 +12,17 @@ namespace scrutineer::recovery {
 namespace {
 
 constexpr int short_rounds = 7;
-constexpr int long_rounds = 40;  // a node may have to close a gap term by term
+constexpr int long_rounds = 40;  // a node that lags behind may catch up by one term per round
 constexpr int random_runs = 8;
 constexpr int real_runs = 5;
-// One situation in so many gets a run with real timers, although its calm runs have recovered.
+// Every eighth walk also gets a run with real timers, which finds bugs that rounds cannot show.
 constexpr std::uint64_t walks_of_real_run = 8;
-// A suspicion is worth this much time beyond the limit. A short slice would always end inside it.
+// Confirming a suspected failure may overrun the time limit by this much. Otherwise a sample with
+// little time would always stop before it can report the failure.
 constexpr std::chrono::seconds time_to_confirm{3};
 
-// The rules may fail beyond the bounds for which they were written.
+// Makes the run inconclusive if a rule fails. Runs exceed the bounds of the check, and the rules
+// may not be written for that.
 template <class Run>
 RunOutcome guarded(const Nodes& nodes, const Run& run) try {
   return run();
@@ -38,7 +40,8 @@ RunOutcome fault_free_run(const Nodes& nodes, const World& situation, const Scen
   });
 }
 
-// Without faults, the messages of the first state are not lost either.
+// Returns the best of a few runs from the initial state. No fault has happened there, so the
+// messages that the nodes send at startup are delivered.
 RunOutcome best_first_run(const Nodes& nodes, const Demand& demand, const Deadline& deadline) {
   RunOutcome best;
   const World first = nodes.with_faults.machine.first_state();
@@ -66,15 +69,16 @@ Demand fault_free_demand(const Nodes& nodes, const Deadline& deadline) {
     demand.has_commits = false;
     outcome = best_first_run(nodes, demand, deadline);
   }
-  // Without heartbeats nothing deposes a stale leader. And a node that is no member need not
-  // follow.
+  // In two cases we cannot demand followers. Without heartbeats, nothing deposes a stale leader.
+  // With custom quorums, a node outside of the membership need not follow.
   const Goal most = !outcome.has_heartbeats || nodes.settings.rules->has_own_quorums()
                         ? Goal::somebody
                         : Goal::steady;
   return {std::min(outcome.best, most), demand.has_commits};
 }
 
-// Each node alone, and then as many neighbours as may be missing. One client of a store is enough.
+// Returns the sets of nodes that may stay down: each single node, and each largest minority of
+// consecutive nodes. With a store, all nodes but one may stay down.
 std::vector<ServerSet> minorities_of(const Nodes& nodes) {
   const int servers = nodes.fault_free.servers();
   const int most = nodes.settings.rules->has_opaque_service() ? servers - 1 : (servers - 1) / 2;
@@ -88,7 +92,8 @@ std::vector<ServerSet> minorities_of(const Nodes& nodes) {
   return all;
 }
 
-// Where members change, each live node has to find its quorum among the others.
+// Returns whether each live node still has a quorum among the live nodes. After a membership
+// change, that may be false even though only a minority is down.
 bool can_do_without(const Nodes& nodes, const World& situation, ServerSet down) {
   const kit::Protocol& rules = *nodes.settings.rules;
   const auto live = ServerSet::from_mask(((1U << at(rules.servers())) - 1) & ~down.mask());
@@ -142,7 +147,7 @@ bool Examiner::fails_fault_free(const World& situation, const Scenario& scenario
   for (int number = 0; number <= servers; ++number) {
     if (!fails(number, short_rounds)) return false;
   }
-  // A run with real timers costs no more than a long one.
+  // Long runs are skipped if real timers will decide anyway, since both cost about the same.
   return demands.has_real_time() || nodes.goes_by_ticks() ||
          (fails(0, long_rounds) && fails(servers + 1, long_rounds));
 }
@@ -155,8 +160,8 @@ bool Examiner::fails_in_real_time(const World& situation, const Scenario& scenar
   return !outcome.meets(demands.real) && outcome.inconclusive_reason.empty();
 }
 
-// Only a run that tells notices the bounds that it meets. A report describes run 0, so that comes
-// last.
+// One inconclusive run makes the whole failure inconclusive. Only a run with `explains` notices
+// that a bound has cut a step. Run 0 comes last, because the report describes it.
 std::optional<Failure> Examiner::decide_fault_free(const World& situation,
                                                    const Scenario& scenario) const {
   Failure failure{scenario, {}, nodes.fault_free.servers() + random_runs};
@@ -219,7 +224,7 @@ std::optional<Failure> Examiner::examine(const World& situation, std::uint64_t w
       if (!undecided) undecided = std::move(failure);
       continue;
     }
-    // What also fails where calls end is the graver finding.
+    // If the cluster also fails when the down nodes refuse calls, report that more serious bug.
     std::optional<Failure> worse =
         scenario.is_silent ? with_more_time.decide(situation, {scenario.down}) : std::nullopt;
     return worse && worse->outcome.inconclusive_reason.empty() ? worse : failure;

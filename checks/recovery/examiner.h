@@ -1,5 +1,5 @@
-// Decides whether a cluster recovers from a situation. One good run acquits it. A finding needs all
-// runs to fail, and none of them to be in doubt.
+// Decides whether a cluster recovers from a situation. One run that reaches the goal is enough. A
+// violation requires that all runs fail, and that none of them is inconclusive.
 #pragma once
 
 #include <cstdint>
@@ -15,18 +15,19 @@ namespace scrutineer::recovery {
 /// A situation from which no run has recovered.
 struct Failure {
   Scenario scenario;
-  RunOutcome outcome;  // of the run that tells; with a doubt, the situation is only undecided
+  /// Describes the last run. If it has an inconclusive reason, the failure is not a violation.
+  RunOutcome outcome;
   int runs = 0;
-  bool is_real = false;  // these runs had real timers
+  bool is_real = false;  // the runs used real timers
 };
 
-// States are ones of the walked stage. The functions throw kit::Refusal and WorkStopped, and
-// kit::RuleFault if the rules are stale.
+// All situations below are states of `Nodes::with_faults`. The functions throw kit::Refusal and
+// WorkStopped, and kit::RuleFault if `Nodes::are_stale`.
 
-/// Finds out what these nodes achieve without faults.
+/// Measures what the nodes achieve without any fault. Recovery demands no more than that.
 [[nodiscard]] Demands demands_on(const Nodes& nodes, const Deadline& deadline);
 
-/// Any thread. Its arguments must outlive it.
+/// Thread-safe. The constructor's arguments must outlive the examiner.
 class Examiner {
  public:
   Examiner(const Nodes& its_nodes, const Demands& its_demands, const Deadline& deadline)
@@ -35,13 +36,14 @@ class Examiner {
   const Nodes& nodes;
   const Demands& demands;
 
-  /// Tries each scenario. The number of the walk decides which ones also get real timers.
+  /// Tries each scenario, and returns nothing if the cluster recovers in all of them. The number of
+  /// the walk selects the scenarios that run with real timers even without a suspicion.
   [[nodiscard]] std::optional<Failure> examine(const World& situation, std::uint64_t walk) const;
-  /// The last word on one scenario. `replay` asks it again.
+  /// Decides one scenario with the full number of runs. `replay` repeats this decision.
   [[nodiscard]] std::optional<Failure> decide(const World& situation,
                                               const Scenario& scenario) const;
 
-  // ---- quick tests that a few runs fail
+  // ---- cheaper approximations of `decide`, which take only a few runs
 
   [[nodiscard]] bool fails_fault_free(const World& situation, const Scenario& scenario) const;
   [[nodiscard]] bool fails_in_real_time(const World& situation, const Scenario& scenario) const;

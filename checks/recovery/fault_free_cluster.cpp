@@ -9,7 +9,8 @@
 namespace scrutineer::recovery {
 namespace {
 
-// Code may answer each message with another for ever, or retry a call without a pause.
+// These limits end a round even if the code answers every message with another one, or retries a
+// call without a pause.
 constexpr int deliveries_max = 200;
 constexpr int urgent_steps_max = 32;
 constexpr std::size_t deferred_max = 32;
@@ -103,7 +104,8 @@ void FaultFreeCluster::note_bound(const Action& step) {
 
 // ---- messages
 
-// The oldest message of a link, since the code may count on the order of a connection.
+// Removes and returns the oldest message of some link. The code may rely on the order within a
+// connection, so a random run only chooses the link.
 kit::Value FaultFreeCluster::next_message() {
   auto chosen = in_flight_.begin();
   if (rng) {
@@ -137,7 +139,7 @@ void FaultFreeCluster::drain() {
   for (int k = 0; k < deliveries_max && !in_flight_.empty(); ++k) deliver(next_message());
 }
 
-// ---- what cannot wait
+// ---- urgent steps and open calls
 
 void FaultFreeCluster::take_urgent_steps(ServerId i) {
   const kit::ActionKinds& kinds = machine_.kinds();
@@ -155,7 +157,8 @@ void FaultFreeCluster::take_urgent_steps(ServerId i) {
   }
 }
 
-// Only code with real timers can tell its calls apart by their peers.
+// Fails the open calls from node `i` to these peers. Only runtimes with real timers can select
+// calls by peer; for other nodes, all open calls fail.
 void FaultFreeCluster::refuse(ServerId i, ServerSet peers) {
   if (!nodes.has_real_time()) {
     for (const Action& input : inputs(i, Purpose::failure)) (void)take(input);
@@ -174,7 +177,7 @@ void FaultFreeCluster::refuse(ServerId i, ServerSet peers) {
 void FaultFreeCluster::break_calls() {
   const std::uint32_t spared = scenario.is_silent ? scenario.down.mask() : 0;
   for (const ServerId i : live) refuse(i, ServerSet::from_mask(ServerSet::all().mask() & ~spared));
-  // A call to a store may outlive its caller, and the clock waits for it.
+  // A down node may have left a call to a store open, and that call would block the next tick.
   for (ServerId i = 1; i <= nodes.fault_free.servers() && nodes.goes_by_ticks(); ++i) {
     if (scenario.down.contains(i)) refuse(i, ServerSet::all());
   }

@@ -1,5 +1,5 @@
-// A cluster once the faults have stopped: each message arrives, and nobody crashes. The runs of
-// `fault_free_runs.h` decide which timers fire in it.
+// Simulates a cluster after the faults have stopped: every message arrives, and no node crashes.
+// The runs in `fault_free_runs.h` decide which timers fire.
 #pragma once
 
 #include <deque>
@@ -14,15 +14,15 @@
 
 namespace scrutineer::recovery {
 
-/// Returns the state of the calm stage in which all that was in flight is lost, the links work, and
-/// exactly the nodes of `down` are down.
+/// Converts a state of a walk into the first state of a fault-free run. All messages in flight are
+/// lost, all links work, and exactly the nodes in `down` are down.
 [[nodiscard]] World after_faults(const Nodes& nodes, const World& state_with_faults,
                                  ServerSet down);
 
-/// One thread. Its functions throw what the rules throw, and WorkStopped.
+/// Not thread-safe. The functions throw WorkStopped, and pass on exceptions from the rules.
 class FaultFreeCluster {
  public:
-  /// `begin` comes from `calmed`. With `its_dice`, the links deliver in a random order.
+  /// `begin` must come from `after_faults`. With `its_rng`, the links deliver in a random order.
   FaultFreeCluster(const Nodes& its_nodes, const World& begin, const Scenario& its_scenario,
                    std::optional<RandomSource> its_rng, bool explains);
 
@@ -32,7 +32,7 @@ class FaultFreeCluster {
   std::optional<RandomSource> rng;
   ServerSet heard;  // the nodes that have got a message from the leader of their term
   RunOutcome outcome;
-  std::string bound;  // that has forbidden a step
+  std::string bound;  // names the first bound that has forbidden a step; usually empty
 
   [[nodiscard]] const World& world() const { return world_; }
   [[nodiscard]] NodeStatus status(ServerId i) const { return status_in(world_, i); }
@@ -40,27 +40,29 @@ class FaultFreeCluster {
     return nodes.status(nodes.fault_free, state.node[at(i)]);
   }
   [[nodiscard]] Goal goal(bool has_commits) const;
-  /// True once in so many times; never without dice.
+  /// Returns true with a probability of 1/times, and always false in a deterministic run.
   [[nodiscard]] bool one_in(std::uint64_t times) { return rng && rng->below(times) == 0; }
 
-  /// The inputs of this purpose that the node offers, and that are no faults.
+  /// Returns the inputs with this purpose that node `i` offers now, except for faults.
   [[nodiscard]] std::vector<Action> inputs(ServerId i, Purpose purpose) const;
-  /// The state after a step, with only the messages that the step sends.
+  /// Returns the state after a step, without taking it. That state holds only the new messages.
   [[nodiscard]] std::optional<World> peek(const Action& step) const;
   /// Returns whether the step was possible.
   bool take(const Action& step);
-  /// Notes the bound that forbids the step, if that is the only obstacle.
+  /// Sets `bound` if nothing but a bound forbids the step.
   void note_bound(const Action& step);
 
-  /// Delivers the messages, and what these bring about.
+  /// Delivers the messages in flight, and the messages that their receivers send in turn.
   void drain();
-  /// Starts the node again if it has exited, and does all that cannot wait.
+  /// Restarts node `i` if it has exited, and then takes its replies, preempted threads and due
+  /// timers.
   void take_urgent_steps(ServerId i);
-  /// A connection that loses a message breaks, so each run begins with this.
+  /// Fails all open calls, except calls to silent nodes. Each run begins with this, because a
+  /// connection that loses a message breaks.
   void break_calls();
-  /// Ends the calls to nodes that are down: they fail, or only their deadlines pass.
+  /// Ends the calls to down nodes. They fail at once, or time out if the peer is silent.
   void end_calls();
-  /// Adds the sentences on the nodes, if the run tells.
+  /// Returns the outcome. With `explains`, it has one sentence about each live node.
   [[nodiscard]] RunOutcome end(std::string span) &&;
 
  private:
@@ -71,9 +73,9 @@ class FaultFreeCluster {
 
   const kit::Machine& machine_;
   const bool explains_;
-  World world_;  // without messages
+  World world_;  // its messages are kept in `in_flight_` instead
   std::deque<kit::Value> in_flight_;
-  std::vector<kit::Value> deferred_;  // their receivers could not take them yet
+  std::vector<kit::Value> deferred_;  // messages that their receivers could not take yet
 };
 
 }  // namespace scrutineer::recovery

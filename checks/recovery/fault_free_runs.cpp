@@ -1,8 +1,8 @@
-// Calm runs in rounds. In each one the leaders send their heartbeats, and then one node that has
-// heard no leader times out.
+// Fault-free runs that proceed in rounds. In each round the leaders send their heartbeats, and then
+// one node that has heard no leader times out.
 //
-// An input may have any name. So a name only says which input to try first, and the run looks at
-// what the input does.
+// Users may give an input any name. So a name such as "timeout" only decides which input to try
+// first, and the run then checks what the input has done.
 #include "checks/recovery/fault_free_runs.h"
 
 #include <algorithm>
@@ -17,9 +17,10 @@ namespace scrutineer::recovery {
 namespace {
 
 constexpr int steady_rounds = 2;
-constexpr int ticks_max = 64;  // code may count ticks to a timeout
+constexpr int ticks_max = 64;  // some code times out only after many ticks of one timer
 constexpr int writes_max = 3;
-// A correct cluster may need eight elections. A bound that allows fewer leaves the question open.
+// A correct cluster may need eight elections. So a run is inconclusive if a bound stops it before
+// this many.
 constexpr int elections_min = 10;
 
 class RoundRun {
@@ -93,8 +94,9 @@ class RoundRun {
     return all;
   }
 
-  // Repeats the input until the node sends something or takes another office. Returns whether it
-  // has. `fits` may refuse each step.
+  // Repeats the input until the node sends a message or changes its role or term, and returns
+  // whether that happened. Gives up if `fits` rejects the status that the next step would give the
+  // node.
   template <class Fits>
   bool repeat_until_effect(const Action& input, const Fits& fits) {
     const ServerId i = input.server;
@@ -152,7 +154,7 @@ class RoundRun {
     }
   }
 
-  // Returns whether anything has come of it.
+  // Tries the inputs of node `i`, timeouts first. Returns whether one of them had an effect.
   bool times_out(ServerId i) {
     std::vector<Action> all = helpful_inputs(i);
     std::stable_partition(all.begin(), all.end(),
@@ -166,7 +168,8 @@ class RoundRun {
     return has_effect;
   }
 
-  // The timeout of a node that hears its leader would hide that the leader neglects it.
+  // Takes a random input. A node that hears its leader must not time out here: the new election
+  // would hide a leader that never brings this node up to date.
   void take_any_input() {
     const ServerId i = cluster_.live[cluster_.rng->below(cluster_.live.size())];
     std::vector<Action> all = helpful_inputs(i);
@@ -192,7 +195,7 @@ class RoundRun {
   int streak_ = 0;
   int elections_ = 0;
   int writes_ = 0;
-  std::vector<Goal> goals_;  // as the run has met them
+  std::vector<Goal> goals_;  // the goal that the cluster met at each measurement, in order
 };
 
 }  // namespace

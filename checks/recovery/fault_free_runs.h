@@ -1,8 +1,8 @@
-// Runs in which messages are fast, and a node that hears its leader waits. They go through the same
-// rules as any search, so they are cheap once the rules have met their states.
+// Runs without faults: messages arrive at once, and a node that hears its leader does not time out.
+// They use the same rules as any search, so steps that the rules have cached are cheap.
 //
-// Nobody knows whose timer would really fire first. So there are several plans, and a single run
-// that reaches the goal acquits the situation. A livelock that can end by luck passes.
+// We do not know whose timer would really fire first. So the examiner tries several plans, and one
+// run that reaches the goal is enough. Hence a livelock that can end by luck is not reported.
 #pragma once
 
 #include <cstdint>
@@ -12,19 +12,22 @@
 namespace scrutineer::recovery {
 
 struct FaultFreePlan {
-  /// Each number below the count of servers prefers another node. Higher numbers throw dice.
+  /// Numbers below the count of servers give deterministic runs, each with another node going
+  /// first. Higher numbers are seeds of random runs.
   int number = 0;
-  int rounds = 0;       // at most; a run by ticks has its own horizon
+  int rounds = 0;       // the limit on rounds; a run by ticks ignores it
   bool writes = false;  // a client writes to the first leader, so that there is something to commit
-  bool explains = false;  // see Ending
+  bool explains = false;  // fills in the explanation of the RunOutcome
 };
 
-/// `begin` comes from `calmed`. Throws what the rules throw, and WorkStopped.
+/// Runs until the cluster meets the demand or the plan ends. `begin` must come from `after_faults`.
+/// Throws WorkStopped, and passes on exceptions from the rules.
 [[nodiscard]] RunOutcome run_fault_free(const Nodes& nodes, const World& begin,
                                         const Scenario& scenario, const Demand& demand,
                                         const FaultFreePlan& plan, const Deadline& deadline);
 
-/// The same where `Nodes::goes_by_ticks`. Its one goal is that somebody leads again and again.
+/// Implements `run_fault_free` for nodes with `goes_by_ticks`. The only goal is that some node
+/// leads again and again.
 [[nodiscard]] RunOutcome run_by_ticks(FaultFreeCluster cluster, const FaultFreePlan& plan,
                                       const Deadline& deadline);
 

@@ -17,8 +17,8 @@ namespace {
 
 using Fails = FunctionRef<bool(const World&)>;
 
-// Cuts the walk after a step before which the cluster recovers. Then drops steps, in ever smaller
-// pieces. `steps` fails at every moment, so a deadline loses nothing.
+// Bisects for a short prefix of the walk that still fails, and then removes ever smaller blocks of
+// steps. `steps` always holds a failing walk, so a deadline may interrupt this at any point.
 void shrink(const Nodes& nodes, const World& begin, Steps& steps, Fails fails, int trials_max) {
   const auto tries = [&](std::size_t from, std::size_t to) {
     Steps fewer = steps;
@@ -55,7 +55,8 @@ class Shrinker {
   Failure failure;
   bool is_last_fatal = false;  // the cluster recovers without the last step
 
-  // Calm runs are cheap, but they may lead to a trace that real timers acquit.
+  // Shrinks with the cheap fault-free runs first. Real timers may recover from the resulting walk;
+  // then it shrinks with real timers instead.
   void run() {
     constexpr int fault_free_trials = 1000;
     constexpr int real_trials = 120;
@@ -108,7 +109,7 @@ class Shrinker {
   const World& begin_;
 };
 
-// ---- words
+// ---- the explanation
 
 std::string_view missed_text(Goal late) {
   switch (late) {
@@ -187,13 +188,13 @@ Finding finding_of(const Examiner& examiner, const Path<served::Model>& prefix, 
   try {
     shrinker.run();
   } catch (const WorkStopped&) {
-    // The walk stays as short as it has become.
+    // The time is up, so report the shortest failing walk so far.
   }
   Finding finding{prefix,
                   {.question = std::string(recovers_name),
                    .name = std::string(recovers_name),
                    .loses_all = true}};
-  // The plain machine takes the steps again, without anything that a thread has remembered.
+  // Replay the steps on the machine without a cache, so that the trace does not depend on one.
   for (const Action& step : shrinker.steps) {
     const std::size_t length = finding.path.steps.size();
     std::optional<World> next =

@@ -1,4 +1,4 @@
-// From a walk after which the cluster does not recover to a short trace that explains itself.
+// Turns a walk after which the cluster does not recover into a short trace with an explanation.
 #pragma once
 
 #include <optional>
@@ -15,15 +15,17 @@ struct Finding {
   Sequel sequel;
 };
 
-/// The walk begins at the end of `way`. It is shrunk as far as the deadline of `examiner` allows,
-/// and the examiner has judged the result. Throws as the examiner, but never WorkStopped.
+/// Shrinks the walk, which begins at the end of `prefix`, as far as the examiner's deadline allows.
+/// `Examiner::decide` has confirmed the result. Throws what the examiner throws, except
+/// WorkStopped.
 [[nodiscard]] Finding finding_of(const Examiner& examiner, const Path<served::Model>& prefix,
                                  Steps steps, Failure failure);
 
-/// Says why real code might never get to the end of this path; "" if a walk could take its steps.
+/// Describes the first step of the path that fails `Nodes::is_realistic`; empty if there is none.
 [[nodiscard]] std::string unrealistic_step_in(const Nodes& nodes, const Path<served::Model>& path);
 
-/// Says why the claim of such a trace is not true; nothing if it is.
+/// Checks a stored trace's claim that the cluster does not recover after `path`. Returns why the
+/// claim is wrong, or nothing if it is true.
 [[nodiscard]] std::optional<std::string> objection_to_setback(const Nodes& nodes,
                                                               const Path<served::Model>& path,
                                                               const Setback& setback);

@@ -19,7 +19,8 @@ Goal goal_met(const NodeStatuses& nodes, int servers, ServerSet down, bool has_c
   for (ServerId i = 1; i <= servers; ++i) {
     const NodeStatus& leader = nodes[at(i)];
     if (down.contains(i) || !leader.leads()) continue;
-    // An entry of an earlier term commits only with a new one, and no client has to write.
+    // An entry of an earlier term commits only together with a new entry. No client is obliged to
+    // write one, so the old entry may stay uncommitted.
     bool is_caught_up = leader.commit >= leader.entries || leader.last_term < leader.term;
     int followers = 0;
     for (ServerId j = 1; j <= servers; ++j) {

@@ -1,4 +1,4 @@
-// What recovery reads of each node, and how far a cluster of such nodes has come.
+// The role, term and log position of each node, and the goal of recovery that a cluster meets.
 #pragma once
 
 #include <array>
@@ -11,20 +11,20 @@
 namespace scrutineer::recovery {
 
 enum class Role : std::uint8_t {
-  absent,     // it is down, or has panicked
-  exited,     // it has ended on purpose, and counts on a restart
-  candidate,  // it follows nobody
+  absent,     // the node is down, or has panicked
+  exited,     // the node has ended on purpose, and expects a restart
+  candidate,  // the node follows no leader
   follower,
   leader,
 };
 [[nodiscard]] Role role_of(std::string_view word, bool leads);
 
-/// A number that a node does not show is 0.
+/// A number is 0 if the node's view does not have it.
 struct NodeStatus {
   Role role = Role::absent;
   std::uint64_t term = 0;
   std::uint64_t entries = 0;
-  std::uint64_t last_term = 0;  // of its last entry
+  std::uint64_t last_term = 0;  // the term of the last entry in the log
   std::uint64_t commit = 0;
   bool has_open_calls = false;
 
@@ -37,10 +37,10 @@ struct NodeStatus {
   }
 };
 
-/// By server.
+/// Indexed by ServerId.
 using NodeStatuses = std::array<NodeStatus, servers_max + 1>;
 
-/// The highest goal below `steady` that these nodes meet now.
+/// Returns the highest goal that the nodes meet now. One moment cannot show `Goal::steady`.
 [[nodiscard]] Goal goal_met(const NodeStatuses& nodes, int servers, ServerSet down,
                             bool has_commits);
 

@@ -25,7 +25,7 @@ bool shows_roles(const kit::Protocol& rules) {
   return role != nullptr && std::ranges::any_of(role->words, is_leader_word);
 }
 
-// An input that the user has ruled out stays so.
+// Lifts the budgets of inputs, except for budgets of 0: with these the user has disabled an input.
 kit::Machine fault_free_machine(std::shared_ptr<const kit::Protocol> rules, kit::Bounds bounds) {
   bounds.network = kit::Network::fifo;
   bounds.max_queue = bounds.max_crashes = 255;
@@ -78,7 +78,7 @@ std::vector<Action> Nodes::variants_of(const Action& step, kit::StepVariant step
   return all;
 }
 
-// A bound of 0 switches a part of the protocol off, and cuts no run short.
+// A bound of 0 does not count: it disables a part of the protocol on purpose.
 std::string Nodes::bound_against(const World& world, const Action& step) const {
   const auto is_bound = [&](const kit::Condition& one) {
     const Setting* const row = find_setting(settings.values.table(), one.setting);

@@ -1,6 +1,6 @@
-// What recovery has to know about nodes beyond their rules: who leads, what an input is for, and
-// how to go on beyond the bounds. This class reads that from a model. A subject that runs real code
-// overrides it.
+// Tells recovery what the rules alone do not: who leads, what an input is for, and how to run
+// beyond the bounds of the check. The class Nodes reads this from a model. Node programs override
+// it in `programs/recovery`.
 #pragma once
 
 #include <array>
@@ -18,22 +18,24 @@ namespace scrutineer::recovery {
 using kit::Action;
 using kit::World;
 
-/// Runs try out an input of the purpose `other`, to see what it does.
+/// What an input is for. For `other`, a run has to try the input to learn what it does.
 enum class Purpose : std::uint8_t {
   other,
   due,      // a timer has run out, and its node has to act before time passes
-  reply,    // a call of a service goes on
+  reply,    // a service handles a call, or its reply arrives
   resume,   // a preempted thread goes on
   expiry,   // the deadlines of open calls pass
   failure,  // open calls fail
 };
 
-/// Rules in their surroundings, with their inputs sorted by node.
+/// The state machine for one half of a sample: the walk with faults, or the fault-free run after
+/// it.
 struct Stage {
   explicit Stage(const kit::Machine& plain);
 
   kit::Machine machine;
-  std::array<std::vector<Action>, servers_max + 1> inputs;  // at 0: the ones that all take together
+  /// Indexed by ServerId. Index 0 has the inputs that all nodes take together, such as a tick.
+  std::array<std::vector<Action>, servers_max + 1> inputs;
 
   [[nodiscard]] int servers() const { return machine.bounds().servers; }
   [[nodiscard]] const kit::InputText& text_of(const Action& input) const {
@@ -47,7 +49,7 @@ struct Stage {
   }
 };
 
-/// Immutable; any thread. Its functions throw what the rules throw.
+/// Immutable and thread-safe. The functions pass on exceptions from the rules.
 class Nodes {
  public:
   explicit Nodes(const served::Settings& its_settings);
@@ -56,11 +58,11 @@ class Nodes {
   virtual ~Nodes() = default;
 
   const served::Settings settings;
-  /// Walks stay within the bounds of the check. Calm runs have the most terms that the rules take,
-  /// and a network that keeps the order of each link.
+  /// `with_faults` has the bounds of the check. `fault_free` has as many terms as the rules
+  /// support, and a network that keeps the order of each link.
   const Stage with_faults, fault_free;
 
-  /// Whether time is a step of its own. Calm runs then go tick by tick.
+  /// Returns whether time passes in explicit steps. Fault-free runs then go tick by tick.
   [[nodiscard]] virtual bool goes_by_ticks() const { return !fault_free.inputs[no_server].empty(); }
   [[nodiscard]] virtual NodeStatus status(const Stage& stage, kit::Value node) const;
   [[nodiscard]] virtual World to_fault_free(const World& state_with_faults) const;
@@ -70,35 +72,39 @@ class Nodes {
   [[nodiscard]] virtual Purpose purpose(kit::Value /*node*/, const Action& /*input*/) const {
     return Purpose::other;
   }
-  /// False if the node cannot take the input now. It runs no rule, so true promises nothing.
+  /// Returns false if the node cannot take the input now. This is only a quick filter: the rules
+  /// may still reject an input that passes it.
   [[nodiscard]] virtual bool offers(kit::Value /*node*/, const Action& /*input*/) const {
     return true;
   }
-  /// The same step with each of its crash points (for `StepVariant::none`) or step variants, in
-  /// their order.
+  /// Returns all variants of this kind that the step has. For `StepVariant::none`, returns the step
+  /// with each of its crash points.
   [[nodiscard]] virtual std::vector<Action> variants_of(const Action& step,
                                                         kit::StepVariant step_variant) const;
 
-  // ---- doubts
+  // ---- reasons why a run is inconclusive
 
-  /// Whether a walk may take this step, which is possible in `walked`.
+  /// Returns whether real code would go on after this step of `with_faults` as the rules do. For
+  /// example, a step that drops a waiting thread could block the cluster by itself.
   [[nodiscard]] virtual bool is_realistic(const World& /*before*/, const Action& /*step*/) const {
     return true;
   }
-  /// The bound that forbids this step of `calm`; else "".
+  /// Returns the name of the bound that forbids this step of `fault_free`; empty if none does.
   [[nodiscard]] virtual std::string bound_against(const World& world, const Action& step) const;
-  /// What a bound of the rules themselves leaves out of this step of `calm`; else "".
+  /// Returns the name of a bound inside the rules that cuts this step of `fault_free` short; empty
+  /// if none does.
   [[nodiscard]] std::string cut_in(const World& before, const Action& step) const;
-  /// Whether a rule may have failed only because the rules have to be made anew.
+  /// Returns whether the rules must be rebuilt, for example because a node program has shown a new
+  /// role. A failure of stale rules says nothing about the code.
   [[nodiscard]] virtual bool are_stale() const { return false; }
 
-  /// What a live node of `calm` waits for, with the place in its code where that is known.
+  /// Describes what a live node of `fault_free` waits for, with source locations if they are known.
   [[nodiscard]] virtual std::vector<std::string> waits(const World& world, ServerId i) const;
 
   // ---- only for code with real timers
 
   [[nodiscard]] virtual bool has_real_time() const { return false; }
-  /// What becomes of a node of `calm` when its open calls to this peer fail.
+  /// Returns the state and the messages of node `me` after its open calls to `peer` have failed.
   [[nodiscard]] virtual kit::Outcome refused_by(ServerId peer, ServerId me, kit::Value node) const;
   [[nodiscard]] virtual std::unique_ptr<RealNode> real_node(ServerId me, kit::Value node) const;
 
@@ -106,7 +112,7 @@ class Nodes {
   Nodes(const served::Settings& its_settings, std::shared_ptr<const kit::Protocol> beyond_bounds);
 };
 
-/// Says why recovery cannot be asked of these rules; empty if it can.
+/// Returns why `recovers` cannot be sampled for these rules; empty if it can.
 [[nodiscard]] std::string obstacle_to_recovery(const served::Settings& settings);
 
 }  // namespace scrutineer::recovery

@@ -1,4 +1,5 @@
-// One node that runs with its real timers and real chance. No search keeps its states.
+// The interface to one node that runs with its real timers and real random numbers. Its states are
+// not cached.
 #pragma once
 
 #include <chrono>
@@ -13,10 +14,10 @@ namespace scrutineer::recovery {
 
 using Time = std::chrono::microseconds;
 
-/// What happens to the node. It first lets its time pass until `now`.
+/// An event for the node. The node first advances its clock to `now`.
 struct Stimulus {
   enum class Kind : std::uint8_t {
-    begin,  // comes first, and brings the seed
+    begin,  // the first event, which carries the seed
     wait,
     deliver,
     refuse,  // its open calls to the peer fail
@@ -40,13 +41,13 @@ struct Reaction {
   std::vector<Message> sent = {};
   bool takes_write = false;
   std::optional<Time> next = {};  // when its next timer fires
-  Time longest{};                 // of the timers that it waits for, up to an hour
-  std::string fired = {};         // the long timers, by their places in the code
+  Time longest{};          // the length of its longest pending timer, ignoring timers over an hour
+  std::string fired = {};  // the source locations of the timers that `long_timers` has fired
   std::string panic = {};
-  std::string inconclusive_reason = {};  // why the step is not like real code; that voids the run
+  std::string inconclusive_reason = {};  // set if the runtime could not simulate this step
 };
 
-/// One thread at a time.
+/// Not thread-safe.
 class RealNode {
  public:
   virtual ~RealNode() = default;

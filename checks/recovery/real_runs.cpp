@@ -14,16 +14,16 @@ namespace {
 
 using Kind = Stimulus::Kind;
 
-// In multiples of the time that an election takes.
-constexpr int quiet_span = 5;  // a leader that has stayed so long is steady
+// Both spans are multiples of the time that one election takes.
+constexpr int quiet_span = 5;  // a leader that stays this long is steady
 constexpr int whole_span = 50;
-// The run also outlasts the longest timer so many times, if its steps allow that.
+// A run also lasts at least this many times its longest timer, unless `steps_max` ends it.
 constexpr int longest_timers = 3;
 
 constexpr int steps_max = 60'000;
 constexpr int steps_of_measure = 15'000;
 constexpr Time latency_min{50}, latency_max{500};
-constexpr Time election_min{10'000};  // so that messages are far faster than elections
+constexpr Time election_min{10'000};  // keeps messages far faster than elections
 
 std::string time_text(Time time) {
   const double seconds = std::chrono::duration<double>(time).count();
@@ -39,7 +39,8 @@ class RealRun {
         election_(election),
         rng_(seed, 0),
         deadline_(deadline) {
-    // Real clocks are never in step. Nodes that have drawn equal timeouts rely on that.
+    // Each node's clock gets another offset, as in a real cluster. Otherwise nodes with equal
+    // timeouts would split the vote for ever.
     const Time slot = election / (2 * servers_);
     const auto first = static_cast<int>(rng_.below(at(servers_)));
     for (ServerId i = 1; i <= servers_; ++i) {
@@ -65,7 +66,8 @@ class RealRun {
     return goal_met(statuses_, servers_, scenario_.down, has_commits);
   }
 
-  // Takes the next step before `end`. Returns false if there is none, or the run is void.
+  // Takes the next step before `end`. Returns false if there is none, or if the run is
+  // inconclusive.
   bool advance(Time end) {
     ServerId woken = no_server;
     Time next = arrivals_.empty() ? Time::max() : arrivals_.begin()->first;
@@ -90,7 +92,7 @@ class RealRun {
     return true;
   }
 
-  // Returns whether the demand is met within the span. It notes the goals in `ending`.
+  // Runs until the demand is met, and returns false if the time ends first. Updates `outcome`.
   bool reaches(const Demand& demand) {
     const Time begin = now_;
     const int last_step = steps + steps_max;
@@ -115,7 +117,7 @@ class RealRun {
     return false;
   }
 
-  // Some code brings a follower up to date only with the next entry.
+  // Writes once to each term's leader, since some code updates a follower only with the next entry.
   void write() {
     for (ServerId i = 1; i <= servers_; ++i) {
       const NodeStatus& one = statuses_[at(i)];
@@ -125,7 +127,7 @@ class RealRun {
     }
   }
 
-  // Returns false if the others would be no majority.
+  // Takes the leader down. Returns whether the remaining nodes are a majority.
   bool lose_leader() {
     for (ServerId i = 1; i <= servers_; ++i) {
       if (!statuses_[at(i)].leads()) continue;
@@ -140,7 +142,7 @@ class RealRun {
     return 2 * scenario_.down.size() < servers_;
   }
 
-  // Returns their places; "" if there is none.
+  // Returns the source locations of the timers that fired; empty if none did.
   std::string fire_long_timers() {
     for (ServerId i = 1; i <= servers_; ++i) stimulate(i, {Kind::long_timers});
     return fired_;
@@ -165,10 +167,11 @@ class RealRun {
 
  private:
   struct Member {
-    std::unique_ptr<RealNode> node = nullptr;  // null if it does not run
+    std::unique_ptr<RealNode> node = nullptr;  // null if the node does not run
     Time lag{};
     Time wake = Time::max();
-    std::array<Time, servers_max + 1> last_arrival{};  // of what it has sent, by receiver
+    // For each receiver, the time at which this node's latest message arrives.
+    std::array<Time, servers_max + 1> last_arrival{};
     bool takes_write = false;
     std::string view = {}, panic = {};
   };
@@ -226,7 +229,8 @@ class RealRun {
   const Deadline& deadline_;
   std::array<Member, servers_max + 1> members_;
   NodeStatuses statuses_;
-  std::multimap<Time, std::pair<ServerId, Stimulus>> arrivals_;  // equal times keep their order
+  // Events with equal times stay in the order of their insertion.
+  std::multimap<Time, std::pair<ServerId, Stimulus>> arrivals_;
   Time now_{}, changed_at_{}, longest_{};
   std::uint64_t top_term_ = 0, elections_ = 0, leaders_ = 0;
   std::optional<std::uint64_t> written_in_;
@@ -245,8 +249,9 @@ std::optional<Time> time_until(RealRun& run, Goal goal, bool has_commits, Time e
 
 }  // namespace
 
-// A timer need not be as long as a timeout, since code may poll a deadline or count ticks. And a
-// first election may begin at once. So the time to replace a leader says most.
+// The lengths of timers do not tell how long an election takes, since code may poll a deadline or
+// count ticks. And the first election may begin at once. So we also time the replacement of a
+// leader.
 void measure_real_time(const Nodes& nodes, const World& begin, Demands& demands,
                        const Deadline& deadline) {
   RealRun run(nodes, begin, {}, election_min, 1, deadline);
@@ -278,7 +283,7 @@ RunOutcome run_in_real_time(const Nodes& nodes, const World& begin, const Scenar
   if (run.reaches(demands.real) || !plan.explains || !run.outcome.inconclusive_reason.empty())
     return run.outcome;
   run.describe();
-  // The user may have put a timer out of the way, on which the code relies.
+  // The user may have disabled a timer by making it very long, although recovery depends on it.
   RunOutcome outcome = run.outcome;
   const std::string fired = run.fire_long_timers();
   if (!fired.empty() && run.reaches(demands.real)) {

@@ -1,8 +1,8 @@
-// Runs of real code with its real timers and real chance, on a simulated clock and a fast network.
+// Runs real code with its real timers and random numbers, on a simulated clock and a fast network.
 //
-// Calm runs let a node's timers fire in an order that may never occur, and they cannot see a bug
-// that lies in the lengths of the timers. So for such code these runs have the last word. They are
-// some ten times as costly, since no state of theirs comes again.
+// The runs in `fault_free_runs.h` may fire timers in an order that never occurs, and they miss bugs
+// in the lengths of timers. So the runs here decide whenever the code supports them. They cost
+// about ten times as much, because their states never repeat and cannot be cached.
 #pragma once
 
 #include <cstdint>
@@ -15,12 +15,13 @@ namespace scrutineer::recovery {
 
 struct RealPlan {
   std::uint64_t seed = 1;
-  bool explains = false;  // see Ending
+  bool explains = false;  // fills in the explanation of the RunOutcome
 };
 
-// `begin` comes from `calmed`. Both throw what the nodes throw, and WorkStopped.
+// In both functions, `begin` must come from `after_faults`. They throw WorkStopped, and pass on
+// exceptions from the nodes.
 
-/// Runs without any fault, and then takes the leader away. Sets `real` and `election`.
+/// Runs without faults, and then takes the leader down. Sets `demands.real` and `demands.election`.
 void measure_real_time(const Nodes& nodes, const World& begin, Demands& demands,
                        const Deadline& deadline);
 

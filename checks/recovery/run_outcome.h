@@ -1,4 +1,4 @@
-// How a run after the faults has ended.
+// The outcome of one run in which the cluster tries to recover.
 #pragma once
 
 #include <string>
@@ -10,16 +10,17 @@
 namespace scrutineer::recovery {
 
 struct RunOutcome {
-  Goal best = Goal::nothing;  // that the run has met
-  Goal late = Goal::nothing;  // the same in its second half, when stale leaders have gone
-  std::string inconclusive_reason = {};  // why a missed goal shows nothing; usually empty
+  Goal best = Goal::nothing;  // the highest goal that the run has met
+  /// The highest goal in the second half of the run, when stale leaders have stepped down.
+  Goal late = Goal::nothing;
+  std::string inconclusive_reason = {};  // why a missed goal does not show a bug; usually empty
   bool has_heartbeats = false;
 
-  // ---- only if the run was asked to tell
+  // ---- the explanation, which only a plan with `explains` fills in
 
-  std::string span = {};                     // "40 rounds", "16 s"
-  std::vector<std::string> sentences = {};   // on each node in the end, and on what has gone on
-  std::vector<kit::Action> last_round = {};  // of the calm stage
+  std::string span = {};                     // the length of the run: "40 rounds", "16 s"
+  std::vector<std::string> sentences = {};   // they describe the run, and how each node ends
+  std::vector<kit::Action> last_round = {};  // steps of `Nodes::fault_free`
 
   [[nodiscard]] bool meets(const Demand& demand) const { return best >= demand.goal; }
 };

@@ -18,9 +18,10 @@
 namespace scrutineer::recovery {
 namespace {
 
-constexpr std::uint64_t stale_walks_max = 500;  // in a row that bring no new situation
-constexpr std::size_t walks_of_thread = 4;      // in one batch
-// A finding is worth this much time beyond the limit, to become short.
+// The sample ends after this many consecutive walks without a new situation.
+constexpr std::uint64_t stale_walks_max = 500;
+constexpr std::size_t walks_of_thread = 4;  // each batch has this many walks per thread
+// Shrinking a finding may overrun the time limit by this much.
 constexpr std::chrono::seconds time_to_shrink{3};
 
 std::size_t key_of(const World& situation) {
@@ -34,7 +35,7 @@ struct Trial {
   Walk walk = {};
   bool is_new = false;
   std::optional<Failure> failure = {};
-  std::exception_ptr error = nullptr;  // it counts only if no earlier walk ends the sample
+  std::exception_ptr error = nullptr;  // rethrown only if no earlier walk ends the sample
 
   [[nodiscard]] bool ends_sample() const {
     return error != nullptr || walk.violated ||
@@ -75,7 +76,8 @@ class Sampler {
            !(tally_.demands && tally_.demands->is_empty());
   }
 
-  // A trial after one that ends the sample is left out.
+  // Calls `work` for the trials in parallel. Drops all trials after the first one that ends the
+  // sample, so that the result does not depend on the number of threads.
   void for_each(std::vector<Trial>& trials, FunctionRef<void(std::size_t)> work) {
     std::atomic<std::size_t> next{0}, end{trials.size()};
     workers_.for_each_index(workers_.threads(), true, [&](std::size_t) {
@@ -97,7 +99,7 @@ class Sampler {
     for_each(trials, [&](std::size_t k) {
       trials[k].walk = take_walk(nodes_, begin_, question_.seed, walks_ + k, watched_, deadline_);
     });
-    // The tally may know the first situations from an earlier try.
+    // An earlier sample has already examined the first `known_` situations, so they are skipped.
     for (Trial& one : trials) {
       if (!one.ends_sample()) end_at_new_shape(one.walk);
       const bool is_unseen = !one.ends_sample() && seen_.insert(key_of(one.walk.end)).second;
@@ -121,7 +123,7 @@ class Sampler {
     report_progress();
   }
 
-  // A rare shape seldom lasts until the end of a walk.
+  // Cuts the walk at its latest state with a new shape. Rare shapes seldom last until a walk ends.
   void end_at_new_shape(Walk& walk) {
     for (Waypoint& stop : walk.waypoints) {
       if (!shapes_.insert(stop.shape).second) continue;
@@ -220,8 +222,8 @@ class Sampler {
   const Deadline deadline_ = options_.deadline(begun_);
   Workers workers_{options_.threads};
   std::unordered_set<std::size_t> seen_;
-  std::unordered_set<std::uint64_t> shapes_;  // of the situations
-  std::vector<bool> stale_;                   // by trial of the batch
+  std::unordered_set<std::uint64_t> shapes_;  // the shapes at which a walk has been cut
+  std::vector<bool> stale_;  // for each trial of the batch, whether it lacks a new situation
   std::uint64_t walks_ = 0, stale_walks_ = 0;
   Sample sample_;
 };
@@ -234,7 +236,7 @@ Sample take_sample(const Nodes& nodes, const Path<served::Model>& prefix,
   const Deadline deadline = options.deadline();
   std::vector<PropertyOutcome<kit::ReadableModel>> all;
   for (const Property<World>& one : watched) all.push_back({summary_of(one)});
-  // The walks begin again without the property that has fallen.
+  // With `continue_after_violation`, the walks start again without each violated property.
   for (std::vector<Property<World>> open = watched;;) {
     SearchOptions left = options;
     left.limits.time_max = deadline.time_max();

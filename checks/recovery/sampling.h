@@ -4,15 +4,16 @@
 //   1. A random walk causes faults (`walks.h`). One of its states, with all messages lost, is a
 //      *situation*.
 //   2. The examiner (`examiner.h`) tries each *scenario* from there: all nodes up, or a minority
-//      down. It lets calm runs (`fault_free_runs.h`) and runs with real timers (`real_runs.h`) seek
-//      a goal.
-//   3. If they all fail, the walk becomes a short trace (`finding.h`).
+//      down. It looks for a run that elects a leader, in rounds (`fault_free_runs.h`) or with real
+//      timers (`real_runs.h`).
+//   3. If all runs fail, the walk becomes a short trace (`finding.h`).
 //
-// This samples, so it finds bugs and proves nothing. `checks/liveness/` has the proofs, but they
-// need a search that has ended, which real code seldom allows.
+// A sample finds bugs, but proves nothing. `checks/liveness/` can prove liveness, but it needs a
+// finished search, which real code seldom allows.
 //
-// Rejected: situations from a breadth-first search, which stay too near to the first state; a set
-// of states that are known to recover, since the rules already remember their turns.
+// Situations do not come from a breadth-first search, because its states stay too near to the
+// initial state. A cache of states that recover would gain little, since the rules cache their
+// steps.
 #pragma once
 
 #include <optional>
@@ -26,14 +27,15 @@ namespace scrutineer::recovery {
 
 struct Sample {
   LivenessResult answer;                    // without its trace
-  std::optional<Path<served::Model>> path;  // of a violation of `recovers`
-  /// By watched property. A trace in it begins at the end of the way.
+  std::optional<Path<served::Model>> path;  // set if `recovers` is violated
+  /// One outcome for each watched property. Its trace begins at the end of the prefix.
   std::vector<PropertyOutcome<kit::ReadableModel>> watched;
 };
 
-/// Walks from the end of `way` until the tally has the question's situations, or the walks bring no
-/// new ones. The first walk that violates `recovers` or a watched property ends it. The answer is
-/// the same for any number of threads. Throws what the rules throw.
+/// Takes walks from the end of `prefix` until the tally has as many situations as the question asks
+/// for, or the walks find no new ones. Stops at the first walk that violates `recovers` or a
+/// watched property. The result is the same for any number of threads. Passes on exceptions from
+/// the rules.
 [[nodiscard]] Sample take_sample(const Nodes& nodes, const Path<served::Model>& prefix,
                                  const LivenessQuestion& question,
                                  const std::vector<Property<World>>& watched,

@@ -1,5 +1,5 @@
-// Calm runs in which time is a step. Every call is served at once, every timer fires when it is
-// due, and then one tick passes. Without dice such a run is deterministic, so it shows a loop.
+// Fault-free runs for nodes whose time passes in ticks. Every call is served at once, every due
+// timer fires, and then one tick passes. A deterministic run that repeats a state has found a loop.
 #include <algorithm>
 #include <map>
 #include <utility>
@@ -11,7 +11,7 @@
 namespace scrutineer::recovery {
 namespace {
 
-// Who leads so late is taken to be no leftover of the faults.
+// We assume that a node which leads at this tick or later was elected after the faults.
 constexpr int late_tick = 64;
 constexpr int horizon_of_random_run = 128;
 constexpr int horizon = 512;
@@ -26,7 +26,7 @@ class TickRun {
   RunOutcome run(const Deadline& deadline) && {
     cluster_.break_calls();
     std::map<std::pair<decltype(World::node), decltype(World::service)>, int> seen;
-    int loop = 0;  // its length
+    int loop = 0;  // the length of the loop in ticks; 0 if none is found
     for (; tick_ < (cluster_.rng ? horizon_of_random_run : horizon) && led_at_ < late_tick;
          ++tick_) {
       deadline.heed();
@@ -72,7 +72,7 @@ class TickRun {
     if (cluster_.goal(false) > Goal::nothing) led_at_ = tick_;
   }
 
-  // A leader could also resign, but nothing obliges it to.
+  // A deterministic run skips inputs that make a leader resign, since nothing forces a leader to.
   void try_inputs(ServerId i) {
     for (const Action& input : cluster_.inputs(i, Purpose::other)) {
       if (!cluster_.nodes.fault_free.machine.kinds().is_calm(input.kind) || cluster_.one_in(2))

@@ -11,7 +11,8 @@
 namespace scrutineer::recovery {
 namespace {
 
-// A step that the rules refuse is for the searches to report. They stay within smaller bounds.
+// Skips a step in which a rule fails. The other searches report that failure, within smaller
+// bounds.
 std::optional<World> state_after(const Nodes& nodes, const World& before, const Action& step) try {
   return nodes.with_faults.machine.after(before, step);
 } catch (const kit::RuleFault&) {
@@ -79,7 +80,7 @@ class Walker {
     return all.begin()[rng_.below(all.size())];
   }
   [[nodiscard]] bool has_chance(std::uint64_t percent) { return rng_.below(100) < percent; }
-  // With a `spread` of 2, every second result is no node.
+  // Returns a random node. With a `spread` of 2, half of the results are beyond the last node.
   [[nodiscard]] ServerId any_node(int spread = 1) {
     return 1 + static_cast<ServerId>(rng_.below(at(spread * nodes_.with_faults.servers())));
   }
@@ -95,7 +96,8 @@ class Walker {
 
   // ---- choices
 
-  // To lose a message is never to deliver it. A queue cannot skip one, so there it only waits.
+  // Delivers or loses one pending message. A queue cannot skip a message, so there a "lost" message
+  // is only delayed.
   void deliver() {
     const std::size_t k = has_chance(profile_.reordering) ? rng_.below(pending_.size()) : 0;
     const kit::Value message = pending_[k];
@@ -111,7 +113,7 @@ class Walker {
     ServerId i = any_node();
     for (int k = 0;
          k < 2 && !nodes_.goes_by_ticks() && has_leader() && !status(walk_.end, i).leads(); ++k) {
-      i = any_node();  // a leader needs time to work
+      i = any_node();  // favour the leader, which needs many steps to replicate its log
     }
     if (!machine_.protocol().is_up(walk_.end.node[at(i)]) && has_chance(60)) {
       return take_some_variant({kinds.restart, i});
@@ -159,7 +161,8 @@ class Walker {
     return kinds.is_fault(input.kind) ? 1 : 3;
   }
 
-  // A race hurts if the thread comes back to a node that has changed its role or its term.
+  // Returns whether the node's preempted thread must keep waiting. Most races do harm only if the
+  // role or the term has changed by the time the thread resumes.
   [[nodiscard]] bool is_held(ServerId i) const {
     const std::optional<NodeStatus>& then = preempted_in_[at(i)];
     return then && then->has_role_and_term_of(status(walk_.end, i));
@@ -187,7 +190,8 @@ class Walker {
     (void)take(step);
   }
 
-  // A step has only the first few of the ways that the rules know, and the others cost nothing.
+  // Takes a random variant of this kind, and returns false if none is possible. A step usually
+  // supports only the first few variants, so each retry draws a lower index.
   bool take_variant(const Action& step, kit::StepVariant step_variant) {
     constexpr int tries = 32;
     RandomSource own(rng_.bits(), 0);
@@ -257,11 +261,12 @@ class Walker {
                               .length = one_of({8, 16, 32, 64, 128}),
                               .terms = one_of({1, 2, 3, 4, 5})};
   Walk walk_;
-  std::vector<kit::Value> pending_;  // neither delivered nor lost, in the order of their sending
+  std::vector<kit::Value> pending_;  // messages neither delivered nor lost, the oldest first
   const std::uint64_t last_term_;
   ServerId isolated_ = no_server;
-  bool is_leader_isolated_ = false;           // `away_` has led when it was cut off
-  std::uint64_t inputs_after_isolation_ = 0;  // that it takes before anything else happens
+  bool is_leader_isolated_ = false;  // `isolated_` was cut off right after its election
+  // The isolated leader takes this many more inputs before any other node acts.
+  std::uint64_t inputs_after_isolation_ = 0;
   std::array<std::optional<NodeStatus>, servers_max + 1> preempted_in_;
 };
 

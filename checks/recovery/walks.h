@@ -1,13 +1,11 @@
 // Random walks that cause faults, within the bounds of the check.
 //
 // No single mixture of faults finds all bugs. So each walk draws its own rates of loss, crashes,
-// reordering and races. It also cuts one node off for a while, which leaves unequal terms and logs.
-//
-// A leader that is cut off right after its election leaves the most unequal logs, so some walks
-// ambush each new leader.
+// reordering and preemption. It also isolates one node for a while, so that terms and logs diverge.
+// They diverge most if that node has just been elected, so some walks isolate new leaders.
 //
 // A walk depends only on the seed, its number, and what the nodes do. It chooses among the steps
-// that are on offer, so it does not change when the rules come to know more names.
+// that the nodes offer, so it stays the same when the rules learn of more inputs.
 #pragma once
 
 #include <cstdint>
@@ -21,28 +19,29 @@ namespace scrutineer::recovery {
 
 using Steps = std::vector<Action>;
 
-/// A state of a walk. Its *shape* says how the nodes stand to each other, whatever their names and
-/// numbers: who leads, who has the later term, and who has the longer log.
+/// A state at which a walk may be cut. Its *shape* is a hash of how the nodes compare: who leads,
+/// who has the later term, and who has the longer log. Names and absolute numbers do not affect it.
 struct Waypoint {
   std::uint64_t shape;
-  std::size_t steps;  // that lead there
+  std::size_t steps;  // the number of steps up to this state
   World state;
 };
 
 struct Walk {
   Steps steps = {};
   World end = {};
-  std::optional<std::size_t> violated = {};  // the watched property that its last step violates
-  std::vector<Waypoint> waypoints = {};      // the last one of each shape, the latest first
+  /// The index of the watched property that the last step violates.
+  std::optional<std::size_t> violated = {};
+  std::vector<Waypoint> waypoints = {};  // the last state of each shape, the latest first
 };
 
-/// Walk 0 has no step. Throws what the rules throw, and WorkStopped.
+/// Walk number 0 has no steps. Throws WorkStopped, and passes on exceptions from the rules.
 [[nodiscard]] Walk take_walk(const Nodes& nodes, const World& begin, std::uint64_t seed,
                              std::uint64_t number, const std::vector<Property<World>>& watched,
                              const Deadline& deadline);
 
-/// Takes the steps again, and leaves out the ones that are no longer possible. Without an earlier
-/// election a message has another term, so the latest one of its type on its link takes its place.
+/// Replays the steps, and skips any that are no longer possible. Removing an election changes the
+/// terms of later messages, so the latest message of the same type and link replaces a missing one.
 [[nodiscard]] Walk walk_again(const Nodes& nodes, const World& begin, const Steps& steps);
 
 }  // namespace scrutineer::recovery

@@ -1,7 +1,7 @@
-// What a sample of recovery has found out so far. `checks/recovery/sampling.h` has the idea.
+// The goals and the running totals of a sample of recovery (see `checks/recovery/sampling.h`).
 //
-// A sample may have to begin again, and a sweep takes it up a second time. It then goes on from its
-// tally, and examines no situation twice.
+// A sample may have to start again, and a sweep samples twice. The later sample continues from the
+// tally of the earlier one, so it examines no situation twice.
 #pragma once
 
 #include <chrono>
@@ -14,16 +14,16 @@
 
 namespace scrutineer::recovery {
 
-/// How far a cluster has come. Each goal includes the ones before it.
+/// How far a cluster has recovered. Each goal includes the goals before it.
 enum class Goal : std::uint8_t {
   nothing,
   somebody,  // a live node leads
-  majority,  // and a majority follows it in its term
-  all,       // all live nodes follow it, and have committed what it has
-  steady,    // and it stays
+  majority,  // a majority follows that leader in its term
+  all,       // all live nodes follow the leader, and have committed its entries
+  steady,    // the leader stays in office
 };
 
-/// Who stays down once the faults have stopped.
+/// Says which nodes stay down after the faults have stopped.
 struct Scenario {
   ServerSet down = {};
   bool is_silent = false;  // calls to these nodes get no answer, and do not fail either
@@ -40,11 +40,11 @@ struct Demand {
 /// Recovery demands only what the same nodes achieve without any fault.
 struct Demands {
   Demand fault_free = {};
-  Demand real = {Goal::nothing};  // with real timers; nothing if there are no such runs
-  /// How long an election takes with real timers. The spans of such runs are multiples of it.
+  Demand real = {Goal::nothing};  // for runs with real timers; `nothing` if there are none
+  /// How long an election takes with real timers. The length of a run is a multiple of it.
   std::chrono::microseconds election{};
-  std::vector<ServerSet> minorities = {};  // that may stay down
-  std::vector<std::string> notes = {};     // on what is not demanded
+  std::vector<ServerSet> minorities = {};  // the sets of nodes that may stay down
+  std::vector<std::string> notes = {};     // they tell the user which goals were dropped, and why
 
   [[nodiscard]] bool has_real_time() const { return real.goal > Goal::nothing; }
   [[nodiscard]] bool is_empty() const {
@@ -53,9 +53,9 @@ struct Demands {
 };
 
 struct Tally {
-  std::uint64_t situations = 0;          // that have no finding, in the order of their walks
-  std::uint64_t undecided = 0;           // of them
-  std::string inconclusive_reason = {};  // about the first undecided one
+  std::uint64_t situations = 0;          // how many situations were examined without a finding
+  std::uint64_t undecided = 0;           // how many of these situations were inconclusive
+  std::string inconclusive_reason = {};  // why the first undecided situation was inconclusive
   std::optional<Demands> demands = {};
 };
 

@@ -10,20 +10,21 @@
 
 namespace scrutineer::sweep {
 
-/// A fault whose bound is a setting. Each is one constant, so its address names it.
+/// A kind of fault, with the setting that bounds it. Each fault is a constant, and is compared by
+/// address.
 struct Fault {
   std::string_view key;
-  std::string_view need;                   // "a failed write"
-  const kit::EventBound* event = nullptr;  // if only some rules have this fault
-  /// Only a fault that the rules switch on by a setting of their own has this text. It says what
-  /// the fault does, and ends with the case in which the user may switch it off.
+  std::string_view need;                   // its name in a report: "a failed write"
+  const kit::EventBound* event = nullptr;  // set if only some protocols have this fault
+  /// Only a *switch* has advice: a fault that the rules enable with a boolean setting of their own.
+  /// The text says what the fault does, and ends with the case in which the user may switch it off.
   std::string_view advice = {};
 
   [[nodiscard]] bool is_switch() const { return !advice.empty(); }
   [[nodiscard]] static constexpr Fault of(const kit::EventBound& bound) {
     return {bound.key, bound.need, &bound};
   }
-  /// Null if the settings have no bound on it.
+  /// Returns the setting that bounds this fault; null if there is none.
   [[nodiscard]] const Setting* setting_in(const Settings& settings) const {
     if (event != nullptr) return kit::event_row(settings.table(), *event);
     const Setting* const setting = find_setting(settings.table(), key);
@@ -32,7 +33,7 @@ struct Fault {
   }
 };
 
-/// The least bounds that allow one run. Nothing is known of a fault that is absent.
+/// For each fault, the lowest bound that still allows a given run. A missing fault is unknown.
 using LeastBounds = std::map<const Fault*, int>;
 
 namespace faults {
@@ -55,7 +56,7 @@ inline constexpr Fault store_error = {
         "a store may answer with an error of its own, such as READONLY or 429. Handle it as "
         "a failed call; or, if your store never does"};
 
-/// What the machine around a node does to it, beside a crash.
+/// The faults other than crashes that come from a node's operating system.
 inline constexpr std::array events = {&signal, &failed_write, &failed_dial};
 
 }  // namespace faults

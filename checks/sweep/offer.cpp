@@ -79,7 +79,8 @@ std::vector<std::string> faults_left_out(std::span<const Check* const> checks) {
       all.emplace_back(fault->need);
     }
   }
-  // A cover stands for every network, but a gate or a repeat has the one that the settings name.
+  // A cover proves all kinds of network, but a gate repeats it only with the network in its
+  // settings.
   const auto has = [&](kit::Network network) {
     return any([&](const Check& one) { return kit::bounds_of(one.settings).network == network; });
   };

@@ -22,7 +22,7 @@ void PairHunts::run(const Scheduler& scheduler, const BoundsPlan& plan, const Bo
     const Bounds first = plan.with_one_more(base, *axes[k]);
     for (const Axis* other : axes.subspan(k + 1)) {
       Bounds both = plan.with_one_more(first, *other);
-      // A fault of the disk brings its crash along.
+      // A disk fault already includes a crash, so these two are not a new pair.
       if (both == first || both == plan.with_one_more(base, *other)) continue;
       pairs.emplace_back(std::move(both), &results_[{axes[k]->key(), other->key()}]);
     }

@@ -15,19 +15,19 @@
 
 namespace scrutineer::sweep {
 
-/// The hunts of one climb, and what a report says of them.
+/// Runs the pair hunts for one result table, and reports them.
 class PairHunts final : public Section {
  public:
-  /// `needless`: the rung has a proof, or a violation that the report shows.
+  /// `needless` means that the bounds have a proof, or a violation that the report shows.
   enum class Result : std::uint8_t { missed, clean, needless };
   using Hunt = FunctionRef<Result(const Bounds&, Seconds time_max, std::uint64_t states_max)>;
 
   explicit PairHunts(Assignments varied) : varied_(std::move(varied)) {}
 
-  /// Calls `hunt` for the base with each two of these axes raised.
+  /// Calls `hunt` for each pair of the axes, with both raised above `base`.
   void run(const Scheduler& scheduler, const BoundsPlan& plan, const Bounds& base,
            std::span<const Axis* const> axes, const Deadline& end, Hunt hunt);
-  /// The result of a hunt without a violation. One that has hardly begun has missed its pair.
+  /// Classifies a hunt without a violation. A hunt that saw very few states counts as missed.
   [[nodiscard]] static Result result_of(const Attempt& hunt);
 
   [[nodiscard]] std::string text() const override;
@@ -35,7 +35,8 @@ class PairHunts final : public Section {
 
  private:
   Assignments varied_;
-  std::map<std::pair<std::string, std::string>, Result> results_;  // by the keys of the axes
+  /// The key holds the settings of the two axes.
+  std::map<std::pair<std::string, std::string>, Result> results_;
 };
 
 }  // namespace scrutineer::sweep

@@ -36,7 +36,7 @@ bool BoundsPlan::has_failure(const Bounds& bounds) const {
       axes, [&](const Axis& axis) { return axis.bounds_failures() && bounds.raises(axis); });
 }
 
-// Only a restart reads the disk, so a fault of the disk comes with a crash.
+// Only a restart reads the disk, so a disk fault also needs a crash.
 Bounds BoundsPlan::with_one_more(const Bounds& bounds, const Axis& axis) const {
   const Axis* const crashes = axis_of(faults::crash);
   const bool is_disk_fault =

@@ -1,7 +1,7 @@
-// The bounds that a sweep raises, and their combinations.
+// The plan of a sweep: which bounds it raises, and which combinations of them it tries.
 //
 // An *axis* is one bound with the values that it may take, such as max_term with 1, 2, 3 and 4. A
-// *rung* has one value on each axis.
+// `Bounds` object chooses one value on each axis.
 #pragma once
 
 #include <compare>
@@ -18,11 +18,11 @@
 namespace scrutineer::sweep {
 
 struct Axis {
-  std::vector<std::string> keys;  // several budgets rise together
+  std::vector<std::string> keys;  // usually one setting; the budgets of inputs share an axis
   std::vector<int> values;        // ascending; the last may be `no_bound`
-  const Fault* fault = nullptr;   // that it bounds, if any
+  const Fault* fault = nullptr;   // the fault that this axis bounds, if any
   bool may_exceed_users_bound = false;
-  std::size_t index = 0;  // in its ladder
+  std::size_t index = 0;  // the index of this axis in `BoundsPlan::axes`
 
   [[nodiscard]] const std::string& key() const { return keys.front(); }
   [[nodiscard]] std::size_t last_position() const { return values.size() - 1; }
@@ -31,16 +31,16 @@ struct Axis {
     if (is_switch()) return values.at(position) != 0 ? "true" : "false";
     return values.at(position) == no_bound ? "any" : std::to_string(values[position]);
   }
-  /// A preemption is only another order of a node's own steps.
+  /// A preemption is not a failure: it only reorders a node's own steps.
   [[nodiscard]] bool bounds_failures() const {
     return fault != nullptr && fault != &faults::preemption;
   }
 };
 
-/// For each axis of a ladder, a place among its values.
+/// The bounds of one search. For each axis of a plan, it holds a position in `Axis::values`.
 class Bounds {
  public:
-  /// The lowest rung of a ladder with so many axes.
+  /// Makes the lowest bounds of a plan with this many axes.
   explicit Bounds(std::size_t axes) : positions_(axes) {}
 
   [[nodiscard]] std::size_t position_on(const Axis& axis) const {
@@ -50,7 +50,8 @@ class Bounds {
   [[nodiscard]] bool raises(const Axis& axis) const { return position_on(axis) > 0; }
   [[nodiscard]] Bounds with(const Axis& axis, std::size_t position) const;
 
-  /// Whether every run within `inner` is one within this rung. That needs the same servers.
+  /// Returns whether these bounds allow every run that `inner` allows. Bounds with different
+  /// numbers of servers never include each other.
   [[nodiscard]] bool includes(const Bounds& inner) const;
 
   auto operator<=>(const Bounds&) const = default;
@@ -59,43 +60,46 @@ class Bounds {
   std::vector<std::size_t> positions_;
 };
 
-/// The axes and the rungs for one choice of the varied settings.
+/// The axes and the bounds to try, for one combination of the settings in `--vary`.
 struct BoundsPlan {
   Assignments varied;
-  Assignments raised = {};                 // the subject's own settings, as it has asked for them
-  Assignments guessed = {};                // they end a growth; a refusal takes them back
-  std::vector<Axis> axes = {};             // the first is of servers, and may have one value
+  Assignments raised = {};  // higher values that the subject has requested for its own settings
+  /// Settings that hide growing members of the state. The scheduler undoes them if a member
+  /// matters.
+  Assignments guessed = {};
+  std::vector<Axis> axes = {};  // the first axis is always `servers`, even with a single value
   std::vector<Bounds> bounds_to_try = {};  // the cheapest first; a strategy may try others too
-  std::vector<Bounds> likely = {};         // the few of them on which most real bugs show
-  Assignments elections_only = {};         // they take away all that a node does while it leads
-  Assignments fixed = {};                  // the other settings around the nodes that matter
-  std::vector<std::string> notes = {};     // what it has decided for the user
-  std::string unobservable_reason = {};    // why nobody could tell whether it elects; usually empty
-  bool has_covers = true;                  // else its proofs are plain checks
-  bool needs_trial = false;                // a search of one state may show a slip in the rules
-  bool has_short_headings = false;         // shortens the heads of the columns in a report
+  std::vector<Bounds> likely = {};         // the few bounds within which most real bugs show
+  Assignments elections_only = {};       // settings that disable the inputs which only leaders take
+  Assignments fixed = {};                // the settings that the report lists as fixed
+  std::vector<std::string> notes = {};   // they tell the user what the sweep has decided by itself
+  std::string unobservable_reason = {};  // why no election can be observed; usually empty
+  bool has_covers = true;                // proofs may use the covering search
+  bool needs_trial = false;         // a search of one state first looks for a mistake in the view
+  bool has_short_headings = false;  // the report abbreviates the headings of its columns
 
   struct Recovery {
-    Bounds bounds;  // the bounds of its walks
+    Bounds bounds;  // the bounds of the random walks
     bool tests_invariants = true;
     std::string obstacle = {};
   };
-  std::optional<Recovery> recovery = {};  // the maker sets it
+  std::optional<Recovery> recovery = {};  // `PlanBuilder::finish` always sets it
 
   [[nodiscard]] const Axis& servers() const { return axes.at(0); }
   [[nodiscard]] std::span<const Axis> other_axes() const { return std::span(axes).subspan(1); }
-  /// Null if the sweep does not raise this bound.
+  /// Both return null if the sweep does not raise this bound.
   [[nodiscard]] const Axis* axis_of(std::string_view key) const;
   [[nodiscard]] const Axis* axis_of(const Fault& fault) const;
 
   [[nodiscard]] int servers_of(const Bounds& bounds) const { return bounds.value_on(servers()); }
-  /// Whether the rung allows any fault but a preemption.
+  /// Returns whether the bounds allow any fault other than a preemption.
   [[nodiscard]] bool has_failure(const Bounds& bounds) const;
-  /// Adds one server or one such fault to the rung. REQUIRES: the axis has a higher value.
+  /// Adds one server, or allows the axis's fault once. REQUIRES: the axis has a higher value.
   [[nodiscard]] Bounds with_one_more(const Bounds& bounds, const Axis& axis) const;
-  /// The lowest rung within this one that has room for a run with these bounds.
+  /// Lowers each fault's bound as far as `least` allows.
   [[nodiscard]] Bounds lowered(Bounds bounds, const LeastBounds& least) const;
-  /// The varied settings and the bounds, without the keys that the user has set.
+  /// Returns the settings of a search within these bounds. Settings that the user has fixed are
+  /// left out.
   [[nodiscard]] Assignments settings_of(const Bounds& bounds, const Target& target) const;
 };
 

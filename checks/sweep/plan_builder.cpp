@@ -13,12 +13,17 @@
 namespace scrutineer::sweep {
 namespace {
 
-// A row with a preemption, a signal, a failed write or a failed dial follows its twin without one,
-// so a subject that has none loses only these rows. A failed write comes with a crash, since only a
-// restart reads the disk. Two terms with a crash come early: that one proof saves the judging of
-// the two rows before it. Few bugs need more than 3 servers, and each size of cluster costs real
-// code all its calls again. So 4 and 5 servers come after the faults. A power loss costs all calls
-// again too; its first row is small, so that even a short sweep may prove it.
+// The sweep tries these bounds in order. The order has these reasons:
+//   -  A preset with a preemption, a signal, a failed write or a failed dial follows the same
+//      preset without it. For a subject without that fault, the two are equal and the second is
+//      dropped.
+//   -  A failed write comes with a crash, since only a restart reads the disk.
+//   -  Two terms with a crash come early, since that proof makes it needless to validate two
+//      smaller ones.
+//   -  4 and 5 servers come after the faults. Few bugs need them, and a node program cannot reuse
+//      its cached transitions for another size of cluster.
+//   -  A power loss cannot reuse them either. Its first preset is small, so that even a short sweep
+//      may prove it.
 constexpr auto bounds_presets = std::to_array<BoundsPreset>({
     {.servers = 3, .terms = 1, .inputs = 2},
     {.servers = 2, .terms = 2, .entries = 2, .inputs = 4, .queue = 1},
@@ -110,7 +115,7 @@ void PlanBuilder::push(Axis axis, Column column) {
   columns_.push_back(column);
 }
 
-// As far as the setting accepts the values.
+// Gives the axis the values that the presets have in this column, clamped to the setting's range.
 void PlanBuilder::add_column(Axis axis, const Setting& setting, Column column) {
   std::set<int> values;
   for (const BoundsPreset& one : bounds_presets) {
@@ -142,7 +147,8 @@ void PlanBuilder::keep_servers(const Check& usual) {
   if (plan.axes.empty()) push({{"servers"}, {usual.settings["servers"]}}, {});
 }
 
-// That saves far more than a budget. The subject then tests each value that a member has had.
+// Hiding a counter saves far more states than a budget on its input does. Spot checks later test
+// each value that the hidden member has had.
 void PlanBuilder::leave_out_counters(const Assignments& probe) {
   constexpr std::size_t counters_max = 4;
   while (plan.guessed.size() < counters_max) {
@@ -159,7 +165,7 @@ void PlanBuilder::leave_out_counters(const Assignments& probe) {
   }
 }
 
-// Once an input has a budget, another one may show that it has no end either.
+// This repeats, because a budget on one input may reveal that another input also causes growth.
 void PlanBuilder::add_budgets(Assignments probe) {
   constexpr const char* probing_budget = "8";
   std::vector<std::string> keys;
@@ -188,7 +194,7 @@ void PlanBuilder::add_budgets(Assignments probe) {
              {&BoundsPreset::inputs});
 }
 
-// ---- the end
+// ---- the finished plan
 
 BoundsPlan PlanBuilder::finish(const Check& usual) {
   SCRUTINEER_REQUIRES(!plan.axes.empty());

@@ -1,8 +1,8 @@
-// The rungs of a sweep: the bounds in which real bugs have shown, the cheapest first. A subject
-// says which of these bounds it has (`offer.h`), and gets a ladder of them.
+// Builds the plan of a sweep from a list of presets: bounds within which real bugs have shown, the
+// cheapest first. The subject's offer (`offer.h`) says which axes it has.
 //
-// Rejected: all combinations of bounds in the order of their forecasts, as `grow` takes them. Its
-// hundred rungs spend most of two minutes below the four terms that Figure 8 needs.
+// The sweep does not try all combinations in the order of their forecast costs, as `grow` does.
+// That would spend most of two minutes below the four terms that Figure 8 of the Raft paper needs.
 #pragma once
 
 #include <set>
@@ -14,48 +14,49 @@
 
 namespace scrutineer::sweep {
 
-/// One row of the table of rungs.
+/// One set of bounds, independent of any subject. Each numeric member is a *column* for one axis.
 struct BoundsPreset {
   int servers = 3;
-  int terms = 1;    // beyond the first state
-  int entries = 1;  // likewise
+  int terms = 1;    // counted from the term of the initial state
+  int entries = 1;  // counted from the log of the initial state
   int crashes = 0;
-  int inputs = 2;  // the budget of an input that has no end
-  int queue = 0;   // room beyond the target's own
+  int inputs = 2;  // the budget of each input that keeps making new states
+  int queue = 0;   // added to the target's own max_queue
   int preemptions = 0;
   int signals = 0;
   int failed_writes = 0;
   int failed_dials = 0;
   int power_loss = 0;
-  bool is_likely = false;  // see Ladder::likely
+  bool is_likely = false;  // see `BoundsPlan::likely`
 };
 
-/// Its functions throw what Target::check_with throws.
+/// The functions throw Unfit if the target rejects some settings.
 class PlanBuilder {
  public:
-  /// The target must outlive it.
+  /// The target must outlive the builder.
   PlanBuilder(const Target& its_target, Assignments varied, Assignments raised);
 
-  /// Returns the target's check with these further settings, as far as they are not fixed.
+  /// Returns the target's check with these further settings, except for any that the user has
+  /// fixed.
   [[nodiscard]] Check check_with(Assignments more) const;
 
-  // ---- each adds an axis, unless the subject lacks the bound, or it is fixed
+  // ---- each function adds an axis, unless the subject lacks the setting or the user has fixed it
 
-  /// With the values of one column of the table. They count from `first`.
+  /// The axis takes its values from one column of the presets, plus `first`.
   void add(const Check& check, std::string_view key, int BoundsPreset::* column, int first = 0);
   void add(const Check& check, const Fault& fault, int BoundsPreset::* column);
-  /// One axis for the budgets of all inputs that have no end under these settings.
+  /// The axis bounds all inputs that keep making new states under the settings `probe`.
   void add_budgets(Assignments probe);
-  /// With values of its own. It rises on no rung of the table.
+  /// The axis brings its own values, and no preset raises it.
   void add(Axis axis);
-  /// Where the user has fixed the servers, their axis has one value.
+  /// Adds a `servers` axis with a single value, if the user has fixed that setting.
   void keep_servers(const Check& usual);
 
-  /// Leaves the members out of the states that only grow under these settings.
+  /// Hides the members of the state that only grow under the settings `probe`.
   void leave_out_counters(const Assignments& probe);
   /// Lets the report name this bound among the fixed ones.
   void show_as_fixed(const std::string& key) { fixed_.insert(key); }
-  /// Lists the fixed settings and the rungs.
+  /// Returns the plan. The builder must not be used afterwards.
   [[nodiscard]] BoundsPlan finish(const Check& usual);
 
   const Target& target;
@@ -66,7 +67,7 @@ class PlanBuilder {
     int BoundsPreset::* member = nullptr;  // null for an axis with values of its own
     int first = 0;
   };
-  /// Whether the user has set or varied it.
+  /// Returns whether the user has set or varied this setting.
   [[nodiscard]] bool is_fixed(std::string_view key) const;
   void push(Axis axis, Column column);
   void add_column(Axis axis, const Setting& setting, Column column);
@@ -75,7 +76,7 @@ class PlanBuilder {
   void list_bounds();
 
   std::set<std::string> fixed_;
-  std::vector<Column> columns_;  // by axis
+  std::vector<Column> columns_;  // indexed by `Axis::index`
 };
 
 }  // namespace scrutineer::sweep

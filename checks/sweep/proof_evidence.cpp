@@ -11,13 +11,14 @@
 namespace scrutineer::sweep {
 namespace {
 
-constexpr int servers_min = 3;  // with fewer, no two majorities differ
+constexpr int servers_min = 3;  // a smaller cluster has only one majority
 
 bool is_large_enough(const ResultTable& table, const BoundsResult& result) {
   return table.plan.servers_of(result.bounds) >= servers_min && result.proof->has_two_elections;
 }
 
-// Why the subject of a remark, or a property, has not been put to the test in this proof.
+// Returns why this proof has not tested `subject`, which names a property or the subject of a
+// remark. Returns "" if the proof has tested it.
 std::string inconclusive_reason(const std::string& subject, const Attempt& proof) {
   for (const Remark& one : proof.outcome.remarks) {
     if (one.subject == subject && one.is_decisive && !one.is_allowed) return one.text;
@@ -28,8 +29,9 @@ std::string inconclusive_reason(const std::string& subject, const Attempt& proof
   return is_unmet ? fmt::format("no state is a witness of {}", subject) : "";
 }
 
-// By subject. A property needs one proof that has tested it. Any other doubt counts unless a proof
-// with two elections is free of it. Two servers count only while no more are proved.
+// Returns the untested subjects, each with its reason. A property needs one proof that has tested
+// it. Any other remark stays unless some proof with two elections lacks it. Proofs with two servers
+// count only if there is no larger one.
 std::map<std::string, std::string> inconclusive_reasons(const ResultTable& table) {
   std::vector<const BoundsResult*> proofs = table.validated_results();
   const auto is_small = [&](const BoundsResult* one) {
@@ -38,7 +40,7 @@ std::map<std::string, std::string> inconclusive_reasons(const ResultTable& table
   if (!std::ranges::all_of(proofs, is_small)) std::erase_if(proofs, is_small);
   const bool has_elections = std::ranges::any_of(
       proofs, [](const BoundsResult* one) { return one->proof->has_two_elections; });
-  std::map<std::string, bool> subjects;  // with whether it is a property
+  std::map<std::string, bool> subjects;  // the value says whether the subject is a property
   for (const BoundsResult* one : proofs) {
     const CheckOutcome& outcome = one->proof->attempt.outcome;
     for (const Remark& remark : outcome.remarks) subjects.emplace(remark.subject, false);

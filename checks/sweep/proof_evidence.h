@@ -1,7 +1,8 @@
-// What the proofs on a ladder are worth: which of them count, and what they leave open.
+// Decides whether the proofs in a result table are enough for the verdict *holds*.
 //
-// The evidence is enough with a proof of at least 3 servers and two elections, if each property was
-// put to the test in some proof of at least 3 servers.
+// That needs a proof with at least 3 servers and two elections. And each property must have been
+// put to the test in some proof with at least 3 servers. Leases have their own rule in
+// `programs/sweep/margins.h`.
 #pragma once
 
 #include <vector>
@@ -10,14 +11,14 @@
 
 namespace scrutineer::sweep {
 
-/// Whether the judged proofs of the climb are enough.
+/// Only validated proofs count.
 [[nodiscard]] bool has_enough_proofs(const ResultTable& table);
-/// The first few rows on which a proof may be enough.
+/// Returns the first few results whose bounds are large enough to decide the verdict.
 [[nodiscard]] std::vector<const BoundsResult*> deciding_results(const ResultTable& table);
-/// Whether the verdict is waiting for the proof of this row.
+/// Returns whether the verdict is still open, and this result's proof is large enough to decide it.
 [[nodiscard]] bool would_help_verdict(const ResultTable& table, const BoundsResult& result);
 
-/// Sets the climb's evidence, its reason and its doubts.
+/// Sets the table's `evidence`, `reason` and `inconclusive`.
 void record_evidence(ResultTable& table);
 
 }  // namespace scrutineer::sweep

@@ -13,13 +13,14 @@
 namespace scrutineer::sweep {
 namespace {
 
-// The run that repeats a search. It allows all remarks but the doubts.
+// Returns a suite run that repeats the search. It allows all remarks whose subjects are not in
+// `inconclusive`.
 SuiteRun run_of(const Attempt& proof, const std::set<std::string>& inconclusive = {}) {
   const Check& check = proof.check;
   SuiteRun run;
   run.protocol = check.protocol;
   run.name = "sweep";
-  // Baselines and the histories of CI know a run by its name.
+  // The name must stay stable, because baselines and CI histories identify a run by it.
   for (const auto& [key, value] : proof.settings) {
     run.name += printable(fmt::format("/{}={}", stored_key(check.settings.table(), key), value));
   }
@@ -42,7 +43,7 @@ SuiteRun run_of(const Attempt& proof, const std::set<std::string>& inconclusive 
 
 }  // namespace
 
-// A bound of 0 says nothing where the next line lists the faults that no proof had.
+// Most bounds of 0 are omitted, since the report's next line lists the faults that no proof had.
 std::string bounds_text(const Attempt& proof) {
   Assignments all = {{"servers", std::to_string(proof.check.settings["servers"])}};
   for (const Setting& setting : proof.check.settings.table()) {

@@ -1,4 +1,4 @@
-// The searches of a sweep as the runs of a suite: for a gate, and for the reports of CI.
+// Converts the searches of a sweep into the runs of a suite, for gates and for CI reports.
 #pragma once
 
 #include <string>
@@ -13,16 +13,18 @@ namespace scrutineer::sweep {
 [[nodiscard]] std::string bounds_text(const Attempt& proof);
 
 struct ProvedRun {
-  SuiteRun run;  // it allows what this proof alone has not put to the test, if another one has
+  SuiteRun run;  // allows a property to stay untested if another proof has tested it
   const Attempt* proof;
 };
-/// The judged proofs that no larger one includes.
+/// Returns the validated proofs that no larger proof includes.
 [[nodiscard]] std::vector<ProvedRun> proved_runs(const SweepResult& result);
-/// The same, and runs that repeat the clean hunts and the first situations of recovery.
+/// Returns `proved_runs`, plus runs that repeat the clean hunts and the start of the recovery
+/// sample.
 [[nodiscard]] std::vector<ProvedRun> gate_runs(const SweepResult& result);
-/// The lines that say which bounds a gate with these runs has.
+/// Returns the report's lines that list the bounds of a gate with these runs.
 [[nodiscard]] std::string gate_text(const std::vector<ProvedRun>& runs, const std::string& file);
-/// The proofs and the findings as runs. A sweep that has earned no verdict has one more run.
+/// Reports each proof and each finding as one run. If the sweep neither holds nor is violated, one
+/// more run gives the reason.
 [[nodiscard]] SuiteReport suite_report_of(const SweepResult& result, const Check& check);
 
 }  // namespace scrutineer::sweep

@@ -21,7 +21,8 @@ constexpr double retry_factor_min = 1.5;
 // The share of a slice that the exact search gets, if it may be smaller than the cover.
 constexpr double share_of_exact_search = 1.0 / 3;
 
-// A cover has no limit on messages, so it proves every length of the queues.
+// Returns whether the result's proof includes `bounds`. A cover has no limit on messages, so it
+// proves every length of the queues.
 bool proves(const ResultTable& table, const BoundsResult& result, const Bounds& bounds) {
   if (!result.proof) return false;
   const Axis* const queue = table.plan.axis_of("max_queue");
@@ -35,10 +36,10 @@ class Prover {
   Prover(Scheduler& scheduler, ResultTable& table, const Deadline& end, Seconds& validation_time)
       : scheduler_(scheduler), table_(table), end_(end), validation_time_(validation_time) {}
 
-  // A proof that outlasts its slice gets a longer one when all others have had theirs.
+  // A proof that runs out of time is retried with a longer slice, after all others have had a turn.
   void run() {
     for (BoundsResult& one : table_.results) {
-      // The first rung takes a moment, so even a short sweep proves something.
+      // The first bounds are cheap, so even a short sweep proves something.
       if (&one == &table_.results.front() || is_urgent(one.bounds)) (void)try_to_prove(one);
     }
     for (bool has_tried = true; has_tried; too_large_.clear()) {
@@ -52,8 +53,9 @@ class Prover {
   }
 
  private:
-  // To judge a proof may take as long as a small search, and a larger proof will make most small
-  // ones needless. So a proof waits, unless the verdict does.
+  // Returns the proofs that still need validation. Validation may take as long as a small search,
+  // and a larger proof often makes it needless. So it is deferred, unless the verdict depends on
+  // it.
   [[nodiscard]] std::vector<BoundsResult*> waiting_proofs() const {
     std::vector<BoundsResult*> all;
     for (BoundsResult& one : table_.results) {
@@ -79,16 +81,16 @@ class Prover {
     if (has_enough_proofs(table_)) scheduler_.note_enough_proofs(table_);
   }
 
-  // Returns whether the proof has come to its end.
+  // Returns whether the search has finished without a violation.
   bool prove(BoundsResult& result, Seconds time_max) {
-    // Where the exact search has had to prove a smaller rung, a larger cover will fail too.
+    // If a cover could not prove smaller bounds, it will not prove these either.
     const auto was_exact = [&](const BoundsResult& one) {
       return one.proof && one.proof->attempt.check.method == Method::check &&
              result.bounds.includes(one.bounds);
     };
     const bool may_cover =
         table_.plan.has_covers && std::ranges::none_of(table_.results, was_exact);
-    // Where the network delivers less, the exact search may have fewer states than a cover.
+    // In a network without duplicates, the exact search may have fewer states than a cover.
     const std::pair<std::string, std::string> duplicating("network", "duplicating");
     const bool tries_both = may_cover && std::ranges::count(table_.plan.fixed, duplicating) == 0;
     const Seconds for_exact = tries_both ? time_max * share_of_exact_search : Seconds();
@@ -105,7 +107,7 @@ class Prover {
     return true;
   }
 
-  // One of the first few rungs that may earn the verdict, while that is open.
+  // Returns whether the verdict is still open, and a proof of these bounds may decide it.
   [[nodiscard]] bool is_urgent(const Bounds& bounds) const {
     if (scheduler_.has_finding() || has_enough_proofs(table_)) return false;
     const std::vector<const BoundsResult*> first = deciding_results(table_);
@@ -119,7 +121,7 @@ class Prover {
     return is_larger || plan.has_failure(bounds) ? side_slice : usual_slice;
   }
 
-  // Returns whether it has searched.
+  // Returns whether a search has run.
   bool try_to_prove(BoundsResult& result) {
     const auto is_inside = [&](const Bounds& other) { return result.bounds.includes(other); };
     if (!is_open_to_search(table_, result) || has_proof(table_, result.bounds)) return false;
@@ -141,8 +143,8 @@ class Prover {
   const Deadline end_;
   Seconds& validation_time_;
   const Seconds phase_ = scheduler_.left_until(end_);
-  std::map<Bounds, Seconds> timed_out_slices_;  // with the slice that it had
-  std::vector<Bounds> too_large_;               // in this pass over the rungs
+  std::map<Bounds, Seconds> timed_out_slices_;  // the longest slice that was too short for each
+  std::vector<Bounds> too_large_;  // the bounds that this pass over the table could not prove
 };
 
 }  // namespace

@@ -1,15 +1,16 @@
-// The phase of proofs on a ladder: which rung comes next, and for how long.
+// The proof phase of a sweep: chooses which bounds to prove next, and how much time they get.
 #pragma once
 
 #include "checks/sweep/scheduler.h"
 
 namespace scrutineer::sweep {
 
-/// Whether any search that has come to its end includes the rung.
+/// Returns whether any finished search includes these bounds, validated or not.
 [[nodiscard]] bool has_proof(const ResultTable& table, const Bounds& bounds);
 
-/// `judging`: how long the last proof took to judge, in any climb. The phase keeps as much back for
-/// each proof that waits, and renews the value.
+/// Proves as many bounds as the deadline allows. `validation_time` is how long the latest
+/// validation took, in any table. The phase reserves that time for each unvalidated proof, and
+/// updates it.
 void prove_bounds(Scheduler& scheduler, ResultTable& table, const Deadline& end,
                   Seconds& validation_time);
 

@@ -13,7 +13,8 @@ namespace {
 
 constexpr double share_of_plan = 0.2;  // of the time that is left, to find out its axes
 
-// A proof needs to know whether the states have an end. A hunt learns what it lacks on its way.
+// Returns how much of a search's time may go into preparing the rules. A proof must know in advance
+// whether the states grow without limit, while a hunt learns the rules as it goes.
 double share_of_preparation(const SearchRequest& request) {
   if (request.sampling) return 0;
   return request.method == Method::hunt ? 0.25 : 1;
@@ -78,7 +79,7 @@ Check RealSearches::check_for(const SearchRequest& request) const {
     return closed.contains(std::string(name)) ||
            (!only.empty() && name != check.protocol->ending_property);
   });
-  // The properties are no longer the defaults, so nobody should miss one of them.
+  // Treat the narrowed list as the user's own choice, so that no remark asks for a missing default.
   check.properties.companions_stop |= !only.empty() || !closed.empty();
   const bool lacks_cover = request.method == Method::cover && !is_for_cover(check);
   check.method = lacks_cover ? Method::check : request.method;
@@ -114,7 +115,7 @@ Attempt RealSearches::run(const SearchRequest& request) {
   return attempt;
 }
 
-// The judging would count the seconds of the search against the time that is left now.
+// Hides the search's seconds from `judge_outcome`, which would subtract them from the time left.
 void RealSearches::validate(Attempt& attempt) {
   const double seconds = std::exchange(attempt.outcome.seconds, 0);
   limit_preparation(time_left());

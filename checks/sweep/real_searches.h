@@ -1,4 +1,4 @@
-// The searches of a sweep on the subject itself, by the wall clock.
+// Runs the searches of a sweep on the real subject.
 #pragma once
 
 #include <functional>
@@ -13,10 +13,10 @@ class Offer;
 
 class RealSearches final : public Searches {
  public:
-  /// Hears the progress of a search, with a name for it.
+  /// Receives the progress of a search. `name` lists the search's bounds.
   using Show = std::function<void(const std::string& name, Method, const Progress&)>;
 
-  /// The threads, the limit of memory and the signal of `options` serve all searches.
+  /// All searches take their threads, memory limit and stop signal from `options`.
   RealSearches(const Target& its_target, CheckOptions options, Clock::time_point end, Show show);
 
   [[nodiscard]] Clock::time_point now() const override { return Clock::now(); }
@@ -37,7 +37,7 @@ class RealSearches final : public Searches {
 
   CheckOptions options_;
   Show show_;
-  const Offer* offer_ = nullptr;               // of the last ladder
+  const Offer* offer_ = nullptr;               // the offer that made the latest plan
   std::set<std::string> kept_ = target.fixed;  // the settings that must not be raised
 };
 

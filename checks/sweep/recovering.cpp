@@ -21,12 +21,12 @@ constexpr double end_of_first_sample = 0.2;
 constexpr double end_of_second_sample = 0.9;
 constexpr double share_of_sample = 0.14;  // at most
 
-// A sweep that has proved all its rungs should end soon.
+// The first sample is limited, so that a sweep which proves all its bounds ends early.
 constexpr std::uint64_t situations_of_first_sample = 4 * usual_situations;
 constexpr std::uint64_t situations_after_finding = 200;
-constexpr std::uint64_t situations_min = 50;  // fewer say too little
+constexpr std::uint64_t situations_min = 50;  // a smaller unfinished sample counts as undecided
 
-// The sample of one climb, and what a report says of it.
+// The recovery sample of one result table, and its lines in the report.
 class Sample final : public Section {
  public:
   Sample(Assignments its_varied, std::uint64_t its_seed)
@@ -34,7 +34,7 @@ class Sample final : public Section {
 
   const Assignments varied;
   const std::uint64_t seed;
-  std::optional<Bounds> bounds;  // of the walks that the tally counts
+  std::optional<Bounds> bounds;  // the bounds of the walks that `tally` counts
   recovery::Tally tally;
   std::vector<Remark> remarks;
   std::string obstacle;
@@ -81,7 +81,7 @@ class Sample final : public Section {
   }
 };
 
-// A fault that has erased a node without a disk would only do so again.
+// The walks leave out the faults of postponed violations, or they would only find these again.
 Bounds bounds_of_walks(const ResultTable& table) {
   Bounds bounds = table.plan.recovery->bounds;
   for (const Postponed& one : table.postponed)
@@ -113,7 +113,7 @@ class Recovering final : public Strategy {
   }
 
  private:
-  // A sweep that begins again has new climbs.
+  // Makes a new sample for a new table, which also happens when the sweep restarts.
   Sample& sample_of(ResultTable& table) {
     std::shared_ptr<Sample>& sample = samples_[table.plan.varied];
     if (std::ranges::count(table.sections, sample) > 0) return *sample;
@@ -138,7 +138,7 @@ class Recovering final : public Strategy {
     }
   }
 
-  // The walks have wider bounds than most rungs, so a refusal ends only the sample.
+  // The walks have wider bounds than most searches, so a failing rule ends only the sample.
   static void search(Scheduler& scheduler, ResultTable& table, BoundsResult& result, Sample& sample,
                      const Sampling& sampling, Seconds time_max) try {
     std::optional<Attempt> attempt = scheduler.search(

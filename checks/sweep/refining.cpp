@@ -66,7 +66,7 @@ class Refiner {
   }
 
   Finding run() {
-    // A sample has shrunk its own trace, and other bounds would give it other walks.
+    // A recovery sample has already shrunk its trace, and other bounds would change its walks.
     const std::shared_ptr<const LivenessResult> sample = violation_in(best_).liveness;
     const bool is_shortest = sample == nullptr && seeks_shortest();
     const Uses uses = uses_of(best_);
@@ -88,7 +88,7 @@ class Refiner {
   }
 
  private:
-  // Returns whether it has found one.
+  // Returns whether `best_` is now proved to be a shortest run.
   bool seeks_shortest() try {
     lower_bounds();
     drop_servers();
@@ -131,7 +131,7 @@ class Refiner {
 
   enum class Result : std::uint8_t { found, absent, open };
 
-  // If a search on this rung finds the violation, that is the finding from now on.
+  // Searches these bounds for the same violation. If it is found, it replaces `best_`.
   Result seek(const Bounds& bounds, Method method, Seconds time_max) try {
     if (searches_.time_left() == Seconds()) return Result::open;
     Attempt other = searches_.run(
@@ -150,7 +150,7 @@ class Refiner {
     return bounds_.with(axis, bounds_.position_on(axis) - 1);
   }
 
-  // As far as the same steps stay possible.
+  // Lowers each bound as long as the original steps still replay.
   void lower_bounds() {
     for (const Axis& axis : plan_.other_axes()) {
       while (bounds_.raises(axis) && searches_.time_left() > Seconds() && replays_with_less(axis)) {
@@ -203,7 +203,8 @@ class Refiner {
       needed_.insert(&fault);
   }
 
-  // A cover is the same for all networks, so it cannot tell them apart.
+  // Returns whether the violation is proved impossible in this network. A cover is the same for all
+  // networks, so this needs a hunt or an exact search.
   bool is_absent_in(std::string network) {
     std::swap(network, network_);
     Result result = seek(bounds_, Method::hunt, time_per_search_ / 2);
@@ -214,18 +215,18 @@ class Refiner {
 
   Attempt best_;
   const std::string name_;
-  const std::vector<std::string> steps_;  // as it was found
+  const std::vector<std::string> steps_;  // the steps of the original violation
   const BoundsPlan& plan_;
   Bounds bounds_;
   Searches& searches_;
   const Seconds time_per_search_;
-  Assignments changes_;  // with which it was found, beside its rung
-  // Without each of these, a search has come to its end.
+  Assignments changes_;  // the settings of the original search that differed from its bounds
+  // A finished search has shown that the violation is impossible without each of these.
   std::set<const Fault*> needed_;
   bool is_duplicate_needed_ = false;
   bool is_reordering_needed_ = false;
   bool are_servers_needed_ = false;
-  std::string network_;  // empty: the target's own
+  std::string network_;  // overrides the target's network, unless it is empty
 };
 
 }  // namespace

@@ -1,4 +1,4 @@
-// Makes a violation that a sweep has found as plain as the time allows.
+// Simplifies a violation that a sweep has found: lower bounds, fewer faults, and a shorter run.
 #pragma once
 
 #include "checks/sweep/searches.h"
@@ -6,17 +6,17 @@
 
 namespace scrutineer::sweep {
 
-/// Returns the fault that takes down a node without a disk in the run of this violation; usually
-/// null.
+/// Returns the fault that takes down a node without a disk in this violation's run, so that the
+/// node loses its state. Returns null if there is none.
 [[nodiscard]] const Fault* state_erasing_fault(const Attempt& violation);
 
-/// A search within wide bounds often finds a run that needs far less. These say how much.
+/// Returns the lowest bounds on faults that allow this run. They are often far below the search's.
 [[nodiscard]] LeastBounds least_bounds_of(const Check& check, const served::Settings& settings,
                                           const Path<served::Model>& path);
 [[nodiscard]] LeastBounds least_bounds_of(const Attempt& violation);
 
-/// Lowers the bounds from the rung of the violation, looks for a run that needs less, and then for
-/// a shortest one. Each search takes at most `patience`, and the last a few times as much.
+/// Lowers the violation's bounds, looks for a run with fewer faults, and then for a shortest one.
+/// Each search takes at most `time_per_search`, except that the last one gets a few times as much.
 [[nodiscard]] Finding refined(Attempt violation, const BoundsPlan& plan, Bounds bounds,
                               Searches& searches, Seconds time_per_search);
 

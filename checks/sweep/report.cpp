@@ -33,7 +33,8 @@ std::string_view label_of(Status status) {
   return status == Status::hunted ? "partly searched" : name_of(status);
 }
 
-// A larger rung says more of what was done, and a smaller one of what was left or has failed.
+// The report shows only the largest bounds that were proved or hunted, and only the smallest bounds
+// that were violated or not tried.
 bool is_worth_showing(const ResultTable& table, const BoundsResult& result) {
   if (result.status == Status::refused) return false;
   const bool is_done = result.status == Status::proved || result.status == Status::hunted;
@@ -43,7 +44,7 @@ bool is_worth_showing(const ResultTable& table, const BoundsResult& result) {
   });
 }
 
-// "max_write_failures" may shrink to "writes".
+// For example, the short heading of "max_write_failures" is "writes".
 std::string heading_of(const BoundsPlan& plan, const Axis& axis, bool is_short) {
   std::string heading = axis.keys.size() > 1 ? "max_inputs" : printable(axis.key());
   if (!is_short || &axis == &plan.servers()) return heading;
@@ -89,14 +90,14 @@ std::string results_text(const ResultTable& table, bool has_short_headings) {
   return text;
 }
 
-// A report breaks longer lines, and a broken table is hard to read.
+// Falls back to short headings if the table is too wide, since wrapped lines are hard to read.
 std::string results_text(const ResultTable& table) {
   constexpr std::size_t columns_max = 100;
   const std::string text = results_text(table, table.plan.has_short_headings);
   return text.find('\n') <= columns_max ? text : results_text(table, true);
 }
 
-// Returns the warnings, and what no proof has seen: one proof that has seen the thing is enough.
+// Returns the warnings, and each "never seen" remark that all of the proofs have.
 std::vector<std::string> urgent_remarks_in(const std::vector<const BoundsResult*>& proofs) {
   std::vector<std::string> texts;
   if (proofs.empty()) return texts;
@@ -112,7 +113,7 @@ std::vector<std::string> urgent_remarks_in(const std::vector<const BoundsResult*
   return texts;
 }
 
-// What the sweep has changed, or had to leave out.
+// Returns notes on the settings that the sweep has changed, and the bounds that it could not check.
 std::vector<std::string> notes_on_plan(const ResultTable& table) {
   std::vector<std::string> notes = table.plan.notes;
   std::set<std::string> refused;
@@ -123,10 +124,11 @@ std::vector<std::string> notes_on_plan(const ResultTable& table) {
   return notes;
 }
 
-// What the user should know beside the bounds that the table has.
+// Returns all notes that the full report prints below the table.
 std::vector<std::string> notes_of(const ResultTable& table) {
   std::vector<std::string> notes = notes_on_plan(table);
-  // Each proof has the same caveats, with counts and examples of its own at their ends.
+  // The proofs repeat each caveat with other counts at its end, so only the beginnings are
+  // compared.
   constexpr std::size_t beginning = 40;
   std::set<std::string> noted;
   for (const BoundsResult* one : table.validated_results()) {
@@ -139,7 +141,8 @@ std::vector<std::string> notes_of(const ResultTable& table) {
   return notes;
 }
 
-// "servers 4, max_term 2; 3 more": the cheapest rung with this status. Empty if there is none.
+// Describes the cheapest bounds with this status, as in "servers 4, max_term 2; 3 more". Returns ""
+// if there are none.
 std::string smallest_text(const ResultTable& table, Status status) {
   std::vector<const BoundsResult*> shown;
   for (const BoundsResult& one : table.results) {
@@ -190,7 +193,7 @@ std::string violation_summary(const Finding& finding) {
   return fmt::format("{} in {}", one.name, steps_text(one.length(), one.liveness ? 1 : 0));
 }
 
-// The lines below the verdict.
+// Returns the lines below the verdict.
 std::string verdict_details(const SweepResult& result) {
   std::string text;
   for (const Finding& one : result.findings) {
@@ -241,7 +244,8 @@ std::vector<std::string> command_for(const Finding& finding, const Invocation& i
                                     check.method == Method::hunt && !sample ? "hunt" : "check"};
   words.insert(words.end(), invocation.target.begin(), invocation.target.end());
   for (const auto& [key, value] : finding.attempt.settings) {
-    // A margin lies beyond the user's own bound.
+    // A margin's finding may exceed a bound that the user has set, so its value replaces the
+    // user's.
     const auto typed = std::ranges::adjacent_find(words, [&key = key](auto& flag, auto& word) {
       return flag == "--set" && word.starts_with(key + "=");
     });

@@ -1,4 +1,4 @@
-// The result of a sweep for people and for programs.
+// Formats the result of a sweep as text and as JSON.
 #pragma once
 
 #include <string>
@@ -9,35 +9,36 @@
 
 namespace scrutineer::sweep {
 
-/// What only the command line knows of a sweep.
+/// The facts from the command line that a report needs.
 struct Invocation {
-  std::string program;              // the name of this one
+  std::string program;              // the name under which Scrutineer was started
   std::vector<std::string> target;  // the words that name the target and its settings
-  Assignments not_varied;           // the settings that the rules have declared
+  Assignments not_varied;           // the rules' own settings that the sweep has kept at one value
   std::vector<std::string> assumptions;
-  SettingTable settings;  // of the target
+  SettingTable settings;  // all settings that the target accepts
 
   [[nodiscard]] nlohmann::ordered_json json_of(const Assignments& values) const;
 };
 
-/// The words of the command that finds it again.
+/// Returns the words of a command that reproduces the finding.
 [[nodiscard]] std::vector<std::string> command_for(const Finding& finding,
                                                    const Invocation& invocation);
 /// Returns that command as one line for a shell.
 [[nodiscard]] std::string command_line_for(const Finding& finding, const Invocation& invocation);
-/// The line that says what the finding needs.
+/// Returns the line that lists what the finding needs, such as a crash.
 [[nodiscard]] std::string needs_text(const Finding& finding);
-/// The table of rungs, and what the sweep has left out.
+/// Returns the full report: the table of bounds, the notes, and what the sweep has left out.
 [[nodiscard]] std::string table_text(const SweepResult& result, const Invocation& invocation);
-/// What the user needs of that table on one screen. Beside a finding, only the margins are left.
+/// Returns a summary that fits on one screen. After a finding, it has only the margins.
 [[nodiscard]] std::string summary_text(const SweepResult& result, const Invocation& invocation);
 [[nodiscard]] std::vector<std::string> margin_texts(const SweepResult& result);
-/// The verdict. Unless a property is violated, the largest proved bounds follow, and the faults
-/// that no proof had.
+/// Returns the verdict. Unless a property is violated, the text also lists the largest proved
+/// bounds, and the faults that no proof had.
 [[nodiscard]] std::string verdict_text(const SweepResult& result);
-/// The code that has run in any search up to the last proof; null if the target does not tell.
+/// Returns the code that has run in any search up to the last proof; null if the target reports
+/// none.
 [[nodiscard]] SharedCoverage coverage_of(const SweepResult& result);
-/// `docs/json.md` has the members.
+/// `docs/json.md` describes the members.
 [[nodiscard]] std::string json_text(const SweepResult& result, const Invocation& invocation);
 
 }  // namespace scrutineer::sweep

@@ -11,7 +11,7 @@
 namespace scrutineer::sweep {
 namespace {
 
-// The judging takes the witnesses out of an outcome, so this comes before it.
+// This must run before validation, which removes the witnesses from the outcome.
 bool shows_two_elections(const Attempt& proof) {
   const auto& all = proof.outcome.properties;
   const auto witness = std::ranges::find(all, premise_of_sweep, &CheckedProperty::name);

@@ -27,9 +27,9 @@ constexpr double shares_of_short_hunt = 4;
 constexpr std::uint64_t growth_of_round = 4;
 // A hunt that has kept fewer states has spent its time on starting the nodes.
 constexpr std::uint64_t states_min = 10;
-constexpr double slow_rate = 2000;  // states a second
+constexpr double slow_rate = 2000;  // in states per second
 
-// A larger cluster would get no further.
+// Returns whether a hunt has hardly got past the start in an enlarged cluster of at most this size.
 bool is_too_slow(const ResultTable& table, const BoundsResult& result) {
   const BoundsPlan& plan = table.plan;
   const int usual = plan.servers_of(table.results.front().bounds);
@@ -54,7 +54,7 @@ void hunt_each(Scheduler& scheduler, ResultTable& table, const std::vector<Bound
   }
 }
 
-// The rows up to the last likely one.
+// Returns the table's results up to and including the last likely bounds.
 std::vector<BoundsResult*> first_results(ResultTable& table) {
   std::vector<BoundsResult*> results;
   std::size_t likely = 0;
@@ -89,8 +89,8 @@ void hunt_briefly(Scheduler& scheduler, ResultTable& table, const Deadline& end)
   }
 }
 
-// Where the rules are costly, a hunt quickly passes what an earlier one has asked. So these hunts
-// go in rounds of ever more states, and a rung drops out when its round meets nothing new.
+// A node program's transitions are cached, so a hunt quickly repeats the work of an earlier one.
+// Each round therefore raises the state limit. Bounds drop out once their hunt makes no new calls.
 void hunt_in_rounds(Scheduler& scheduler, ResultTable& table, std::vector<BoundsResult*> results,
                     const Deadline& end) {
   for (std::uint64_t states = states_of_short_hunt; scheduler.left_until(end) > Seconds();) {
@@ -109,8 +109,8 @@ std::vector<BoundsResult*> likely_results(ResultTable& table) {
   return results;
 }
 
-// In slow code, heartbeats and writes bring so many local states that a hunt never gets to a second
-// election. Without them it often takes a second.
+// Hunts without the inputs of leaders. In slow code, heartbeats and writes make so many local
+// states that a hunt never reaches a second election. Without them, that often takes a second.
 void hunt_elections(Scheduler& scheduler, ResultTable& table, const Deadline& end) {
   const auto is_slow = [](const BoundsResult& one) {
     return one.has_new_calls && static_cast<double>(one.states) < slow_rate * one.seconds;
@@ -133,7 +133,7 @@ void hunt_likely(Scheduler& scheduler, ResultTable& table, const Deadline& end) 
   hunt_in_rounds(scheduler, table, likely_results(table), own_end);
 }
 
-// Where a crash is the only fault, the table of rungs has it with each size of cluster.
+// Does nothing if a crash is the only fault, since the presets pair it with each size of cluster.
 void hunt_pairs(Scheduler& scheduler, ResultTable& table, const Deadline& end) {
   const BoundsPlan& plan = table.plan;
   std::vector<const Axis*> axes;
@@ -162,7 +162,7 @@ void hunt_pairs(Scheduler& scheduler, ResultTable& table, const Deadline& end) {
   pairs->run(scheduler, plan, base, axes, end, hunt);
 }
 
-// The smallest rungs that have no proof.
+// Hunts in the smallest bounds that have no proof.
 void hunt_longer(Scheduler& scheduler, ResultTable& table, const Deadline& end) {
   std::vector<BoundsResult*> open;
   for (BoundsResult& one : table.results) {

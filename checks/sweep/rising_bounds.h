@@ -1,6 +1,6 @@
-// The strategy that climbs the ladder: short hunts on all rungs, deeper hunts on the likely ones,
-// then proofs (`proving.h`), then long hunts. The proofs get most of the time, since a cover that
-// does not finish still finds deep bugs sooner than a hunt.
+// The default strategy, which tries ever larger bounds. It runs short hunts in all bounds, deeper
+// hunts in the likely ones, then proofs (`proving.h`), and then long hunts. The proofs get most of
+// the time, since even an unfinished cover finds deep bugs sooner than a hunt.
 #pragma once
 
 #include <memory>

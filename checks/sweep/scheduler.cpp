@@ -12,12 +12,13 @@ namespace scrutineer::sweep {
 namespace {
 
 constexpr double share_of_postponed = 0.15;  // kept back to refine a finding that is waiting
-constexpr int restarts_max = 6;  // a clock that the code never resets asks for more each time
+// Restarts are limited, because code that never resets a clock asks for a higher setting each time.
+constexpr int restarts_max = 6;
 // After a finding. Small searches end long before that.
 constexpr double share_of_further_look = 0.1;
 constexpr Seconds further_look_max{12};
 
-// The remarks that no larger search could take away; empty if there are none.
+// Returns the remarks that no larger search could resolve; empty if there are none.
 std::string final_remarks_text(const CheckOutcome& outcome) {
   std::vector<std::string> texts;
   for (const Remark& one : outcome.remarks) {
@@ -60,7 +61,7 @@ SweepResult Scheduler::run(const std::vector<Assignments>& variations,
   return std::move(result_);
 }
 
-// A finding from before a restart stays true, so only the climbs are dropped.
+// A finding from before a restart stays true, so only the tables are dropped.
 void Scheduler::run_phases(const std::vector<Assignments>& variations,
                            const std::vector<Phase>& phases) {
   state_ = State::running;
@@ -73,7 +74,7 @@ void Scheduler::run_phases(const std::vector<Assignments>& variations,
   for (const Phase& phase : phases) {
     const double kept = std::ranges::any_of(result_.tables, is_waiting) ? share_of_postponed : 0;
     const Clock::time_point end = Deadline(begin_).later_by(whole_ * (phase.end - kept)).end();
-    // Each climb gets an even share of what is left of the phase.
+    // Each table gets an even share of the phase's remaining time.
     auto waiting = std::ssize(result_.tables);
     for (ResultTable& table : result_.tables) {
       if (state_ != State::running) return;
@@ -85,7 +86,8 @@ void Scheduler::run_phases(const std::vector<Assignments>& variations,
   }
 }
 
-// The rules have shown that a member matters which a ladder has left out. Returns whether any has.
+// A refusal may mean that a member which the plan has hidden does matter. So this restarts the
+// sweep with those members visible. Returns false if no member was hidden.
 bool Scheduler::takes_guesses_back() {
   const std::size_t known = raised_.size();
   for (const auto& [key, value] : guessed_) {
@@ -95,7 +97,7 @@ bool Scheduler::takes_guesses_back() {
   return raised_.size() > known;
 }
 
-// The finding stands, whatever goes wrong here.
+// Errors here only end the search for further violations, so that the finding is still reported.
 void Scheduler::look_further(const Strategies& strategies) try {
   const Deadline end =
       within_share(Deadline(searches.now()).later_by(further_look_max), share_of_further_look);
@@ -113,7 +115,7 @@ void Scheduler::look_further(const Strategies& strategies) try {
   stop();
 }
 
-// A slip in a view makes every proof worthless, and a search of one state shows it.
+// A mistake in the view invalidates every proof, so a search of one state looks for it first.
 void Scheduler::add_table(const Assignments& varied) {
   ResultTable table(searches.plan(varied, raised_));
   guessed_.insert(guessed_.end(), table.plan.guessed.begin(), table.plan.guessed.end());
@@ -127,7 +129,7 @@ void Scheduler::add_table(const Assignments& varied) {
       if (trial->violated() == nullptr) table.view_error = final_remarks_text(trial->outcome);
     }
   } catch (const Unfit&) {
-    // The rung's own search says so.
+    // The regular search of these bounds will report the error.
   }
   result_.tables.push_back(std::move(table));
 }
@@ -193,10 +195,11 @@ void Scheduler::add_finding(Finding finding) {
 
 void Scheduler::close(const std::string& property) { searches.closed.insert(property); }
 
-// ---- the end
+// ---- the verdict
 
 void Scheduler::conclude(std::size_t planned) {
-  std::vector<SweepEvidence> evidence(planned);  // a climb that was never begun has none
+  // A variation without a table keeps the default, which is no evidence.
+  std::vector<SweepEvidence> evidence(planned);
   for (std::size_t k = 0; k < result_.tables.size(); ++k) {
     ResultTable& table = result_.tables[k];
     if (!table.view_error.empty()) {

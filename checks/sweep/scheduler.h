@@ -1,11 +1,11 @@
-// A sweep: searches within many bounds, for a user who does not know where a bug is. Begin here.
+// A sweep searches within many bounds, for a user who does not know where a bug is. Begin here.
 //
-// The subject offers bounds and strategies (`offer.h`). The scheduler shares the time among their
-// phases (`strategy.h`), and notes each search in one table (`results.h`). The verdict follows from
-// the evidence in that table (`checks/subject/evidence.h`).
+// The subject offers bounds and strategies (`offer.h`). The scheduler divides the time among their
+// phases (`strategy.h`, `time_budget.h`), and records each search in a table (`results.h`). The
+// verdict follows from the evidence in that table (`checks/subject/evidence.h`).
 //
-// The clock decides how far a sweep comes. Each result that it shows is one of a search that
-// anybody can repeat, with the same answer for any number of threads.
+// The clock decides how far a sweep gets. But each result comes from a single search, which anybody
+// can repeat with the same answer for any number of threads.
 #pragma once
 
 #include <cstdint>
@@ -20,59 +20,64 @@
 namespace scrutineer::sweep {
 
 struct SweepOptions {
-  bool continues = false;  // after a finding, for the other properties
-  std::function<void(const Attempt&)> on_violation = [](const Attempt&) {};  // at once
+  bool continues = false;  // after a finding, the sweep goes on with the other properties
+  /// Called as soon as a violation is found.
+  std::function<void(const Attempt&)> on_violation = [](const Attempt&) {};
   std::function<void()> on_postponed = [] {};
-  std::function<void(const Finding&)> on_finding = [](const Finding&) {};  // when it is refined
-  std::function<void()> on_enough_proofs = [] {};  // if the sweep ended now, it would hold
+  /// Called when a violation has been refined.
+  std::function<void(const Finding&)> on_finding = [](const Finding&) {};
+  /// Called as soon as the sweep would hold if it ended now.
+  std::function<void()> on_enough_proofs = [] {};
 };
 
-/// For one sweep, in one thread. Both arguments must outlive it.
+/// Runs one sweep, in one thread. Both arguments must outlive the scheduler.
 class Scheduler {
  public:
   Scheduler(Searches& its_searches, const SweepOptions& its_options)
       : searches(its_searches), options(its_options) {}
 
-  /// Throws kit::RuleFault and kit::Refusal, and WorkStopped before the first ladder is made.
+  /// Throws kit::RuleFault and kit::Refusal. Throws WorkStopped if the time ends before any plan
+  /// exists.
   [[nodiscard]] SweepResult run(const std::vector<Assignments>& variations,
                                 const Strategies& strategies);
 
   // ---- for strategies
 
-  /// This share of the whole time.
+  /// Returns this share of the sweep's whole time.
   [[nodiscard]] Seconds share_of_whole(double share) const { return whole_ * share; }
-  /// The deadline, or this share of the whole time from now, whichever comes first.
+  /// Returns `end`, or this share of the whole time from now, whichever comes first.
   [[nodiscard]] Deadline within_share(const Deadline& end, double share) const {
     return Deadline(searches.now()).later_by(share_of_whole(share)).not_after(end.end());
   }
-  /// Nothing is left after `stop`, or when the sweep has to begin again.
+  /// Returns zero after `stop`, and when the sweep has to restart.
   [[nodiscard]] Seconds left_until(const Deadline& end) const;
   [[nodiscard]] Seconds time_left() const { return left_until({}); }
-  /// False when the sweep has to begin again, since the subject has asked for other settings. What
-  /// a strategy finds out then is void.
+  /// Returns false when the sweep has to restart because the subject needs other settings. A
+  /// strategy must then discard what it finds.
   [[nodiscard]] bool keeps_results() const { return state_ != State::restarting; }
 
-  /// Searches the row's rung, and notes the cost. Returns nothing after `stop`, or if the result is
-  /// void. The caller decides what a violation or a kit::RuleFault means for the row.
+  /// Searches within the result's bounds, and records the cost. Returns nothing after `stop`, or if
+  /// the sweep has to restart. The caller handles a violation or a kit::RuleFault.
   [[nodiscard]] std::optional<Attempt> search(const ResultTable& table, BoundsResult& result,
                                               Method method, Seconds time_max,
                                               std::optional<std::uint64_t> states_max = {}) {
     return search(table, result, {{}, method, time_max, states_max});
   }
-  /// The same. The settings of the request take the place of the rung's.
+  /// In this overload, the request's settings override the bounds.
   [[nodiscard]] std::optional<Attempt> search(const ResultTable& table, BoundsResult& result,
                                               SearchRequest request);
-  /// Judges the row's proof, unless it is judged. Returns false, and drops the proof, if the time
-  /// is not enough.
+  /// Validates the result's proof, at most once. If the time runs out, drops the proof and returns
+  /// false.
   bool validate(BoundsResult& result);
 
-  /// Says that the proofs of this climb are enough for *holds*.
+  /// Records that this table's proofs are enough for *holds*.
   void note_enough_proofs(const ResultTable& table);
   void add_finding(Finding finding);
-  /// Whether the phases are over, and the strategies look for other properties that fall.
+  /// Returns whether a finding has ended the phases, and `Strategy::look_further` is running.
   [[nodiscard]] bool looks_further() const { return looks_further_; }
   [[nodiscard]] bool has_finding() const { return !result_.findings.empty(); }
-  /// No later search asks this property, and the settings stay as they are.
+  /// Removes the property from all later searches. From now on, the subject cannot raise its
+  /// settings.
   void close(const std::string& property);
   /// Ends all phases.
   void stop() { state_ = State::stopped; }
@@ -94,7 +99,7 @@ class Scheduler {
   const Clock::time_point begin_ = searches.now();
   const Seconds whole_ = searches.deadline.end() - begin_;
   State state_ = State::running;
-  ResultTable* last_table_ = nullptr;  // on which a phase has worked
+  ResultTable* last_table_ = nullptr;  // the table of the latest phase
   std::set<const ResultTable*> proved_tables_;
   bool looks_further_ = false;
   Assignments raised_, guessed_;

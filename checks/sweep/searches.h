@@ -1,5 +1,5 @@
-// All that a scheduler asks of the world: the time, and single searches. `real_searches.h` runs
-// them; a test supplies a clock and results of its own.
+// The scheduler's interface to the clock and to single searches. `real_searches.h` implements it,
+// and tests supply a fake.
 #pragma once
 
 #include <cstdint>
@@ -15,20 +15,21 @@ namespace scrutineer::sweep {
 using Clock = Deadline::Clock;
 using Seconds = Deadline::Seconds;
 
-/// Makes a hunt take the walks of recovery.
+/// Turns a hunt into a sample of recovery.
 struct Sampling {
   std::uint64_t seed;
   std::uint64_t situations;
-  recovery::Tally* tally;  // from which it goes on
+  recovery::Tally* tally;  // the sample continues from this tally, and updates it
   bool tests_invariants;
 };
 
 struct SearchRequest {
   Assignments settings;
-  Method method;  // a cover becomes a check where it cannot decide, or would gain nothing
+  Method method;  // an exact search replaces a cover that cannot decide or would gain nothing
   Seconds time_max;
   std::optional<std::uint64_t> states_max = {};
-  /// The one property to ask, beside the ending one (`Catalogue`); empty for all that are open.
+  /// If set, only this property and `Catalogue::ending_property` are checked. Otherwise all
+  /// properties without a finding are.
   std::string only = {};
   bool may_ask = false;  // see Attempt::asked
   std::optional<Sampling> sampling = {};
@@ -38,7 +39,7 @@ struct SearchRequest {
 /// WorkStopped.
 class Searches {
  public:
-  /// The target must outlive it.
+  /// The target must outlive this object.
   Searches(const Target& its_target, Deadline its_deadline)
       : target(its_target), deadline(its_deadline) {}
   Searches(const Searches&) = delete;
@@ -46,26 +47,25 @@ class Searches {
   virtual ~Searches() = default;
 
   [[nodiscard]] virtual Clock::time_point now() const = 0;
-  /// Nothing is left after a signal.
+  /// Returns zero after a signal.
   [[nodiscard]] Seconds time_left() const { return deadline.left(now()); }
 
   [[nodiscard]] virtual BoundsPlan plan(const Assignments& varied, const Assignments& raised) = 0;
   [[nodiscard]] virtual Attempt run(const SearchRequest& request) = 0;
-  /// Adds the remarks and the verdict, as `judge_outcome` does.
+  /// Runs spot checks and vacuity checks, and adds their remarks and the verdict (`judge_outcome`).
   virtual void validate(Attempt& attempt) = 0;
 
-  /// The fault that takes down a node without a disk in the run of this violation; usually null.
+  /// `refining.h` describes the next three functions.
   [[nodiscard]] virtual const Fault* state_erasing_fault(const Attempt& violation) const = 0;
-  /// For both, see `refining.h`.
   [[nodiscard]] virtual LeastBounds least_bounds_of(const Attempt& violation) const = 0;
   [[nodiscard]] virtual Finding refined(Attempt violation, const BoundsPlan& plan,
                                         const Bounds& bounds, Seconds time_per_search) = 0;
-  /// Takes its traces again, if later searches may have numbered the states otherwise.
+  /// Replays the attempt's traces, if later searches may have renumbered the states.
   virtual void renew_traces(Attempt& attempt) const = 0;
 
   const Target& target;
   const Deadline deadline;
-  std::set<std::string> closed;  // the properties that have a finding; no search asks them
+  std::set<std::string> closed;  // the properties that have a finding; later searches skip them
 };
 
 }  // namespace scrutineer::sweep

@@ -1,5 +1,5 @@
-// One way to spend the time of a sweep, such as the climb of the ladder. A strategy chooses rungs
-// and searches; the scheduler (`scheduler.h`) keeps the clock and the table.
+// A strategy is one way to spend the time of a sweep, such as `rising_bounds.h`. It chooses bounds
+// and searches, while the scheduler (`scheduler.h`) keeps the clock and the results.
 //
 // To add one, derive from Strategy, and list it in the `strategies()` of an offer (`offer.h`).
 #pragma once
@@ -17,23 +17,23 @@ struct ResultTable;
 
 /// The phases of all strategies run in the order of their ends.
 struct Phase {
-  /// It ends at this share of the whole time, and leaves what it does not need to the next phase.
+  /// The phase ends at this share of the whole time. The next phase gets any time that it leaves.
   double end;
-  /// Works on one climb until the deadline, which `Scheduler::left_until` reads.
+  /// Works on one table. It must return when `Scheduler::left_until` the deadline is zero.
   std::function<void(Scheduler&, ResultTable&, const Deadline&)> run;
 };
 
-/// Each sweep makes its own strategies.
+/// A strategy may keep state, since each sweep makes its own strategies.
 class Strategy {
  public:
   virtual ~Strategy() = default;
 
   [[nodiscard]] virtual std::vector<Phase> phases() = 0;
-  /// A finding has ended the phases. This has a moment to see which other properties fall.
+  /// Looks briefly for other violated properties, after a finding has ended the phases.
   virtual void look_further(Scheduler& /*scheduler*/, ResultTable& /*table*/,
                             const Deadline& /*end*/) {}
-  /// Follows the last phase, however the sweep has ended. By then a strategy that proves anything
-  /// has to have set the climb's `evidence`, `reason` and `doubts`.
+  /// Runs after the last phase, however the sweep has ended. When it returns, a strategy that
+  /// proves anything must have set the table's `evidence`, `reason` and `inconclusive`.
   virtual void finish(Scheduler& /*scheduler*/, ResultTable& /*table*/) {}
 };
 

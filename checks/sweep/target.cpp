@@ -10,7 +10,7 @@
 namespace scrutineer::sweep {
 namespace {
 
-// A number has too many values, so it gets its neighbours.
+// Returns all values of the setting, `usual` first. A wide integer range gives only its neighbours.
 std::vector<int> values_to_try(const Setting& setting, int usual) {
   constexpr int few = 4;
   std::vector<int> values = {usual};

@@ -1,4 +1,4 @@
-// What a sweep checks, and under which settings of the user's.
+// The target of a sweep, and the lists of settings with which the sweep configures it.
 #pragma once
 
 #include <functional>
@@ -18,23 +18,23 @@ using Assignments = std::vector<std::pair<std::string, std::string>>;
 /// Returns "servers 3, max_term 2".
 [[nodiscard]] std::string text_of(const Assignments& settings);
 [[nodiscard]] bool has_key(const Assignments& settings, std::string_view key);
-/// Each change comes last, and takes the place of an earlier value of its key.
+/// Appends the changes, and removes earlier values of the same keys.
 [[nodiscard]] Assignments with_changes(Assignments settings, const Assignments& changes);
 
-/// The target does not take these settings, or does not start under them.
+/// Thrown if the target rejects some settings, or does not start under them.
 class Unfit : public kit::RuleFault {
  public:
   using kit::RuleFault::RuleFault;
 };
 
-/// What the user has named.
+/// The model or the code that the user has asked to check.
 struct Target {
-  /// Returns its check with these further settings. Throws Unfit.
+  /// Returns the target's check with these further settings. Throws Unfit.
   std::function<Check(const Assignments&)> check_with;
   std::set<std::string> fixed;  // the keys that the user has set
 };
 
-/// All combinations of values of these settings, the values of `settings` first. Throws
+/// Returns all combinations of values for `keys`, beginning with the values in `settings`. Throws
 /// SettingError.
 [[nodiscard]] std::vector<Assignments> variations(const Settings& settings,
                                                   const std::vector<std::string>& keys);

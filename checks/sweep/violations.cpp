@@ -21,7 +21,7 @@ bool panics_at_start(const Attempt& attempt) {
   return one != nullptr && is_panic(attempt, *one) && one->length() == 0;
 }
 
-// Code may be written for one size of cluster.
+// Refuses all bounds with this many servers, since code may be written for one size of cluster.
 void refuse_servers(ResultTable& table, int servers, const std::string& why) {
   for (BoundsResult& one : table.results) {
     if (table.plan.servers_of(one.bounds) != servers || one.status == Status::violated) continue;
@@ -29,7 +29,7 @@ void refuse_servers(ResultTable& table, int servers, const std::string& why) {
   }
 }
 
-// Returns nothing if the rules are unfit for the row.
+// Returns nothing if the rules cannot run within the result's bounds, and marks them as refused.
 std::optional<Attempt> search_if_fit(Scheduler& scheduler, ResultTable& table, BoundsResult& result,
                                      const SearchRequest& request) {
   const int servers = table.plan.servers_of(result.bounds);
@@ -51,7 +51,8 @@ std::optional<Attempt> search_if_fit(Scheduler& scheduler, ResultTable& table, B
   return std::nullopt;
 }
 
-// Any restart lowers the term of a node without a disk. Two leaders show what that does.
+// Any restart lowers the term of a node without a disk, which violates a minor property. This looks
+// for a violation that shows the real harm, such as two leaders.
 Attempt with_worst_violation(Scheduler& scheduler, Attempt found) try {
   Searches& searches = scheduler.searches;
   if (found.violated()->stops_search || searches.state_erasing_fault(found) == nullptr)

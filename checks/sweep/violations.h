@@ -1,5 +1,4 @@
-// A search on a rung of the ladder, and what follows if it finds a violation, or if the rules are
-// unfit for the rung.
+// Searches one set of bounds, and handles a violation, or rules that cannot run within the bounds.
 #pragma once
 
 #include <cstdint>
@@ -9,9 +8,9 @@
 
 namespace scrutineer::sweep {
 
-/// Returns a search without a violation. A violation becomes a finding; if the sweep continues, the
-/// search runs again without that property. Returns nothing if the row is refused, the violation is
-/// postponed, or the sweep ends.
+/// Returns the search if it has no violation. A violation becomes a finding; if the sweep
+/// continues, the search runs again without that property. Returns nothing if the bounds are
+/// refused, the violation is postponed, or the sweep ends.
 [[nodiscard]] std::optional<Attempt> search_bounds(Scheduler& scheduler, ResultTable& table,
                                                    BoundsResult& result, Method method,
                                                    Seconds time_max,
@@ -22,10 +21,10 @@ namespace scrutineer::sweep {
 bool take_violation(Scheduler& scheduler, ResultTable& table, const Bounds& bounds,
                     Attempt attempt);
 
-/// False if the rules are unfit for the row, or if it has the fault of a postponed violation.
+/// Returns false if the bounds were refused, or if they allow the fault of a postponed violation.
 [[nodiscard]] bool is_open_to_search(const ResultTable& table, const BoundsResult& result);
 
-/// Makes findings of the postponed violations, unless the sweep has ended with a plainer one.
+/// Makes findings of the postponed violations, unless the sweep has ended with another finding.
 void take_postponed(Scheduler& scheduler, ResultTable& table);
 
 }  // namespace scrutineer::sweep

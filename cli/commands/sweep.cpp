@@ -116,7 +116,7 @@ class SweepCommand final : public Command {
   [[nodiscard]] Check usual_check(const sweep::Assignments& more, const Streams& streams) const {
     Target target = target_;
     for (const auto& [key, value] : more) {
-      // A margin lies beyond the user's own bound.
+      // The search for margins may exceed a bound that the user has set, so `more` wins.
       const std::string begin = key + "=";
       std::erase_if(target.assignments, [&](const auto& one) { return one.starts_with(begin); });
       target.assignments.push_back(begin + value);
@@ -143,7 +143,7 @@ class SweepCommand final : public Command {
     return keys;
   }
 
-  // Refuses what would fail after the searches.
+  // Validates all options now, so that no usage error comes after minutes of searching.
   [[nodiscard]] Check first_check(const Streams& streams) {
     Check check = usual_check({}, streams);
     if (check.properties.recovery() != nullptr) {
@@ -178,7 +178,7 @@ class SweepCommand final : public Command {
                         {"--trace", trace_},
                         {"--write-suite", suite_file_},
                         {"--coverage", coverage_}};
-    // One file may take the proofs or the finding, whichever the sweep brings.
+    // Both options may name the same file, since a sweep writes either proofs or a finding.
     if (gate_file_ != suite_file_) files.emplace_back("--add-to-suite", gate_file_);
     require_coverage(coverage_, {&check.protocol, 1});
     for (const auto& [name, file] : files) refuse_option_as_file(name, file);
@@ -210,7 +210,7 @@ class SweepCommand final : public Command {
 
   // ---- the sweep
 
-  // With something for programs on standard output, the report for people goes beside it.
+  // If standard output carries JSON or another file, the report goes to standard error.
   [[nodiscard]] bool reports_to_stderr() const {
     return json_ == "-" || trace_ == "-" || suite_file_ == "-" || is_view_printed(view_);
   }
@@ -248,7 +248,8 @@ class SweepCommand final : public Command {
                  << std::endl;
   }
 
-  // After a proof comes a gate for CI; after a limit, more time.
+  // Returns the command to suggest next: for example a gate after a proof, or more time after a
+  // limit.
   [[nodiscard]] Words next_after(const sweep::SweepResult& result) const {
     if (!result.findings.empty()) {
       if (!gate_file_.empty()) return {program_name(), "suite", gate_file_};
@@ -271,7 +272,7 @@ class SweepCommand final : public Command {
     return {program_name(), "suite", suite_file_};
   }
 
-  // What the user hears while the sweep runs.
+  // Installs the callbacks that print news while the sweep runs.
   void listen(ProgressLine& progress, const Check& check, const Streams& streams) {
     const auto say = [&, this](const std::string& line) {
       progress.clear();
@@ -283,7 +284,7 @@ class SweepCommand final : public Command {
     };
     options_.on_violation = [found](const sweep::Attempt& one) {
       if (!one.violated()->liveness)
-        found(*one.violated(), "a simpler run");  // a sample's is final
+        found(*one.violated(), "a simpler run");  // recovery has already shrunk its own run
     };
     options_.on_postponed = [say] {
       say("found        a violation after a restart without a disk; looking for one without a "
@@ -375,14 +376,15 @@ class SweepCommand final : public Command {
     write_outputs(outputs_, suite_report, {}, streams);
   }
 
-  // The settings file, the protocol file, the script or the adapter; empty if there is none.
+  // Returns the settings file, the protocol file, the script or the adapter; empty if there is
+  // none.
   [[nodiscard]] std::string file_of_target(const Check& check) const {
     const Subject::Origin origin = check.protocol->origin();
     Words files(origin.words.rbegin(), origin.words.rend());
     if (origin.form == Subject::Origin::Form::folder)
       files.push_back(std::filesystem::path(files[0]) / "scrutineer.go");
     if (is_file_name(target_.name)) files.insert(files.begin(), target_.name);
-    std::error_code error;  // what cannot be looked at is no file
+    std::error_code error;  // a path that cannot be examined does not count as a file
     const auto found = std::ranges::find_if(files, [&](const std::string& one) {
       return std::filesystem::is_regular_file(one, error);
     });
@@ -402,7 +404,8 @@ class SweepCommand final : public Command {
     }
   }
 
-  // A gate must not be green for code with a known bug, nor for want of runs.
+  // Returns why no gate may be written. A gate must not pass despite a known bug, or for lack of
+  // runs.
   [[nodiscard]] static std::string_view obstacle_to_gate(const sweep::SweepResult& result) {
     if (!result.findings.empty()) return "a property is violated";
     if (proved_runs(result).empty()) return "nothing is proved";
@@ -437,9 +440,9 @@ class SweepCommand final : public Command {
   std::uint64_t seed_ = usual_seed;
   bool lacks_recovery_ = false;
   bool is_quiet_ = false;
-  bool is_brief_ = false;               // the report ends on the user's code
-  bool reports_findings_last_ = false;  // or the margins would push them off the screen
-  bool is_saved_ = false;               // as the last finding
+  bool is_brief_ = false;  // print only a summary, so that the user's code stays on the screen
+  bool reports_findings_last_ = false;  // otherwise the margins would push them off the screen
+  bool is_saved_ = false;               // the finding was saved for `show` and `replay`
   CheckOptions check_options_;
   sweep::SweepOptions options_;
   sweep::Invocation invocation_;

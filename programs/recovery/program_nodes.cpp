@@ -38,7 +38,7 @@ class ProgramNodes final : public recovery::Nodes {
     return made;
   }
 
-  // Both rules have the same values.
+  // The bounded and the unbounded rules encode states alike, so nothing needs converting.
   [[nodiscard]] kit::World to_fault_free(const kit::World& state_with_faults) const override {
     return state_with_faults;
   }
@@ -91,9 +91,9 @@ class ProgramNodes final : public recovery::Nodes {
     return all;
   }
 
-  // ---- doubts
+  // ---- reasons why a run is inconclusive
 
-  // A panic is for `no_panic` to report.
+  // Walks also avoid steps that panic, since the property `no_panic` reports these.
   [[nodiscard]] bool is_realistic(const kit::World& before,
                                   const kit::Action& step) const override {
     Run run;
@@ -145,7 +145,7 @@ class ProgramNodes final : public recovery::Nodes {
 
   CheckedProgram& program_;
   std::shared_ptr<const Rules> rules_, unbounded_;
-  Shards<recovery::NodeStatus> statuses_;  // by the value of a node
+  Shards<recovery::NodeStatus> statuses_;  // caches `status` for each local state
 };
 
 }  // namespace

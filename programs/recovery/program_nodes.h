@@ -1,4 +1,4 @@
-// A node program as recovery sees it: its views, the purposes of its inputs, and its real timers.
+// Implements `recovery::Nodes` for a node program, from its views, its inputs and its real timers.
 #pragma once
 
 #include <memory>
@@ -8,7 +8,7 @@
 
 namespace scrutineer::node {
 
-/// The program must be live, and must outlive the result.
+/// The program must be running, not recorded, and must outlive the result.
 [[nodiscard]] std::unique_ptr<const recovery::Nodes> recovery_nodes(
     CheckedProgram& program, const served::Settings& settings);
 

@@ -36,7 +36,8 @@ std::string request_of(const Stimulus& one) {
 }
 
 std::optional<Time> time_in(const nlohmann::json& answer, const char* name) {
-  constexpr std::uint64_t time_max = std::uint64_t{1} << 52U;  // sums of such times do not overflow
+  // this cap keeps sums from overflowing
+  constexpr std::uint64_t time_max = std::uint64_t{1} << 52U;
   const auto found = answer.find(name);
   if (found == answer.end() || found->is_null()) return std::nullopt;
   if (found->is_number_unsigned()) return Time(std::min(found->get<std::uint64_t>(), time_max));
@@ -63,7 +64,7 @@ std::string view_text(const Answer& answer) {
                             answer.log_start + log_of(answer.log).size());
 }
 
-// A body goes back to the program as the program has written it.
+// Keeps the exact text of each body, so that the receiver gets what the sender has written.
 std::vector<Reaction::Message> messages_sent_in(const nlohmann::json& answer,
                                                 const std::string& line) {
   std::vector<Reaction::Message> messages;
@@ -110,7 +111,7 @@ std::string TimedNode::ask(const std::string& request) {
   const auto count = static_cast<std::size_t>(std::ranges::count(text, '\n'));
   std::unique_ptr<Process> process = std::move(process_);
   Process::Response heard = pool_.ask_steps(*process, text, count, ProcessPool::Purpose::search);
-  // A slow machine must not make a finding.
+  // A process that ends or hangs makes the run inconclusive, since a slow machine may be the cause.
   if (!heard.end.empty()) return text_of_json({{"bound", "the program " + heard.end}});
   process_ = std::move(process);
   return std::move(heard.lines[count - 1]);

@@ -1,5 +1,5 @@
-// A process of a node program that recovery has to itself. It replays a history, and then speaks
-// the requests of real time (`docs/wire.md`). No row keeps these answers.
+// Runs one node of a node program with real timers, in a process of its own. It replays the node's
+// history, and then sends the real-time requests of `docs/wire.md`. The answers are not cached.
 #pragma once
 
 #include <memory>
@@ -12,13 +12,13 @@
 namespace scrutineer::node {
 
 [[nodiscard]] recovery::NodeStatus status_of(const Answer& answer, const Rules& rules);
-/// The name of the input by which the open calls to a peer fail: "(refuse n2)".
+/// Returns the name of the input that fails all open calls to a peer: "(refuse n2)".
 [[nodiscard]] std::string refusal_of(ServerId peer);
 
-/// Its functions throw kit::Refusal and WorkStopped.
+/// The functions throw kit::Refusal and WorkStopped.
 class TimedNode final : public recovery::RealNode {
  public:
-  /// The program and the rules must outlive it.
+  /// The program and the rules must outlive the node.
   TimedNode(const CheckedProgram& program, const Rules& rules, const Transition& history);
   TimedNode(const TimedNode&) = delete;
   TimedNode& operator=(const TimedNode&) = delete;
@@ -28,14 +28,15 @@ class TimedNode final : public recovery::RealNode {
   [[nodiscard]] std::vector<std::string> waits() override;
 
  private:
-  /// Returns the last answer; after the end of the process, one that says so.
+  /// Returns the answer to the request. If the process ends instead, returns a `bound` that says
+  /// so.
   [[nodiscard]] std::string ask(const std::string& request);
 
   ProcessPool& pool_;
   const Rules& rules_;
   const bool reports_waits_;
-  std::unique_ptr<Process> process_;  // null once it has ended, or while it owes an answer
-  std::string replays_;               // that go with the first request
+  std::unique_ptr<Process> process_;  // null after the process has ended, and during a request
+  std::string replays_;  // the requests of the history, which are sent before the first new one
 };
 
 }  // namespace scrutineer::node

@@ -21,9 +21,10 @@ Deadline Estimates::within(sweep::Seconds time) const {
   return searches.deadline.not_after(Deadline(searches.now()).later_by(time).end());
 }
 
-// ---- one rung
+// ---- one set of bounds
 
-// A setting such as `leave_out` makes another subject, so each check has to ask its own offer.
+// Uses the check's own offer instead of `offer_`, since a setting such as `leave_out` makes a new
+// subject.
 void Estimates::simulate(const Check& check, const sweep::Bounds& bounds, const Deadline& end) {
   Check open = check;
   std::erase_if(open.properties.names, [&](std::string_view name) {
@@ -38,7 +39,8 @@ void Estimates::simulate(const Check& check, const sweep::Bounds& bounds, const 
   tried.is_meaningful |= runs.are_meaningful;
 }
 
-// Long delays may need a longer memory than the proofs do, which would only make those dearer.
+// Raises the settings that the program asks for, and returns whether there were any. Only directed
+// runs use these values: their long delays need them, but proofs would just get slower.
 bool Estimates::raises_settings(const Check& check) {
   sweep::Assignments asked = sweep::offer_of(check).asked_settings(check);
   std::erase_if(asked, [&](const auto& one) {
@@ -49,7 +51,8 @@ bool Estimates::raises_settings(const Check& check) {
   return !asked.empty();
 }
 
-// What the rules refuse here is left to the exhaustive searches, which report it.
+// Takes up to `runs` runs within the bounds. Errors of the rules only mark the bounds as refused,
+// because the exhaustive searches report them.
 Estimates::Result Estimates::probe(const sweep::Bounds& bounds, int runs, const Deadline& end) {
   const sweep::Target& target = scheduler_.searches.target;
   Tried& tried = tried_[bounds];
@@ -71,15 +74,16 @@ Estimates::Result Estimates::probe(const sweep::Bounds& bounds, int runs, const 
       tried.is_refused = true;
     }
   }
-  // The command of a finding, and the gate that keeps it, should have the bounds that it needs.
+  // Find the violation again within its least bounds, so that its command and its gate use these.
   if (tried.least && *tried.least != bounds) probe(*tried.least, runs, end);
   if (is_violated_within(bounds)) return Result::violated;
   return tried.is_refused ? Result::refused : is_open() ? Result::out_of_time : Result::clean;
 }
 
-// ---- one bound
+// ---- one axis
 
-// The least place above the base that has fallen or was refused; else the one after the last.
+// Returns the lowest position above the base that is violated or refused, or else one past the
+// last.
 std::size_t Estimates::first_obstacle(const sweep::Bounds& base, const sweep::Axis& axis) const {
   std::size_t position = base.position_on(axis) + 1;
   for (; position <= axis.last_position(); ++position) {
@@ -91,7 +95,8 @@ std::size_t Estimates::first_obstacle(const sweep::Bounds& base, const sweep::Ax
   return position;
 }
 
-// Long waits bring many new local states, so the values rise from below.
+// Narrows the gap between the highest clean value and the lowest violated one. It approaches from
+// below, because long waits make many new local states and are slow.
 void Estimates::narrow(const sweep::Bounds& base, const sweep::Axis& axis, int runs,
                        const Deadline& end) {
   std::size_t low = base.position_on(axis);
@@ -102,7 +107,8 @@ void Estimates::narrow(const sweep::Bounds& base, const sweep::Axis& axis, int r
     if (result == Result::out_of_time) low = high;
     if (result == Result::clean || result == Result::out_of_time) return;
     high = first_obstacle(base, axis);
-    if (low >= high) low = base.position_on(axis);  // the run needs less than what had seemed clean
+    // the violation lies below a value that seemed clean
+    if (low >= high) low = base.position_on(axis);
   };
   if (high > low + 1 && tried_.contains(base.with(axis, high - 1))) {
     for (std::size_t step = 1; low + step < high; step *= 2) try_position(high - step);
@@ -115,7 +121,7 @@ void Estimates::narrow(const sweep::Bounds& base, const sweep::Axis& axis, int r
   while (low + 1 < high) try_position(std::min((low + high) / 2, 2 * low + 1));
 }
 
-// ---- all of them
+// ---- all axes
 
 void Estimates::seek(const sweep::Bounds& base, std::span<const sweep::Bounds> others,
                      std::span<const sweep::Axis* const> axes, sweep::Seconds time_max) {
@@ -123,7 +129,8 @@ void Estimates::seek(const sweep::Bounds& base, std::span<const sweep::Bounds> o
   for (const int runs : runs_of_passes) {
     auto left = static_cast<double>(1 + axes.size() + others.size());
     const auto share = [&] { return within(end.left() * std::min(shares_of_probe / left--, 1.0)); };
-    // A plain bug shows in far more runs than the last tick of a margin does.
+    // A bug that needs no delay shows in many runs, so fewer are enough than at the edge of a
+    // margin.
     const int fewer = std::max(runs / 4, runs_of_passes[0]);
     const Result result = probe(base, axes.empty() && others.empty() ? runs : fewer, share());
     if (result == Result::violated || result == Result::refused) break;
@@ -145,8 +152,8 @@ bool Estimates::is_violated_within(const sweep::Bounds& bounds) const {
          });
 }
 
-// To shorten a run and to confirm it in new processes costs more than to find it. So only the least
-// rungs get the hunt that the user can repeat.
+// Shortening a run and confirming it in new processes costs more than finding it. So only the
+// violations with the lowest bounds get a trace, from a hunt that the user can repeat.
 void Estimates::take_traces() try {
   std::vector<sweep::Bounds> least;
   for (const auto& one : tried_) {
@@ -170,7 +177,7 @@ void Estimates::take_traces() try {
     });
   }
 } catch (const WorkStopped&) {
-  // `falls_within` still knows these violations, so no verdict passes over one that counts.
+  // `is_violated_within` still knows the violations without a trace, so the verdict heeds them.
 }
 
 int Estimates::clean_runs(const sweep::Bounds& bounds) const {

@@ -1,12 +1,12 @@
-// What directed runs (`programs/directed/`) say of the margins of a lease that is too long for
-// exhaustive searches.
+// Estimates the margins of a lease with directed runs (`programs/directed/`), when the lease is too
+// long for exhaustive searches.
 //
-// Idea: bisect each bound with a few runs. Then try four times as many just below the least value
-// that has fallen, and so on. So there is a rough answer for every bound early. A violation is a
-// true run; a value without one is only an estimate.
+// The first pass bisects each bound with a few runs, so every bound has a rough answer early. Each
+// later pass takes about five times as many runs, just below the lowest violated value. A violation
+// is a real run, but a value without one is only an estimate.
 //
-// Rejected: exhaustive searches with scaled times. Only the adapter could scale them, rounding
-// moves the margins, and each violation would need a run at the true times anyway.
+// Exhaustive searches with scaled-down times would not do. Only the adapter could scale the times,
+// rounding moves the margins, and each violation would need a run at the true times anyway.
 #pragma once
 
 #include <map>
@@ -20,37 +20,39 @@
 
 namespace scrutineer::node {
 
-/// For one ladder, and for the same axes after the sweep has begun again.
+/// Serves one plan. It survives a restart of the sweep if the axes stay the same.
 class Estimates {
  public:
-  /// The arguments must outlive it. It adds to the violations.
+  /// The arguments must outlive this object. Each violation that gets a trace is added to
+  /// `violations`.
   Estimates(const sweep::Offer& offer, sweep::Scheduler& scheduler, KnownViolations& violations)
       : offer_(offer), scheduler_(scheduler), violations_(violations) {}
 
-  /// Tries the base, the other rungs, and the base with each of these axes raised. It goes on from
-  /// earlier calls. The traces of its violations come after `time_max`.
+  /// Tries `base`, the `others`, and `base` with each of the axes raised. Continues from earlier
+  /// calls. Making the traces of violations may take longer than `time_max`.
   void seek(const sweep::Bounds& base, std::span<const sweep::Bounds> others,
             std::span<const sweep::Axis* const> axes, sweep::Seconds time_max);
 
-  /// Takes a few runs on one rung, and then the trace of a violation.
+  /// Takes a few runs within these bounds, and makes the trace of a violation.
   void sample(const sweep::Bounds& bounds, sweep::Seconds time_max);
 
-  /// How many runs on this rung have met no violation; 0 if a violation within it is known.
+  /// Returns how many runs within these bounds had no violation; 0 if they contain a known
+  /// violation.
   [[nodiscard]] int clean_runs(const sweep::Bounds& bounds) const;
-  /// The hunt that repeats the first of these runs. REQUIRES: there are some.
+  /// Returns a hunt that repeats the first of the clean runs. REQUIRES: clean_runs(bounds) > 0.
   [[nodiscard]] sweep::Attempt clean_hunt(const sweep::Bounds& bounds) const;
-  /// Whether a violation within this rung is known, also if no time was left for its trace.
+  /// Returns whether the bounds contain a known violation, even one that has no trace yet.
   [[nodiscard]] bool is_violated_within(const sweep::Bounds& bounds) const;
 
  private:
   struct Tried {
     int clean_runs = 0;
-    bool is_meaningful = false;  // see DirectedHunt
+    bool is_meaningful = false;  // see `sweep::Offer::Runs`
     bool is_refused = false;
-    std::string violated = {};                // the name of a property
-    std::optional<sweep::Bounds> least = {};  // that the fallen run needs
-    sweep::Assignments settings = {};         // under which it has fallen
-    std::optional<Check> clean_check = {};    // that has taken the clean runs
+    std::string violated = {};                // the name of the violated property, if any
+    std::optional<sweep::Bounds> least = {};  // the lowest bounds that allow the violating run
+    sweep::Assignments settings = {};         // the settings of the latest runs
+    std::optional<Check> clean_check = {};    // the check that took the most clean runs
   };
   enum class Result : std::uint8_t { clean, violated, refused, out_of_time };
 
@@ -67,7 +69,7 @@ class Estimates {
   sweep::Scheduler& scheduler_;
   KnownViolations& violations_;
   const sweep::BoundsPlan& plan_ = violations_.plan;
-  sweep::Assignments raised_;  // the program's own settings, as these runs have needed them
+  sweep::Assignments raised_;  // higher values that these runs need for the program's own settings
   std::map<sweep::Bounds, Tried> tried_;
 };
 

@@ -19,28 +19,29 @@ struct KnownViolation {
   sweep::Attempt attempt;
 
   [[nodiscard]] bool is_shortest() const { return attempt.check.method == Method::check; }
-  /// `raised`: an axis of the climb on which the next lower value holds, if any is known.
+  /// Lists the raised bounds as the finding's needs. `raised` is an axis whose next lower value is
+  /// known to hold, or null.
   [[nodiscard]] sweep::Finding finding(const sweep::ResultTable& table,
                                        const Environment& environment,
                                        const sweep::Axis* raised) const;
 };
 
-/// Returns "a crash" or "three servers", for an axis that is not one of time.
+/// Returns "a crash" or "three servers". REQUIRES: !is_time_axis(axis).
 [[nodiscard]] std::string_view condition_text(const sweep::Axis& axis);
 /// Returns "single_leader is violated in 9 steps".
 [[nodiscard]] std::string violation_text(const sweep::Finding& finding);
 
 class KnownViolations {
  public:
-  /// The searches must outlive it.
+  /// `searches` must outlive this object.
   KnownViolations(sweep::BoundsPlan its_plan, const sweep::Searches& searches)
       : plan(std::move(its_plan)), searches_(searches) {}
 
   void add(const sweep::Bounds& searched, sweep::Attempt attempt);
 
-  /// The best one to show for this rung; null if it has none. The pointer stays valid.
+  /// Returns the best violation to show for these bounds, or null. The pointer stays valid.
   [[nodiscard]] const KnownViolation* within(const sweep::Bounds& bounds) const;
-  /// Null if there is none.
+  /// Returns the violation that was found first, or null.
   [[nodiscard]] const KnownViolation* first() const {
     return all_.empty() ? nullptr : &all_.front();
   }

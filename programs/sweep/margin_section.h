@@ -1,4 +1,4 @@
-// The margins of a lease, as a report has them.
+// The margins of a lease, and their sentences and JSON in the report.
 #pragma once
 
 #include <optional>
@@ -13,8 +13,8 @@ namespace scrutineer::node {
 struct Margin {
   std::string key;
   std::optional<int> held = {};      // the greatest value that is proved; `no_bound` for any
-  std::optional<int> estimate = {};  // a greater one, at which directed runs have met no violation
-  std::optional<sweep::Finding> finding = {};  // at the least value that is known to fail
+  std::optional<int> estimate = {};  // a greater value at which directed runs found no violation
+  std::optional<sweep::Finding> finding = {};  // the violation at the least failing value
   std::string text = {};  // "holds while a call takes at most 1 s; at 2 s, ..."
   bool is_joint = false;  // its finding needs other bounds to rise too
 };
@@ -27,7 +27,7 @@ struct MarginSection final : sweep::Section {
   sweep::Assignments varied;
   std::vector<Margin> margins;
   bool is_proof_refused = false;
-  sweep::Assignments passing;  // after a finding: bounds under which the sweep holds, if any
+  sweep::Assignments passing;  // after a finding, settings under which the sweep would hold
 };
 
 }  // namespace scrutineer::node

@@ -1,17 +1,18 @@
-// The strategy for a program with a service: how slow a call, how long a pause and how late a clock
-// it survives.
+// The strategy for a lease in a store: finds the slowest call, the longest pause and the largest
+// clock drift that the program survives.
 //
-// Idea: a client with a flag falls to a long enough pause, and every lease to enough drift. So a
-// bare *violated* tells little, and no fixed bound suits all. Each bound on time rises alone, from
-// the user's bounds if they hold, else from 0. The other faults and a third node follow one at a
-// time, within bounds on time that are known to hold. Then come hunts with two of them at once
-// (`checks/sweep/pairs.h`), and directed runs with all of them.
+// A long enough pause breaks any client that keeps its leadership in a flag, and enough drift
+// breaks every lease. So a bare *violated* says little, and no fixed bound suits all programs.
+// Instead each bound on time rises alone: from the user's bounds if they hold, else from 0. Then
+// the other faults and a third server are tried, within bounds on time that are known to hold.
 //
-// As soon as one search takes long, directed runs look at all bounds (`estimates.h`). The searches
-// then go on, and what they decide takes the place of an estimate.
+// The first violation within the user's bounds on time becomes the finding. If the user has set
+// none, any violation does. *Holds* needs a proof with two servers, unless the user fixes
+// `servers`.
 //
-// The first violation that counts becomes the finding: one within the user's bounds on time, or any
-// if the user has set none.
+// `margins.cpp` orders the work and raises the bounds on time. `condition_margins.h` tries the
+// other conditions. `lease_searches.h` decides single bounds, with `estimates.h` if searches are
+// too slow. `margin_section.h` writes the sentences.
 #pragma once
 
 #include <memory>

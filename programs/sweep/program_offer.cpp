@@ -47,7 +47,8 @@ class ProgramOffer : public sweep::Offer {
     return all;
   }
 
-  // Without time and a service, a setting with the key of such a fault is the program's own.
+  // In a program without time or a service, a setting such as max_delay is its own, and not a
+  // fault.
   [[nodiscard]] bool can_happen(const Fault& fault, const Check& check) const override {
     if (!Offer::can_happen(fault, check)) return false;
     if (&fault == &faults::power_loss) return can_happen(faults::failed_write, check);
@@ -89,14 +90,14 @@ class ProgramOffer : public sweep::Offer {
                                  const Path<served::Model>& path) const override {
     return program_->reports_pauses() && first_pause(run_of(*program_, settings, path)) > 0;
   }
-  // A new word changes all values of a program.
+  // Each new role, input or type of message changes the encoding of all states.
   [[nodiscard]] bool renumbers_states() const override { return true; }
 
  protected:
   [[nodiscard]] CheckedProgram& program() const { return *program_; }
 
-  // A switch stays on if the adapter has switched it on. And it changes only what a crash or a
-  // failed call does, which the user may have ruled out.
+  // Returns whether the fault gets an axis. A switch gets none if the adapter has already turned it
+  // on. Nor does it if the user has ruled out the crashes or failed calls whose effect it changes.
   [[nodiscard]] static bool may_raise(const Fault& fault, const Check& check,
                                       const sweep::Target& target) {
     if (!sweep::offer_of(check).can_happen(fault, check)) return false;
@@ -118,7 +119,7 @@ class ProgramOffer : public sweep::Offer {
     return *program_->program_for(check.settings);
   }
 
-  // Budgets of 0 for the inputs that only leaders have offered so far.
+  // Returns budgets of 0 for the inputs that only leaders have offered so far.
   [[nodiscard]] Assignments budgets_of_leaders(const Check& check,
                                                const sweep::Target& target) const {
     const std::shared_ptr<const Rules> rules = program_->rules(check.settings);
@@ -224,7 +225,7 @@ class LeaseOffer final : public ProgramOffer {
     return runs;
   }
 
-  // It has one rung, and the search for margins adds the others.
+  // The plan lists only the lowest bounds. The search for margins chooses the others as it goes.
   [[nodiscard]] BoundsPlan plan(PlanBuilder& builder, const Check& usual) const override {
     begin_plan(builder.plan);
     builder.plan.has_short_headings = true;
@@ -252,8 +253,8 @@ class LeaseOffer final : public ProgramOffer {
   }
 
  private:
-  // Every lease falls to a long pause, and the margins say to which. So these walks test no
-  // invariant.
+  // Allows delays, pauses and crashes in the walks of recovery. These walks test no invariant,
+  // since a long pause breaks every lease, and the margins already report that.
   static void widen_recovery(BoundsPlan& plan, const sweep::Target& target, const Settings& usual) {
     BoundsPlan::Recovery& recovery = *plan.recovery;
     recovery.tests_invariants = false;

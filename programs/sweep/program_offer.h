@@ -1,5 +1,6 @@
-// What a node program offers to a sweep. Nodes among peers climb the usual ladder, with more faults
-// than a model has. Nodes with a service get margins (`margins.h`).
+// Tells a sweep the bounds, faults and strategies of a node program. Nodes that elect among peers
+// get the default strategy, with more faults than a model has. Nodes with a service get
+// `margins.h`.
 #pragma once
 
 #include <memory>

@@ -30,7 +30,7 @@ constexpr std::array<TimeBound, 3> time_bounds = {{
      .any = "a clock loses any time"},
 }};
 
-// Null for any other axis.
+// Returns null if the axis does not bound time.
 const TimeBound* time_bound_of(const Axis& axis) {
   const auto* const found = std::ranges::find(time_bounds, axis.fault, &TimeBound::fault);
   return found == time_bounds.end() ? nullptr : found;

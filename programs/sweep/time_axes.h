@@ -24,7 +24,7 @@ struct TimeTexts {
   std::string need;    // "a call that takes 2 s"
   std::string limit;   // "a call takes at most 2 s"
 };
-/// REQUIRES: is_of_time(axis).
+/// REQUIRES: is_time_axis(axis).
 [[nodiscard]] TimeTexts time_texts(const sweep::Axis& axis, std::size_t position,
                                    const Environment& environment);
 

@@ -12,7 +12,7 @@ namespace {
 
 const node::Environment store = {"store", "1s"};
 
-// It survives as long as the ticks of a call and of the drift add up to `slack` at most.
+// A lease that is safe while the ticks of a call and of the drift add up to at most `slack`.
 class FakeLease final : public FakeSearches {
  public:
   FakeLease(const sweep::Target& its_target, int slack) : FakeSearches(its_target, 100) {
@@ -110,7 +110,7 @@ TEST_CASE("margins: a program that is not ready in time leaves the sweep incompl
   CHECK(fake.margins().verdict == Verdict::incomplete);
 }
 
-TEST_CASE("margins: the kind of a remark makes it a doubt, and not its words") {
+TEST_CASE("margins: the kind of a remark makes a proof inconclusive, not its words") {
   const sweep::Target target = lease_within({{"max_delay", "1"}});
   FakeLease fake(target, 2);
   fake.remarks = [](const Settings&) {

@@ -1,4 +1,4 @@
-// Searches that take no time but on a clock of their own, and find what a test tells them to.
+// Fake searches that advance only a fake clock, and find what a test tells them to.
 #pragma once
 
 #include <algorithm>
@@ -15,7 +15,7 @@
 
 namespace scrutineer::test {
 
-// The settings of the built-in Raft, with any further rows that a test needs.
+// Returns a target with the settings of the built-in Raft, plus any that a test needs.
 inline sweep::Target fake_target(const std::vector<Setting>& more = {}) {
   auto settings = std::make_shared<std::vector<Setting>>(more);
   settings->insert(settings->end(), raft::subject().settings.begin(),
@@ -60,11 +60,11 @@ class FakeSearches : public sweep::Searches {
   };
   std::function<void(sweep::BoundsPlan&)> change_plan = [](sweep::BoundsPlan&) {};
   std::function<bool(const Settings&)> has_new_calls = [](const Settings&) { return false; };
-  sweep::LeastBounds least_bounds;  // of each violation
+  sweep::LeastBounds least_bounds;  // the least bounds of every violation
   bool lacks_disk = false;
   std::atomic<bool> signal{false};
 
-  // ---- what it finds
+  // ---- what the test reads
 
   double clock = 0;
   std::vector<Call> calls;

@@ -1,4 +1,4 @@
-// The scheduler of a sweep and its climb of the ladder, on a fake clock with fake searches.
+// Tests the scheduler and the default strategy, on a fake clock with fake searches.
 #include <cmath>
 #include <random>
 
@@ -52,7 +52,7 @@ TEST_CASE("scheduler: quick proofs earn holds, and the sweep ends early") {
   CHECK(fake.clock < 1);
   for (const sweep::BoundsResult& one : result.tables.at(0).results)
     CHECK(one.status == sweep::Status::proved);
-  // One short hunt on each rung comes before any proof.
+  // One short hunt in each set of bounds comes before any proof.
   const auto first_proof = std::ranges::find_if(fake.calls, is_proof);
   CHECK(first_proof - fake.calls.begin() == std::ssize(result.tables[0].results));
 }
@@ -93,11 +93,11 @@ TEST_CASE("scheduler: a proof that has outlasted its slice gets three times as m
   REQUIRE(tries.size() >= 2);
   CHECK(tries[0].limit == doctest::Approx(8.5).epsilon(0.01));
   CHECK(tries[1].limit == doctest::Approx(3 * tries[0].limit));
-  // A larger rung would only take longer.
+  // Larger bounds are not tried, since they would only take longer.
   for (const Call& one : tries) CHECK(one.settings == tries[0].settings);
 }
 
-TEST_CASE("scheduler: a proof counts only if there is time to judge it") {
+TEST_CASE("scheduler: a proof counts only if there is time to validate it") {
   const sweep::Target target = fake_target();
   FakeSearches fake(target, 100);
   fake.cost_of_validation = 101;
@@ -128,8 +128,7 @@ TEST_CASE(
   }
 }
 
-TEST_CASE(
-    "scheduler: it lists what else falls in the moment after a finding, and keeps to that time") {
+TEST_CASE("scheduler: it lists other violations right after a finding, and keeps to that time") {
   const sweep::Target target = fake_target();
   FakeSearches fake(target, 100);
   fake.cost_of_short_hunt = 3;
@@ -172,7 +171,7 @@ TEST_CASE("scheduler: hunts on costly rules go in rounds, until a round meets no
         }).size() == 4);
 }
 
-TEST_CASE("scheduler: a refusal takes back what the ladder has left out, and nothing else") {
+TEST_CASE("scheduler: a refusal takes back what the plan has left out, and nothing else") {
   const sweep::Target target = fake_target();
   for (const bool has_guess : {true, false}) {
     FakeSearches fake(target, 100);
@@ -202,7 +201,7 @@ TEST_CASE("scheduler: a violation after a restart without a disk waits for a pla
     REQUIRE(result.findings.size() == 1);
     CHECK(result.findings[0].attempt.check.settings["max_crashes"] == (has_plainer ? 0 : 1));
     CHECK(calls_where(fake, [](auto& one) { return one.settings["max_crashes"] > 0; }).size() == 1);
-    if (!has_plainer) CHECK(fake.clock == doctest::Approx(84));  // the rest is for its refining
+    if (!has_plainer) CHECK(fake.clock == doctest::Approx(84));  // refining gets the rest
   }
 }
 
@@ -237,7 +236,7 @@ TEST_CASE("scheduler: it begins again with the settings that are asked for, six 
   }
 }
 
-TEST_CASE("scheduler: rules that fail for one size lose its rungs; for the usual size, the sweep") {
+TEST_CASE("scheduler: rules that fail for one size lose that size; for the usual size, the sweep") {
   const sweep::Target target = fake_target();
   const auto sweep_without = [&](int servers) {
     FakeSearches fake(target, 100);
@@ -255,7 +254,7 @@ TEST_CASE("scheduler: rules that fail for one size lose its rungs; for the usual
   CHECK_THROWS_AS((void)sweep_without(3), kit::RuleFault);
 }
 
-TEST_CASE("scheduler: a doubt in all proofs, a flaw or a blind ladder is never green") {
+TEST_CASE("scheduler: an untested property, a wrong view or an unseen election never holds") {
   const sweep::Target target = fake_target();
   const auto verdict_with = [&](const std::function<void(FakeSearches&)>& change) {
     FakeSearches fake(target, 100);
@@ -299,7 +298,7 @@ TEST_CASE("scheduler: variations share each phase evenly, and all of them have t
   CHECK(slow.back().end == doctest::Approx(42.5).epsilon(0.01));
 }
 
-TEST_CASE("scheduler: the phase of another strategy runs between the ladder's, by its end") {
+TEST_CASE("scheduler: the phase of another strategy runs between the default ones, by its end") {
   const sweep::Target target = fake_target();
   FakeSearches fake(target, 100);
   fake.cost_of_short_hunt = endless;
@@ -307,11 +306,11 @@ TEST_CASE("scheduler: the phase of another strategy runs between the ladder's, b
   CHECK(fake.sweep({}, {{}}, {sweep::rising_bounds(), other}).verdict == Verdict::holds);
   CHECK(other->begun == doctest::Approx(17));
   CHECK(other->granted == doctest::Approx(33));
-  // A strategy that proves nothing earns nothing.
+  // A strategy that proves nothing cannot make the sweep hold.
   CHECK(FakeSearches(target, 100).sweep({}, {{}}, {other}).verdict == Verdict::incomplete);
 }
 
-TEST_CASE("scheduler: its table gets short heads if it would be too wide") {
+TEST_CASE("scheduler: its table gets short headings if it would be too wide") {
   const sweep::Target target = fake_target();
   sweep::SweepResult result = FakeSearches(target, 100).sweep();
   const auto headings = [&] {
