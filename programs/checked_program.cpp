@@ -43,7 +43,7 @@ std::vector<kit::FieldPlace> shown_fields(std::span<const kit::FieldPlace> field
   return shown;
 }
 
-// All settings that change the rules, but max_term. Checkpoints have a hash of it.
+// Lists all settings that change the rules, except max_term. Checkpoints store a hash of the text.
 std::string family_key(const Settings& values) {
   std::string key = directed_runs_in(values) > 0 ? "directed " : "";
   for (const Setting& setting : values.table()) {
@@ -142,7 +142,7 @@ void CheckedProgram::read_settings(const json& hello) {
 void CheckedProgram::add_settings(const std::set<std::string>& keys) {
   std::vector<Setting>& settings = described_.settings;
   settings.push_back(bound_setting("max_entries", "the length of a log, at most"));
-  // A program that is older than one of these may have a setting of its own by that name.
+  // An older program may already use one of the following names, and then its own setting wins.
   const auto add = [&](Setting setting) {
     if (find_setting(settings, setting.stored_key()) != nullptr) return;
     if (find_setting(settings, setting.key) != nullptr)
@@ -161,7 +161,7 @@ void CheckedProgram::add_settings(const std::set<std::string>& keys) {
          .sentence =
              "a new token differs only from the ones that its own node holds, which is quicker",
          .is_off_at_0 = true});
-    for_progress_[local_tokens] = 1;  // these searches need tables
+    for_progress_[local_tokens] = 1;  // Searches for progress need tables, which need local tokens.
   }
   add(spot_checks_setting());
   if (environment_.has_service() && environment_.has_time()) {
@@ -261,7 +261,7 @@ void CheckedProgram::require_sensible(const Settings& values) {
   const Vocabulary& words = rules(values)->words();
   std::vector<std::string_view> names;
   for (const auto& [name, points] : words.inputs) names.push_back(name);
-  // A budget for an input that walks have missed does no harm, unless its name is a slip.
+  // A budget for an input that the walks have missed is harmless, unless its name is a typo.
   for (const auto& [name, most] : kit::bounds_of(values).max_inputs) {
     const auto is_usual = [&, &name = name](const auto& one) {
       return one.first.ends_with("." + name);
@@ -295,7 +295,7 @@ std::string CheckedProgram::hello_for(const Settings& values) const {
                     is_of_other_edition_ ? fmt::format(R"(,"edition":{})", edition_) : "");
 }
 
-// A trace that continues the recorded one has to name that edition too.
+// Also updates the greeting, because a trace that continues the recorded one must name its edition.
 void CheckedProgram::adopt_edition_of(const CheckedProgram& recorded) {
   if (recorded.edition_ == edition_) return;
   SCRUTINEER_REQUIRES(programs_.empty());
@@ -316,8 +316,8 @@ const std::shared_ptr<Program>& CheckedProgram::program_for(const Settings& valu
     dialect.left_out.emplace(setting.key.substr(leave_out_prefix.size()));
   }
   const std::string hello = hello_for(values);
-  // Directed runs go far beyond the bounds of any proof, whose spot checks would test all their
-  // rows.
+  // Directed runs get their own cache. They go far beyond the bounds of any proof, whose spot
+  // checks would otherwise test all their transitions.
   std::shared_ptr<Program>& program =
       programs_[fmt::format("{}{}{}", hello, dialect.left_out, directed_runs_in(values) > 0)];
   if (program == nullptr) {
@@ -338,7 +338,8 @@ std::shared_ptr<const Rules> CheckedProgram::make_rules(const Settings& values, 
   return by_parts_[made->extent().parts] = made;
 }
 
-// A sweep directs runs within dozens of bounds on time, and one set of first walks serves them all.
+// A sweep makes directed runs under dozens of bounds on time. One set of first walks serves them
+// all.
 void CheckedProgram::share_words(const Settings& values, Family& family) {
   Settings timeless = values;
   for (const char* key : {"max_delay", "max_pause", "max_drift"})
@@ -362,7 +363,8 @@ std::shared_ptr<const Rules> CheckedProgram::rules(const Settings& values, bool 
   if (is_live() && directed_runs_in(values) > 0) share_words(values, family);
   const int terms = values["max_term"];
   const std::pair key(terms, keeps_leaders);
-  // Only the first of a family walks: later ones must keep its words, or states would not fit both.
+  // Only a family's first rules get walks. Later rules must keep the same vocabulary, so that
+  // states fit both.
   while (family.rules[key] == nullptr) {
     if (!is_live()) family.words = recorded_words_;
     const auto made = family.rules[key] = make_rules(values, family, keeps_leaders);
@@ -373,8 +375,8 @@ std::shared_ptr<const Rules> CheckedProgram::rules(const Settings& values, bool 
   return family.rules[key];
 }
 
-// The search tells of a fault or a limit, so that only its own run of a suite fails. It may not
-// meet the program's chance again, so a refusal is kept for it.
+// Runs the first walks. It ignores faults and limits: the search meets them again, and then only
+// that run of a suite fails. A refusal may depend on chance, so it is saved for the search.
 Growth CheckedProgram::walk(const std::shared_ptr<const Rules>& rules, const Settings& values,
                             Family& family) const {
   const Deadline end = is_live() ? pool_->walks_end : Deadline();
@@ -451,7 +453,7 @@ Growth CheckedProgram::growth(const Settings& values) {
   return place->second;
 }
 
-// Each leader may add an entry of its own, and a client gets one more.
+// Leaves room for one entry from each term's leader, and one from a client.
 std::optional<int> CheckedProgram::needed_entries(const Settings& values) {
   if (!is_live() || !growth(values).is_of_log) return std::nullopt;
   return std::min(first_state(values).entries + values["max_term"] + 1, 255);

@@ -18,16 +18,16 @@ namespace {
 
 using Parts = std::vector<std::string_view>;
 
-// No file has these hashes, so the library's quick one will do.
+// These hashes never reach a file, so they need not be stable across builds.
 std::uint64_t key_of_text(std::string_view text) { return std::hash<std::string_view>()(text); }
 
-// With the nodes of its maps.
+// Estimates the memory of an answer, including the nodes of its maps.
 std::uint64_t bytes_of(const Answer& answer) {
   return sizeof(Answer) + answer.text.capacity() +
          96 * (answer.view.size() + answer.inputs.size()) + sizeof(Sent) * answer.sent.capacity();
 }
 
-// The place of a member's name among the parts; nothing unless exactly one member has this name.
+// Returns the index of a member's name, or nothing unless exactly one member has this name.
 std::optional<std::size_t> only_member(const Parts& object, std::string_view name) {
   std::optional<std::size_t> place;
   for (std::size_t k = 0; k + 1 < object.size(); k += 2) {
@@ -42,7 +42,7 @@ std::size_t place_in(std::string_view whole, std::string_view part) {
   return static_cast<std::size_t>(part.data() - whole.data());
 }
 
-// Nothing if the text is not valid JSON.
+// Returns nothing if the text is not valid JSON.
 std::optional<StateText> with_hashes(std::string_view text, const Dialect& dialect) {
   StateText state{std::string(text)};
   std::string sorted = sorted_text(text, dialect.left_out);
@@ -68,7 +68,8 @@ void copy_view(const Answer& from, Answer& to) {
 
 // ---- states
 
-// `unkept` takes a state that is new; null: the store keeps it. Returns null if it is not valid.
+// Returns null for invalid JSON. A new state goes into `unkept` if that is given, and otherwise
+// into the store.
 const StateText* AnswerStore::state_of(std::string_view text, StateText* unkept) {
   const std::uint64_t key = key_of_text(text);
   if (const StateText* const known = states_.find(key)) return known;
@@ -85,7 +86,7 @@ const StateText* AnswerStore::state_of(std::string_view text, StateText* unkept)
 
 void AnswerStore::learn_digest(std::string& line) {
   constexpr std::string_view name = R"("state")";
-  // Few lines have it, and this is quicker than to find their members.
+  // Few lines have a state, and a substring search is faster than splitting the line.
   if (memmem(line.data(), line.size(), name.data(), name.size()) == nullptr) return;
   const Parts parts = parts_of(line);
   const auto digest = only_member(parts, R"("digest")"), state = only_member(parts, name);
@@ -104,7 +105,7 @@ void AnswerStore::learn_digest(std::string& line) {
         "in all copies of the program",
         quoted_line(parts[*digest + 1])));
   }
-  // The member goes with one of the commas beside it.
+  // Remove the member together with one adjacent comma.
   const auto end_of = [&](std::size_t k) { return place_in(line, parts[k]) + parts[k].size(); };
   const std::size_t begin = *state == 0 ? place_in(line, parts[0]) : end_of(*state - 1);
   const std::size_t end = *state == 0 ? place_in(line, parts[2]) : end_of(*state + 1);
@@ -141,7 +142,8 @@ AnswerStore::Line AnswerStore::without_state(std::string text, StateText* unkept
 
 // ---- the rest of a line
 
-// Returns the answer whose line is these three texts; null unless the node goes on after it.
+// Parses the concatenation of the three texts as an answer, and caches it. Returns null unless the
+// answer is valid and leaves the node up.
 const Answer* AnswerStore::piece(std::string_view before, std::string_view value,
                                  std::string_view after) {
   const std::uint64_t key = key_of_text(value) + 3 * key_of_text(before);
@@ -150,7 +152,7 @@ const Answer* AnswerStore::piece(std::string_view before, std::string_view value
   try {
     answer = read_answer(fmt::format("{}{}{}", before, value, after), dialect_);
   } catch (const kit::Refusal&) {
-    return nullptr;  // the message should quote the whole line
+    return nullptr;  // The caller then parses the whole line, so that the error quotes all of it.
   }
   if (!answer.leaves_it_up()) return nullptr;
   if (!before.empty()) note_spellings(answer.text);
@@ -162,8 +164,8 @@ const Answer* AnswerStore::piece(std::string_view before, std::string_view value
   });
 }
 
-// The frame is the line with a short stub for each piece. So each character is parsed once, as part
-// of a piece or of a frame. Returns nothing for an answer that is not ordinary in any way.
+// Assembles an answer from cached pieces and a *frame*, which is the line with a short stub for
+// each piece. Returns nothing if the answer is unusual in any way.
 std::optional<Answer> AnswerStore::from_pieces(std::string_view line) {
   std::string frame;
   std::size_t copied = 0;
@@ -210,7 +212,8 @@ std::optional<Answer> AnswerStore::from_pieces(std::string_view line) {
 }
 
 Answer AnswerStore::read(Line line) {
-  constexpr std::size_t short_line = 256;  // it is parsed as quickly as its pieces are looked up
+  // Parsing a line of this size is as fast as looking up its pieces.
+  constexpr std::size_t short_line = 256;
   std::optional<Answer> answer;
   if (line.state != nullptr && line.text.size() > short_line) answer = from_pieces(line.text);
   if (answer) {
@@ -222,7 +225,7 @@ Answer AnswerStore::read(Line line) {
       answer = read_answer(line.text, dialect_, line.state);
     } catch (const kit::Refusal&) {
       if (line.state != nullptr) line.text.replace(line.state_place, 1, line.state->text);
-      (void)object_in(line.text);  // it quotes what the program has written
+      (void)object_in(line.text);  // This throws an error that quotes the line with its state.
       throw;
     }
     if (answer->goes_on()) note_spellings(line.text);
@@ -261,7 +264,7 @@ AnswerStore::Hashes AnswerStore::hashes_of(std::string text) {
 
 // ---- spellings
 
-// A text counts as looked at only once it is kept, since another thread may need it at once.
+// Stores a text before marking it as seen, because another thread may need it immediately.
 void AnswerStore::note_spellings(const std::string& line) {
   for (const std::string& text : bodies_and_disks_in(line)) {
     const std::uint64_t key = key_of_text(text);
@@ -272,7 +275,7 @@ void AnswerStore::note_spellings(const std::string& line) {
       if (known.size() < 2 && std::ranges::count(known, text) == 0) known.push_back(text);
     });
     if (!spelled_.with(key, [&](auto& map) { return map.emplace(key, true).second; })) continue;
-    bytes_ += 3 * text.size() + 256;  // the datum has it too
+    bytes_ += 3 * text.size() + 256;  // The datum holds copies of the text too.
   }
 }
 

@@ -1,14 +1,14 @@
-// What a node program has answered, each answer once.
+// Parses a node program's answers, and stores each distinct answer once.
 //
-// Idea: a new answer is mostly made of old pieces. Its `state`, its view, its disks and its
-// messages have come before in other answers. So we find the pieces in the line without parsing it,
-// and parse each piece once. A state is kept once, and an answer keeps the rest of its line.
+// A new answer consists mostly of known pieces: its `state`, view, disks and messages have appeared
+// in earlier answers. So we locate the pieces without parsing the line, and parse each distinct
+// piece once. Answers share their states, and keep only the rest of their lines.
 //
-// A program with `digests` gives the text of a state once in each process, beside a short name for
-// it. Later answers have only that name.
+// If a program declares `digests`, each process sends the text of a state once, together with a
+// short name, the digest. Later answers contain only the digest.
 //
-// Rejected: a digest that is our own hash of the state. The program would have to sort its members
-// as we do, and we would need a second request wherever we read the text.
+// Rejected: our own hash of the state as the digest. The program would have to sort its members as
+// we do, and we would need a second request wherever we read the text.
 #pragma once
 
 #include <atomic>
@@ -24,10 +24,10 @@
 
 namespace scrutineer::node {
 
-/// Any thread. Its functions throw as `read_answer`.
+/// The class is thread-safe. Its functions throw like `read_answer`.
 class AnswerStore {
  public:
-  /// What Answer has under these names.
+  /// See Answer::effect and Answer::whole_state.
   struct Hashes {
     std::uint64_t effect, whole_state;
   };
@@ -37,13 +37,13 @@ class AnswerStore {
 
   /// If the line has a digest and its state, keeps them, and leaves only the digest in the line.
   void learn_digest(std::string& line);
-  /// `is_end`: the line is a panic in the name of a process that has ended.
+  /// Returns the stored answer for this line. See Answer::is_end for `is_end`.
   [[nodiscard]] const Answer* keep(std::string text, bool is_end = false);
-  /// Keeps neither the answer nor its state.
+  /// Hashes a line without storing the answer or its state.
   [[nodiscard]] Hashes hashes_of(std::string text);
-  /// The first two ways in which the program has written a body or a disk.
+  /// Returns the first two distinct texts that the program has written for a body or a disk.
   [[nodiscard]] std::vector<std::string> spellings_of(std::uint64_t datum) const;
-  /// The request, with its datum as the program wrote it first.
+  /// Returns the request's line, with its body or disk as the program first wrote it.
   [[nodiscard]] std::string line_of(const Request& request, bool is_replay = false) const;
 
   [[nodiscard]] bool any_of(FunctionRef<bool(const Answer&)> predicate) const;
@@ -52,12 +52,12 @@ class AnswerStore {
   [[nodiscard]] std::uint64_t bytes() const { return bytes_; }
 
  private:
-  // As in Answer.
+  // A line whose state is replaced by a placeholder, like Answer::text.
   struct Line {
     std::string text;
     const StateText* state = nullptr;
     std::size_t state_place = 0;
-    std::uint64_t key = 0;  // a hash of the text and the state
+    std::uint64_t key = 0;  // A hash of the text and the state.
   };
 
   [[nodiscard]] const StateText* state_of(std::string_view text, StateText* unkept);
@@ -70,12 +70,12 @@ class AnswerStore {
 
   const Dialect& dialect_;
   const bool has_digests_;
-  Shards<Answer> answers_;                      // by Line::key
-  Shards<Answer> pieces_;                       // answers that have one piece, or only a frame
-  Shards<StateText> states_;                    // by StateText::key
-  Shards<const StateText*> digests_;            // by the hash of their text
-  Shards<std::vector<std::string>> spellings_;  // by datum
-  Shards<bool> spelled_;                        // the hashes of all texts that were looked at
+  Shards<Answer> answers_;            // The key is Line::key.
+  Shards<Answer> pieces_;             // Partial answers, each parsed from one piece or one frame.
+  Shards<StateText> states_;          // The key is StateText::key.
+  Shards<const StateText*> digests_;  // The key is the hash of the digest.
+  Shards<std::vector<std::string>> spellings_;  // The key is the datum.
+  Shards<bool> spelled_;  // The hashes of all texts that `note_spellings` has seen.
   std::atomic<bool> has_state_{false};
   std::atomic<std::uint64_t> bytes_{0}, longest_line_{1};
 };

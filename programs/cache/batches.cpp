@@ -1,4 +1,5 @@
-// Many calls of a node program in one exchange. A chain is one replay and some calls after it.
+// Asks a node program for many transitions in one round trip. A *batch* is one replay to a local
+// state, followed by several requests in that state.
 #include "programs/cache/program.h"
 
 #include <algorithm>
@@ -6,7 +7,8 @@
 
 namespace scrutineer::node {
 
-// A copy of what the node has just taken in is idle, and so is what was idle a step ago.
+// Guesses whether the call leaves the state unchanged. That is likely if the node has just handled
+// the same request, or if the request was idle a few steps earlier.
 bool Program::seems_idle(const Call& call) const {
   using Guess = kit::ComingTurn::Guess;
   // After a wrong guess the node would get a reply that it no longer awaits.
@@ -22,7 +24,7 @@ bool Program::seems_idle(const Call& call) const {
   return false;
 }
 
-// Limits are heeded between two exchanges, so a slow program gets short ones.
+// We check limits only between round trips, so a slow program gets fewer requests in each.
 std::size_t Program::requests_at_once() const {
   constexpr std::int64_t exchange_nanoseconds = 20'000'000;
   const auto by_time =
@@ -34,8 +36,9 @@ bool Program::may_stay(const Transition& from) const {
   return has_stays_ && from.answer->state && from.server != no_server;
 }
 
-// After a wrong guess the node may no longer offer an input, so no input is part of a chain, unless
-// the node stays. Then the calls that change it should come last, since the last needs no replay.
+// Groups calls into batches. After a wrong guess the node may no longer offer an input, so each
+// input gets its own batch, unless the program can undo steps (`stays`). In that case the calls
+// that change the state come last, because the last call needs no undo.
 std::vector<Program::Batch> Program::batches_in(std::vector<Call>& calls) const {
   const std::size_t batch_max = std::min<std::size_t>(requests_at_once(), 24);
   std::vector<Batch> batches;
@@ -68,7 +71,8 @@ void Program::keep_batch(Batch batch, std::span<std::string> lines, std::vector<
   const Transition* const from = batch[0].from;
   const bool stays = may_stay(*from);
   const Itinerary* itinerary = nullptr;
-  const Transition* last = nullptr;  // an idle row that the way lacks
+  // The latest idle transition, which the itinerary does not include yet.
+  const Transition* last = nullptr;
   for (std::size_t k = 0; k < batch.size(); ++k) {
     Transition transition =
         make_transition(from, batch[k].request, answers_.keep(std::move(lines[k])));
@@ -111,7 +115,8 @@ void Program::ask_batches(std::span<const Batch> batches, std::vector<Call>& aga
   }
   std::unique_ptr<Process> process = take();
   Process::Response response = round_trip(*process, text, count);
-  if (!response.end.empty()) return;  // only single calls tell which request has ended it
+  // If the process died, only single requests can show which one killed it.
+  if (!response.end.empty()) return;
   pool_->give_back(std::move(process));
   auto line = response.lines.begin();
   for (std::size_t c = 0; c < batches.size(); ++c) {

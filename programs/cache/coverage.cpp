@@ -17,7 +17,7 @@
 namespace scrutineer::node {
 namespace {
 
-// By file: texts such as "0-3,7".
+// Maps each file to ranges of blocks, such as "0-3,7".
 using RangeTexts = std::map<std::string, std::set<std::string>>;
 
 RangeTexts executed_ranges(const Program& program) {

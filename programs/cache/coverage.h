@@ -1,8 +1,8 @@
-// Which blocks of the user's code have run in any row of a node program.
+// Finds the blocks of the user's code that ran in any cached transition.
 //
-// Each answer names the blocks of its own step. So the result follows from the rows, and not from
-// which process has served them. Tables and covers ask for rows that no run reaches, so "ran" says
-// little. But a block that never ran was surely not checked.
+// Each answer names the blocks of its own step, so the result does not depend on which process
+// answered. Tables and covers also request transitions that no run reaches, so a block that ran may
+// still be unreachable. But a block that never ran was certainly not checked.
 #pragma once
 
 #include "checks/subject/coverage.h"
@@ -11,7 +11,8 @@ namespace scrutineer::node {
 
 class Program;
 
-/// Asks a program whose dialect has coverage for its blocks. Throws as Program.
+/// Asks the program for its blocks, and marks the executed ones. Throws like Program. REQUIRES: the
+/// program's dialect has coverage.
 [[nodiscard]] Coverage coverage_of(Program& program);
 
 }  // namespace scrutineer::node

@@ -29,11 +29,11 @@ std::vector<const Transition*> steps_of(const Transition& last) {
   return steps;
 }
 
-// A breadth-first search from the end of the way, until it meets the history of the goal.
+// Searches breadth first from the end of the itinerary until it meets the goal's history.
 std::optional<std::vector<const Transition*>> steps_to(const Transition& goal,
                                                        const Itinerary& itinerary,
                                                        const TransitionCache& transitions) {
-  // A runtime may replay the whole way by itself, and a refusal shows it.
+  // Keep itineraries short: a runtime may replay one to undo a step, and a refusal prints it.
   if (itinerary.length > 3 * goal.length + 32) return std::nullopt;
   if (itinerary.transition->local == goal.local) return std::vector<const Transition*>();
   const std::vector<const Transition*> history = steps_of(goal);
@@ -44,7 +44,7 @@ std::optional<std::vector<const Transition*>> steps_to(const Transition& goal,
     std::size_t parent;
   };
   std::vector<Reached> queue = {{itinerary.transition, 0}};
-  // To look at a local state takes far less time than to replay a request.
+  // Visiting a cached state takes far less time than replaying a request.
   for (std::size_t k = 0; k < queue.size() && k < 4 * history.size(); ++k) {
     const auto met = lengths.try_emplace(queue[k].transition->local, 0);
     if (met.second) {

@@ -1,8 +1,9 @@
-// Where a process stands, and how it gets from there to another local state without a start.
+// Moves a process from its current local state to another one without a restart.
 //
-// Idea: a walk asks for a row, takes a few known ones, and asks for the next. Its process has
-// missed only those few steps. It reaches the same local state as the shortest history does, though
-// often by another way. Each row remembers that way, so that a refusal can show both histories.
+// A walk asks for a new transition, takes a few cached ones, and asks for the next. Its process has
+// missed only those few steps, so it can catch up. Its *itinerary* then often differs from the
+// state's shortest history. Each transition remembers its itinerary, so that a refusal can show
+// both.
 #pragma once
 
 #include <atomic>
@@ -16,10 +17,11 @@
 
 namespace scrutineer::node {
 
-/// The requests that a process has taken since its start. Immutable.
+/// An immutable list of the requests that a process has handled since its node started.
 struct Itinerary {
-  const Itinerary* before = nullptr;       // null: the requests are the history of the row
-  const Transition* transition = nullptr;  // of the last request
+  /// If it is null, the itinerary equals the history of `transition`.
+  const Itinerary* before = nullptr;
+  const Transition* transition = nullptr;  // The last step.
   std::uint32_t length = 0;
 
   [[nodiscard]] bool is_history(const Transition* last) const {
@@ -27,7 +29,7 @@ struct Itinerary {
   }
 };
 
-/// Any thread. A null history and a null way have no requests.
+/// Owns all itineraries, and is thread-safe. A null history or itinerary means no requests.
 class Itineraries {
  public:
   [[nodiscard]] const Itinerary* of_history(const Transition* last);
@@ -42,11 +44,11 @@ class Itineraries {
   std::atomic<std::uint64_t> bytes_{0};
 };
 
-/// Returns the rows of a history, from its start on.
+/// Returns the transitions of a history, from its start on.
 [[nodiscard]] std::vector<const Transition*> steps_of(const Transition& last);
 
-/// Returns known rows that lead from the end of the way to the local state of `goal`; nothing if a
-/// replay is the better choice.
+/// Returns cached transitions that lead from the end of the itinerary to the local state of `goal`.
+/// Returns nothing if a replay is the better choice.
 [[nodiscard]] std::optional<std::vector<const Transition*>> steps_to(
     const Transition& goal, const Itinerary& itinerary, const TransitionCache& transitions);
 

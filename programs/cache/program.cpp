@@ -19,21 +19,22 @@
 namespace scrutineer::node {
 namespace {
 
-// A shorter history is replayed. That costs little, and a forgotten member of `state` then shows in
-// the same way whichever process answers. With `stays` that is given up anyway.
+// We always replay a history shorter than this. That is cheap, and a member missing from `state`
+// then shows in the same way in every process. Programs with `stays` give up that guarantee.
 constexpr std::uint32_t long_history = 6;
 
 std::atomic<std::uint64_t> programs_made{0};
-thread_local int first_calls = 0;  // counts this thread's Program::FirstCalls
+thread_local int first_calls = 0;  // Counts this thread's Program::FirstCalls objects.
 
-// The end of a process is a panic.
+// Makes up a panic as the answer of a process that has died or hung.
 std::string line_of_end(const Process::Response& response) {
   const char* const advice = response.has_hung ? " (--node-timeout allows more)" : "";
   return text_of_json({{"panic", "the program " + response.end + advice}});
 }
 
-// With `leave_out`, one local state has many texts. We would have to keep them all for their
-// digests, and the program could not tell which steps change the local state.
+// Returns whether we can use `digests` or `stays`. With `leave_out` we cannot, since one local
+// state then has many texts. We would have to keep them all for their digests, and the program
+// would not know which steps change the local state.
 bool may_use(const char* ability, const ProcessPool* pool, const Dialect& dialect) {
   return pool != nullptr && !pool->first_greeting.empty() && dialect.left_out.empty() &&
          object_in(pool->first_greeting).value(ability, nlohmann::json()) == true;
@@ -73,7 +74,7 @@ std::string history_text(std::span<const Request> requests) {
   return fmt::format("{}", fmt::join(texts, "; "));
 }
 
-// ---- rows
+// ---- transitions
 
 Program::Program(std::shared_ptr<ProcessPool> pool, std::string its_hello, Dialect its_dialect)
     : hello(std::move(its_hello)),
@@ -138,15 +139,16 @@ Process::Response Program::round_trip(Process& process, std::string_view text, s
   nanoseconds_of_request_ = (3 * nanoseconds_of_request_ + each.count()) / 4;
   if (response.end.empty()) require_no_more(process, response, count);
   has_lost_process_ = has_lost_process_ || !response.end.empty();
-  // A process gives each text once, so even an answer that we drop may have one that we need.
+  // A process sends each state's text only once, so we must read it even from answers that we drop.
   if (has_digests_) {
     for (std::string& line : response.lines) answers_.learn_digest(line);
   }
   return response;
 }
 
-// If the process ends, the answers that it still owes are that end. `last_text` spells the datum of
-// the last request. Returns how the last piece has ended.
+// Sends the requests in chunks, and returns the response to the last chunk. If the process ends,
+// each missing answer becomes a panic. `last_text`, if given, is the text of the last request's
+// body or disk.
 Process::Response Program::exchange(Process& process, const Requests& requests,
                                     std::size_t replayed, Listener on_answer,
                                     std::string_view last_text) {
@@ -170,8 +172,8 @@ Process::Response Program::exchange(Process& process, const Requests& requests,
         on_answer(first + k, is_there ? std::move(response.lines[k]) : line_of_end(response),
                   !is_there);
       } else if (is_there && response.lines[k] != "{}") {
-        (void)answers_.hashes_of(
-            std::move(response.lines[k]));  // it has to be an answer all the same
+        // We do not need this answer, but it must be valid JSON.
+        (void)answers_.hashes_of(std::move(response.lines[k]));
       }
     }
   }
@@ -212,7 +214,7 @@ const Transition* Program::transition_for(const Transition* from, const Request&
     return known;
   require_memory();
   if (!is_live()) return nullptr;
-  // A step that hangs would hang twice.
+  // After a hang we always replay. Otherwise a hanging step would cost its timeout twice.
   const bool may_go_on =
       from != nullptr && (from->length >= long_history || may_stay(*from)) && hangs_ == 0;
   const Claim claim{serial_, std::this_thread::get_id(),
@@ -224,8 +226,8 @@ const Transition* Program::transition_for(const Transition* from, const Request&
   return ask_after_replay(process != nullptr ? std::move(process) : take(claim), from, request);
 }
 
-// Returns null if the process stands too far away. If it ends, it becomes null too, and only the
-// plain replay can tell what has ended it.
+// Continues from the process's current state. Returns null if a replay would be cheaper. If the
+// process ends, returns null and resets `process`, since only a plain replay can show the cause.
 const Transition* Program::ask_from_position(std::unique_ptr<Process>& process,
                                              const Transition& from, const Request& request) {
   if (!process->position.has_value()) return nullptr;
@@ -273,12 +275,12 @@ const Transition* Program::ask_after_replay(std::unique_ptr<Process> process,
     return found;
   }
   end_exchange(std::move(process), response);
-  // A program may hold its answers back until no request waits, and then they die with it.
+  // A program may buffer its output, so a crash can also lose earlier answers. Ask for them again.
   if (!is_as_before) require_same(*from, again->is_end ? *last_answer(requests_of(from)) : *again);
   return insert(transition);
 }
 
-// The process has given the row's answer at the end of this way.
+// Caches a transition that the process took after `itinerary`, and updates the process's position.
 const Transition* Program::insert_at(Process& process, const Itinerary* itinerary,
                                      Transition transition) {
   if (itinerary != nullptr && !itinerary->is_history(transition.before))
@@ -305,7 +307,7 @@ Transition Program::make_transition(const Transition* from, const Request& reque
   return transition;
 }
 
-// A row that is refused is not kept, so that the next run of a suite is refused too.
+// A refused transition is not cached, so that the next run of a suite is refused too.
 const Transition* Program::insert(const Transition& transition) {
   tokens_.learn(transition);
   return transitions_.add(transition,
@@ -319,7 +321,7 @@ std::size_t Program::repetitions(const Transition& from, const Request& input, s
   for (const Request& one : requests_of(&from)) add_line(one, true, text);
   std::unordered_set<std::uint64_t> seen = {from.local};
   Answer last = *from.answer;
-  // Each answer has the whole state, so the cost of a growing list rises with its square.
+  // Each answer contains the whole state, so a growing list has a quadratic cost.
   constexpr std::size_t growth_bytes_max = 16384;
   const std::size_t bytes_max = last.line().size() + growth_bytes_max;
   bool is_endless = false;
@@ -342,7 +344,7 @@ std::size_t Program::repetitions(const Transition& from, const Request& input, s
   return is_endless ? most : seen.size() - 1;
 }
 
-// ---- what is known
+// ---- queries
 
 std::shared_ptr<const SpotLedger> Program::spot_ledger() {
   const std::lock_guard lock(ledger_mutex_);
@@ -429,7 +431,8 @@ Evidence Program::evidence() const {
 void Program::execute(std::span<Exchange> run, FunctionRef<void(Exchange&)> prepare,
                       FunctionRef<bool(const Exchange&)> goes_on) {
   std::array<std::unique_ptr<Process>, servers_max + 1> processes;
-  for (ServerId i = 1; i <= dialect.servers; ++i) {  // they get ready side by side
+  // Start all processes first, so that they load in parallel.
+  for (ServerId i = 1; i <= dialect.servers; ++i) {
     processes[at(i)] = std::make_unique<Process>(pool_->command);
   }
   for (Exchange& one : run) {
@@ -465,7 +468,7 @@ void Program::confirm(std::span<Exchange> run) {
     return true;
   };
   execute(run, [](Exchange&) {}, is_as_known);
-  // A crash inside a step keeps nothing of its answer; the start after it shows what is left.
+  // A crash inside a step discards the step's state. The next start shows what has survived.
   std::array<nlohmann::json, servers_max + 1> before;
   for (Exchange& one : run) {
     if (!one.is_preview) {

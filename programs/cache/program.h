@@ -1,20 +1,22 @@
-// What a node program does, as far as it has been asked: one row for each local state and request.
+// Runs a node program on demand, and caches one transition for each local state and request.
 //
-// Idea: the code cannot copy itself, so we go back to a local state by `start` and the shortest
-// history that we know. Most rows leave the state as it is, and the next row then needs no replay.
-// `ask` guesses which rows are idle, and writes the requests of many calls at once. After a wrong
-// guess it drops the later answers of that chain, and asks again.
+// We cannot copy the state of a process. So we return to a local state by replaying the shortest
+// known *history*: a `start` and the requests after it. Two techniques save replays.
 //
-// A program with `stays` goes back by itself after a step that changes it, so no guess is wrong.
-// And a walk asks `row` for one step after the other, at the end of a long history. There a process
-// goes on from where it stands (`ways.h`).
+// Most transitions are *idle*: they leave the state unchanged, so the next request needs no replay.
+// `ask` guesses which requests are idle, and sends many in one batch. After a wrong guess it drops
+// the batch's later answers, and asks again. A program that declares `stays` undoes each step
+// itself, so no guess is wrong.
 //
-// A history has the answers of its plain replay, or else the program is refused: the first replay
-// of a local state compares its last answer, which also tests for determinism. `test_histories`
-// makes up for the replays that walks have saved, and comes before any verdict.
+// A walk calls `transition_for` step after step, at the end of a long history. A process then
+// continues from its current state (`itineraries.h`).
 //
-// A local state is known by a hash of its node, `state` and `disk`; without `state`, by a hash of
-// its history. So it has the same number in every thread, rank and run.
+// The first replay of a local state must give the same last answer as before, or we refuse the
+// program as not deterministic. Before any verdict, `test_histories` makes the replays that walks
+// have skipped.
+//
+// A local state is identified by a hash of its node, `state` and `disk`, or of its history if there
+// is no `state`. So it has the same number in every thread, rank and run.
 #pragma once
 
 #include <algorithm>
@@ -45,32 +47,38 @@ namespace scrutineer::node {
 
 struct SpotLedger;
 
-/// On what a verdict about a node program rests.
+/// The counts and assumptions that a report gives with a verdict about a node program.
 struct Evidence {
-  std::uint64_t calls = 0;         // pairs of a local state and a request that the code was asked
-  std::uint64_t local_states = 0;  // that are up
-  std::uint64_t replays = 0;       // local states whose history was repeated, and compared
-  bool has_state = false;          // else its history is its state, and needs no test
+  std::uint64_t calls = 0;         // The number of cached transitions.
+  std::uint64_t local_states = 0;  // Counts only the states of running nodes.
+  std::uint64_t replays = 0;  // The number of local states whose history was replayed and compared.
+  /// Without `state`, the history serves as the state and needs no spot checks.
+  bool has_state = false;
   bool has_crash_points = false;
   std::vector<std::string> assumptions = {};
-  std::set<std::string> fixed_choices = {};  // that have had more than one candidate
+  /// The choices that had several candidates, but were not explored.
+  std::set<std::string> fixed_choices = {};
 };
 
-/// One request of a run at one of its nodes, or at its service.
+/// One request of a run to a node or to the service, with its answer and notes.
 struct Exchange {
   std::size_t step = 0;
   ServerId server = no_server;
   Request request;
-  bool is_preview = false;      // a start that only shows the view of a node that is down
-  std::size_t crash_point = 0;  // from 1 on: where the node crashes inside this request
+  /// Marks a start that serves only to get the view of a node that is down.
+  bool is_preview = false;
+  /// Where the node crashes inside the step, counting from 1. 0 means no crash.
+  std::size_t crash_point = 0;
   const Answer* answer = nullptr;
-  std::string log = {};                   // the program's standard error
-  std::string line = {};                  // the request, if its text differs from `request.line()`
-  std::string note = {};                  // lines
-  std::vector<std::string> changes = {};  // of `state` and `disk`, since the node's last answer
-  std::string pause = {};  // why the step needs the node to pause, if the program says so
+  std::string log = {};   // The program's standard error during this step.
+  std::string line = {};  // The request's text, if it differs from `request.line()`.
+  std::string note = {};  // It may have several lines.
+  /// The changes to `state` and `disk` since the node's last answer.
+  std::vector<std::string> changes = {};
+  /// Says why the step needs a pause of the node, if the program reports one.
+  std::string pause = {};
   std::vector<Site> sites = {};
-  std::vector<std::string> reasons = {};  // the notes that help to explain a finding
+  std::vector<std::string> reasons = {};  // The notes that help to explain a finding.
 
   [[nodiscard]] std::string text() const { return line.empty() ? request.line() : line; }
 };
@@ -79,14 +87,14 @@ struct Exchange {
 [[nodiscard]] std::string history_text(std::span<const Request> requests);
 [[nodiscard]] std::vector<Request> requests_of(const Transition* history);
 
-/// A program under one `hello`. Any thread. Its functions throw kit::Refusal, WorkStopped,
-/// and std::bad_alloc if its answers outgrow their room.
+/// A node program with the settings of one `hello`. The class is thread-safe. Its functions throw
+/// kit::Refusal and WorkStopped, and std::bad_alloc if the cache exceeds its MemoryLimit.
 class Program {
  public:
   using Requests = std::vector<Request>;
 
-  /// While it lives, rows and answers may take this much memory. Runs of a suite share a program,
-  /// so the largest room counts.
+  /// Limits the cache's memory while this object lives. The runs of a suite share a program, so the
+  /// largest limit applies.
   class MemoryLimit {
    public:
     MemoryLimit(Program& program, std::optional<std::uint64_t> bytes_max);
@@ -98,8 +106,8 @@ class Program {
     Program& program_;
     std::multiset<std::uint64_t>::iterator place_;
   };
-  /// While it lives, the calls of this thread end with the command's deadline. A search looks at
-  /// its limits between calls, and must not lose a finding to them.
+  /// While this object lives, the command's deadline aborts this thread's requests. Use it only
+  /// before a search: a search checks its limits between requests, so that it loses no finding.
   class FirstCalls {
    public:
     explicit FirstCalls(Program& program);
@@ -112,59 +120,61 @@ class Program {
     MemoryLimit memory_limit_;
   };
 
-  /// `copies`: null for a program that knows only what `add` tells it.
+  /// If `pool` is null, the program is not *live*: it knows only the transitions given to `add`.
   Program(std::shared_ptr<ProcessPool> pool, std::string its_hello, Dialect its_dialect);
 
   [[nodiscard]] bool is_live() const { return pool_ != nullptr; }
-  /// Whether the time limit of the command has passed, or a signal has come.
+  /// Returns whether the time limit of the command has passed, or a signal has come.
   [[nodiscard]] bool is_late() const { return is_live() && pool_->deadline.is_reached(); }
-  /// The shortest history of a local state; null if there is none.
+  /// Returns the last transition of a local state's shortest history, or null for an unknown state.
   [[nodiscard]] const Transition* history_of(std::uint64_t local) const {
     return transitions_.history_of(local);
   }
-  /// Returns the row of this request if it has been asked; else null.
+  /// Returns null if the transition is not in the cache.
   [[nodiscard]] const Transition* cached_transition(const Transition& from,
                                                     const Request& request) const {
     return transitions_.find(from.local, request);
   }
-  /// Returns the row of this request; `from` is null for a start. Null if only the code could
-  /// tell, and it is not live.
+  /// Returns the transition for this request, and runs the code if it is not cached. `from` is null
+  /// for a start. Returns null if the transition is unknown and the program is not live.
   [[nodiscard]] const Transition* transition_for(const Transition* from, const Request& request);
   struct Call {
     const Transition* from;
     Request request;
     kit::ComingTurn::Guess guess = {};
   };
-  /// Asks for the rows that are not known yet. It may leave some to `row`. `poll` may throw.
+  /// Fills the cache for these calls in batches. It may skip some, which `transition_for` then runs
+  /// singly. `poll` may throw.
   void ask(std::vector<Call> calls, FunctionRef<void()> poll);
-  /// Returns how often in a row this input leads from there to another local state, up to `most`
-  /// and while the answers are within the bounds. A state that grows by many kilobytes counts as
-  /// `most`. It keeps no row.
+  /// Repeats an input, and returns how many new local states it reaches, up to `most`. Stops when
+  /// `is_within` rejects an answer. Returns `most` if the state grows by many kilobytes. Caches
+  /// nothing.
   [[nodiscard]] std::size_t repetitions(const Transition& from, const Request& input,
                                         std::size_t most,
                                         FunctionRef<bool(const Answer&)> is_within);
-  /// Replays each local state that has rows and was never replayed, and compares its answer.
+  /// Replays each local state that has transitions and was never replayed, and compares the
+  /// answers.
   void test_histories(kit::Share share);
-  /// Takes in an answer that a trace file has recorded.
+  /// Caches an answer from a trace file.
   const Transition* add(const Transition* from, const Request& request, std::string line);
-  /// Counts hangs, and deaths by the dozen: both cost much time.
+  /// Returns a weighted count of hung and dead processes. A hang costs far more time than a death.
   [[nodiscard]] std::size_t failure_score() const { return 2 * hangs_ + deaths_ / 16; }
 
-  /// Plays the requests of a run in new processes, one for each node, and sets the answers and the
-  /// logs. `prepare` may change a request just before; `goes_on` hears each answer.
+  /// Executes a run in new processes, one per node, and fills in the answers and logs. `prepare`
+  /// may change each request before it is sent. The run stops when `goes_on` returns false.
   void execute(std::span<Exchange> run, FunctionRef<void(Exchange&)> prepare,
                FunctionRef<bool(const Exchange&)> goes_on);
-  /// Plays a run, and refuses the program unless all answers are as in the rows. Sets the notes
-  /// and the changes.
+  /// Executes a run, and refuses the program unless all answers match the cache. Fills in the notes
+  /// and changes.
   void confirm(std::span<Exchange> run);
 
-  /// Returns the line that answers a request which is no step of a node.
+  /// Sends a request that is not a step, such as `blocks`, and returns the answer's line.
   [[nodiscard]] std::string answer_to(const std::string& request);
   [[nodiscard]] const TokenFinder& tokens() const { return tokens_; }
-  /// The answer as a trace file has it: only what the wire defines, and `state` as its hash.
+  /// Returns the answer for a trace file: only the wire's members, with `state` as a hash.
   [[nodiscard]] nlohmann::json recorded(const Answer& answer) const;
 
-  /// All rows, by local state and request; so their order is the same in every run.
+  /// Returns all transitions, sorted by local state and request so that the order is reproducible.
   [[nodiscard]] std::vector<const Transition*> transitions() const { return transitions_.all(); }
   [[nodiscard]] kit::CallCounts counts() const {
     return {transitions_.size(), transitions_.local_count()};
@@ -173,21 +183,23 @@ class Program {
     return transitions_.bytes() + answers_.bytes() + itineraries_.bytes();
   }
 
-  // ---- for `spot_checks.h`; these keep no answer unless they refuse the program
+  // ---- for spot checks, whose answers are not cached
 
-  /// Returns the answers to all but the first `replayed` requests.
+  /// Sends the requests, and returns the hashes of all answers after the first `replayed`.
   [[nodiscard]] std::vector<AnswerStore::Hashes> hashes(const Requests& requests,
                                                         std::size_t replayed);
-  /// `other` ends with the request of the row in the row's local state, and got another answer.
+  /// Refuses the program because the history `other` makes the transition's request in the same
+  /// local state, but got the different `effect`.
   [[noreturn]] void refuse_state(const Transition& transition, const Requests& other,
                                  std::uint64_t effect);
-  /// Whether the program has written the members of the row's body or disk in two orders.
+  /// Returns whether the program has written the request's body or disk with its members in two
+  /// different orders.
   [[nodiscard]] bool has_two_orders(const Transition& transition) const {
     return answers_.spellings_of(transition.request.what).size() > 1;
   }
-  /// Refuses the program unless the two orders of such a row have one effect.
+  /// Refuses the program unless both orders have the same effect. REQUIRES: `has_two_orders`.
   void require_any_order(const Transition& transition);
-  /// What the spot checks have tried so far; null before the first ones.
+  /// Returns what the spot checks have tried so far, or null before they first run.
   [[nodiscard]] std::shared_ptr<const SpotLedger> spot_ledger();
   void keep_spot_ledger(std::shared_ptr<const SpotLedger> ledger);
 
@@ -198,8 +210,8 @@ class Program {
   [[nodiscard]] bool has_state() const { return answers_.has_state(); }
   /// A program that fails at its start has had no chance to give a `state`.
   [[nodiscard]] bool lacks_state() const { return !has_state() && transitions_.local_count() > 0; }
-  /// Whether any answer so far has had a `disk`; such detours; `signals`; a state with this member,
-  /// at any depth.
+  /// This function and the next three look at all answers so far. `has_in_state` finds a member at
+  /// any depth.
   [[nodiscard]] bool has_disk() const {
     return answers_.any_of([](const Answer& one) {
       return one.disk != 0 || std::ranges::any_of(one.crash_points, &CrashPoint::disk);
@@ -212,28 +224,28 @@ class Program {
     return answers_.any_of([](const Answer& one) { return !one.signals.empty(); });
   }
   [[nodiscard]] bool has_in_state(const std::string& member) const;
-  /// Whether a budget of `kit::event_setting` has had anything to bound so far.
+  /// Returns whether any answer so far offers the signal or step variant that this budget limits.
   [[nodiscard]] bool has_event(std::string_view budget) const;
-  /// Whether the service can tell a renewal of its lease; and whether any answer so far was one.
+  /// Returns whether the service says which calls renew its lease.
   [[nodiscard]] bool reports_renewals() const {
     return answers_.any_of([](const Answer& one) { return one.renews.has_value(); });
   }
   [[nodiscard]] bool has_renewal() const {
     return answers_.any_of([](const Answer& one) { return one.renews == true; });
   }
-  /// The least values that the answers so far have asked for, by the program's own setting.
+  /// Returns the minimum value that the answers so far request for each of the program's settings.
   [[nodiscard]] std::map<std::string, int> asked_values() const;
 
   const std::string hello;
   const Dialect dialect;
 
  private:
-  // Of answers in one exchange.
+  // The answers of one round trip should fit into this size.
   static constexpr std::uint64_t waiting_bytes_max = std::uint64_t{2} << 20U;
 
-  // Hears the answer to a request; `is_end`: it is a panic in the name of a process that has ended.
+  // Receives the answer to the request with this index. See Answer::is_end for `is_end`.
   using Listener = FunctionRef<void(std::size_t request, std::string line, bool is_end)>;
-  using Batch = std::span<const Call>;  // of one local state
+  using Batch = std::span<const Call>;  // All calls of a batch start from one local state.
 
   [[nodiscard]] std::unique_ptr<Process> take(const Claim& claim = {}, std::size_t replays = 0);
   void add_line(const Request& request, bool is_replay, std::string& text) const;
@@ -269,23 +281,25 @@ class Program {
                            const Answer& answer);
 
   std::shared_ptr<ProcessPool> pool_;
-  const std::uint64_t serial_;  // among all programs; processes outlive them
+  const std::uint64_t serial_;  // Identifies this Program to pooled processes, which outlive it.
   const bool has_digests_, has_stays_;
   AnswerStore answers_{dialect, has_digests_};
   TransitionCache transitions_;
   Itineraries itineraries_;
   TokenFinder tokens_{dialect};
   std::atomic<std::size_t> hangs_{0}, deaths_{0};
-  std::atomic<bool> has_used_up_time_{false};  // in first calls; then no later call may wait
-  std::atomic<bool> has_lost_process_{false};  // a process has ended, and taken answers with it
-  std::atomic<std::int64_t> nanoseconds_of_request_{0};  // lately
+  /// The deadline passed during FirstCalls, so later requests get no overtime.
+  std::atomic<bool> has_used_up_time_{false};
+  /// Once a process has died or hung, `ask` stops batching.
+  std::atomic<bool> has_lost_process_{false};
+  std::atomic<std::int64_t> nanoseconds_of_request_{0};  // A moving average.
 
   std::mutex ledger_mutex_;
   std::shared_ptr<const SpotLedger> spot_ledger_;
 
   std::mutex memory_mutex_;
   std::multiset<std::uint64_t> memory_limits_;
-  std::atomic<std::uint64_t> memory_limit_{UINT64_MAX};  // the largest
+  std::atomic<std::uint64_t> memory_limit_{UINT64_MAX};  // The largest of `memory_limits_`.
 };
 
 }  // namespace scrutineer::node

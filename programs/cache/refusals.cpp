@@ -1,4 +1,4 @@
-// The tests of a node program: one history has one answer, and one local state has one behaviour.
+// Refuses a node program if one history gets two answers, or if one local state has two behaviours.
 #include "programs/cache/program.h"
 
 #include <algorithm>
@@ -44,8 +44,8 @@ void Program::require_same_view(const Transition& first, const Transition& secon
 void Program::require_same(const Requests& history, const Answer& first, const Answer& again) {
   if (first.effect == again.effect) return;
   const std::unique_ptr<Process> process = pool_->take(hello);
-  require_no_more(*process, {}, 0,
-                  std::chrono::milliseconds(100));  // then the answers are out of step
+  // An extra line of output would shift all answers, so report that cause first.
+  require_no_more(*process, {}, 0, std::chrono::milliseconds(100));
   const std::string difference = first_difference(defined_part(first, dialect), "the first time",
                                                   defined_part(again, dialect), "the second time");
   throw kit::Refusal(fmt::format(
@@ -54,8 +54,8 @@ void Program::require_same(const Requests& history, const Answer& first, const A
       first.is_end || again.is_end ? "; for a slow step, raise --node-timeout" : ""));
 }
 
-// `again` is the last answer to the plain replay of the row's history. If that differs, the cause
-// may be an earlier row, which was asked after another history.
+// `again` is the last answer from a plain replay of the transition's history. If it differs, the
+// cause may be an earlier transition that was cached after a different history.
 void Program::require_same(const Transition& transition, const Answer& again) {
   if (transition.answer->effect == again.effect) return transitions_.note_tested(transition.local);
   for (const Transition* step : steps_of(transition)) {
@@ -66,14 +66,15 @@ void Program::require_same(const Transition& transition, const Answer& again) {
   require_same(requests_of(&transition), *transition.answer, again);
 }
 
-// One replay tests all local states on its way, so the longest histories come first.
+// One replay tests every local state that it passes, so the longest histories come first.
 void Program::test_histories(kit::Share share) {
   if (!is_live()) return;
   std::vector<const Transition*> ends = transitions_.untested();
   std::ranges::sort(ends, std::greater(),
                     [](const Transition* one) { return std::pair(one->length, one->local); });
   std::unordered_set<const Transition*> open(ends.begin(), ends.end());
-  std::vector<std::pair<const Transition*, std::size_t>> replays;  // with their unanswered requests
+  // Each number says how many leading requests need no comparison.
+  std::vector<std::pair<const Transition*, std::size_t>> replays;
   for (const Transition* end : ends) {
     if (!open.contains(end)) continue;
     replays.emplace_back(end, 0);
@@ -93,10 +94,10 @@ void Program::test_histories(kit::Share share) {
   });
 }
 
-// Returns a history that gets the row's answer. Of the idle rows that the code was asked before, it
-// has only the ones that matter.
+// Returns a history that reproduces the transition's answer. It starts from the requests that the
+// process really got, and drops each idle one that makes no difference.
 Program::Requests Program::history_behind(const Transition& transition) {
-  std::vector<const Transition*> further;  // the last one first
+  std::vector<const Transition*> further;  // The latest transition comes first.
   const Itinerary* itinerary = transition.asked_after;
   for (; itinerary != nullptr && itinerary->before != nullptr; itinerary = itinerary->before)
     further.push_back(itinerary->transition);
@@ -114,12 +115,12 @@ Program::Requests Program::history_behind(const Transition& transition) {
   return history;
 }
 
-// `other` ends with the request of the row, and has led to the same local state before.
+// `other` is another history that ends with the transition's request in the same local state.
 void Program::require_same_effect(const Transition& transition, const Requests& other,
                                   const Answer& answer) {
   if (transition.answer->effect == answer.effect) return;
   const Requests first = history_behind(transition);
-  // Chance would explain the difference too, so both histories get more tries.
+  // Randomness would explain the difference too, so repeat both histories before blaming `state`.
   for (int tries = 0; tries < (answer.is_end || transition.answer->is_end ? 1 : 8); ++tries) {
     require_same(first, *transition.answer, *last_answer(first));
     require_same(other, answer, *last_answer(other));
@@ -138,7 +139,8 @@ void Program::require_same_effect(const Transition& transition, const Requests& 
 void Program::refuse_state(const Transition& transition, const Requests& other,
                            std::uint64_t effect) {
   const Answer* answer = nullptr;
-  // The spot check had no replay marks, and chance may have to strike again.
+  // Repeat the history without `replay` flags, as the spot check sent it. A random difference may
+  // need several tries to show again.
   for (int tries = 0; tries < 8 && (answer == nullptr || answer->effect != effect); ++tries) {
     exchange(other, 0, [&](std::size_t k, std::string line, bool is_end) {
       if (k + 1 == other.size()) answer = answers_.keep(std::move(line), is_end);

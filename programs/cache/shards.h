@@ -1,5 +1,4 @@
-// A map that many threads share. It is split by its keys, and each part has its own lock, so
-// threads seldom meet.
+// A concurrent map. It is split into shards with one lock each, so threads seldom contend.
 #pragma once
 
 #include <array>
@@ -11,20 +10,20 @@
 
 namespace scrutineer::node {
 
-/// A map from hashes. Its values stay where they are. Any thread.
+/// The keys must be hashes. References to values stay valid. The class is thread-safe.
 template <class Value>
 class Shards {
  public:
   using Map = std::unordered_map<std::uint64_t, Value>;
 
-  /// Returns use(map) for the map that may have this key, under its lock.
+  /// Locks the shard for this key, and returns use(map).
   template <class Use>
   auto with(std::uint64_t key, const Use& use) const {
     Shard& shard = shards_[(key >> 20U) % shards_.size()];
     const std::lock_guard lock(shard.mutex);
     return use(shard.map);
   }
-  /// For values that never change.
+  /// Use this only for values that never change, since the caller reads them without the lock.
   [[nodiscard]] const Value* find(std::uint64_t key) const {
     return with(key, [&](const Map& map) {
       const auto found = map.find(key);

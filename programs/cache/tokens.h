@@ -1,10 +1,12 @@
-// Which unique values of a node program still exist: uuids, random bytes, wide random numbers.
+// Tracks which *tokens* still exist. A token is a unique value, such as a UUID or random bytes.
 //
-// In life a new token differs from all earlier ones, and then no state would repeat. It is enough
-// that it differs from each token that still exists. So each node has eight, and draws the lowest
-// one that nobody holds. The program names a few texts by which we know a token in any encoding.
+// In production a new token differs from all earlier ones, so no state would ever repeat. It is
+// enough that it differs from each token that still exists. So each node has eight tokens, and
+// draws the lowest one that nobody holds. The program lists the encodings of each token, and we
+// search states for these texts.
 //
-// Rejected: a cycle of tokens. An orphan may outlast any cycle, and then it is a false finding.
+// Rejected: reusing tokens in a cycle. An orphaned call may outlast any cycle, and would then cause
+// a false finding.
 #pragma once
 
 #include <cstdint>
@@ -25,15 +27,15 @@ using Tokens = std::uint64_t;
   return static_cast<std::uint8_t>(all >> (tokens_max * at(i)));
 }
 
-/// Any thread.
+/// The class is thread-safe.
 class TokenFinder {
  public:
   explicit TokenFinder(const Dialect& dialect) : dialect_(dialect) {}
 
-  /// Takes in the texts of the tokens that the row draws. Nobody can hold a token before that, so
-  /// earlier results stay true.
+  /// Records the texts of the tokens that the transition draws. Nobody holds a token before it is
+  /// drawn, so earlier results of `held_by` stay valid.
   void learn(const Transition& transition);
-  /// The tokens in the `state` and the `disk` of an answer.
+  /// Returns the tokens in the `state` and the `disk` of an answer.
   [[nodiscard]] Tokens held_by(const Answer& answer) const;
   [[nodiscard]] Tokens held_by(std::uint64_t datum) const;
 
@@ -44,7 +46,7 @@ class TokenFinder {
   std::atomic<bool> has_any_{false};
   mutable std::mutex mutex_;
   std::set<std::pair<Tokens, std::string>> texts_;
-  Shards<Tokens> found_;  // by the hash of a datum or of a state
+  Shards<Tokens> found_;  // Caches results by the hash of a datum or a state.
 };
 
 }  // namespace scrutineer::node

@@ -56,7 +56,7 @@ std::vector<const Transition*> TransitionCache::untested() const {
   return all;
 }
 
-// The local state comes first, so that whoever finds the row finds that too.
+// Adds the resulting local state first, so that a thread that finds the transition finds the state.
 const Transition* TransitionCache::add(const Transition& transition,
                                        FunctionRef<void(const Transition&)> compare) {
   const Transition* const added = locals_.with(transition.local, [&](Shards<Local>::Map& map) {
@@ -92,8 +92,8 @@ std::vector<const Transition*> TransitionCache::all() const {
 }
 
 std::uint64_t TransitionCache::bytes() const {
-  constexpr std::uint64_t overhead_bytes =
-      112;  // its places in our lists, and in the rules' memory
+  // Each transition also has entries in our lists and in the cache of Rules.
+  constexpr std::uint64_t overhead_bytes = 112;
   return size_ * (sizeof(Transition) + overhead_bytes) + local_count_ * 2 * sizeof(Local);
 }
 

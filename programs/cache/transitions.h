@@ -1,4 +1,4 @@
-// The rows of a node program: for each local state, its shortest history and its answers.
+// The cache of a node program's transitions, with the shortest history of each local state.
 #pragma once
 
 #include <atomic>
@@ -14,13 +14,15 @@ namespace scrutineer::node {
 
 struct Itinerary;
 
-/// A request with its answer, after those before it. Immutable.
+/// One request in one local state, with its answer. Through `before`, a transition also represents
+/// the *history* that ends with it. A cached transition never changes.
 struct Transition {
-  const Transition* before = nullptr;  // null for a start
+  const Transition* before = nullptr;  // It is null for a start.
   Request request;
   const Answer* answer = nullptr;
-  std::uint64_t local = 0;  // the local state that it leads to; 0 after a panic
-  /// What the code had taken when it was asked; null if that was the history `before`.
+  std::uint64_t local = 0;  // The resulting local state, or 0 if the node no longer runs.
+  /// The requests that the process had really handled before this one. Null means the history
+  /// `before`.
   const Itinerary* asked_after = nullptr;
   ServerId server = no_server;
   std::uint32_t length = 1;
@@ -28,24 +30,25 @@ struct Transition {
   [[nodiscard]] bool is_idle() const { return before != nullptr && before->local == local; }
 };
 
-/// Any thread. The starts count as the rows of the local state 0.
+/// The class is thread-safe. Starts are stored as transitions from the local state 0.
 class TransitionCache {
  public:
-  /// The shortest history of a local state; null if there is none.
+  /// Returns the last transition of a local state's shortest history, or null for an unknown state.
   [[nodiscard]] const Transition* history_of(std::uint64_t local) const;
   [[nodiscard]] const Transition* find(std::uint64_t local, const Request& request) const;
-  /// Returns the rows that lead from this local state to another one.
+  /// Returns the transitions that lead from this local state to another one.
   [[nodiscard]] std::vector<const Transition*> outgoing(std::uint64_t local) const;
-  /// Whether a history of this local state has been replayed, and its last answer compared.
+  /// Returns whether a history of this local state has been replayed, and its last answer compared.
   [[nodiscard]] bool is_tested(std::uint64_t local) const;
   void note_tested(std::uint64_t local);
-  /// The shortest histories of the local states that have rows, and are not tested.
+  /// Returns the shortest history of each untested local state that has transitions.
   [[nodiscard]] std::vector<const Transition*> untested() const;
-  /// Returns the kept row, which another thread may have added first. `compare` hears an earlier
-  /// history of the local state that the row leads to; if it throws, nothing is kept.
+  /// Returns the cached transition, which another thread may have added first. If the resulting
+  /// local state is known, `compare` gets its shortest history. If `compare` throws, nothing is
+  /// added.
   const Transition* add(const Transition& transition, FunctionRef<void(const Transition&)> compare);
 
-  /// By local state and request; so their order is the same in every run.
+  /// Returns all transitions, sorted by local state and request so that the order is reproducible.
   [[nodiscard]] std::vector<const Transition*> all() const;
   [[nodiscard]] std::uint64_t size() const { return size_; }
   [[nodiscard]] std::uint64_t local_count() const { return local_count_; }
@@ -54,8 +57,9 @@ class TransitionCache {
  private:
   struct Local {
     const Transition* shortest = nullptr;
-    std::vector<const Transition*> transitions;         // by request
-    std::vector<std::unique_ptr<Transition>> incoming;  // for 0: the rows that end in a panic
+    std::vector<const Transition*> transitions;  // They are sorted by request.
+    /// The state 0 owns the transitions after which the node no longer runs.
+    std::vector<std::unique_ptr<Transition>> incoming;
     bool is_tested = false;
   };
   Shards<Local> locals_;

@@ -12,12 +12,12 @@
 namespace scrutineer::node {
 namespace {
 
-// Many trials lead to new local states, and each of those costs a replay.
+// Shortening has a budget, because it reaches many new local states and each one costs a replay.
 constexpr std::uint64_t steps_of_shortening = 30'000;
 
 using WorldProperties = std::vector<Property<kit::World>>;
 
-// Notes what the last step decides. Throws WorkStopped if that ends the hunt.
+// Records the properties that the last step decides. Throws WorkStopped if that ends the hunt.
 void note_decided(const WorldProperties& asked, const Director::Steps& run, bool continues,
                   DirectedHunt& hunt) {
   const std::size_t last = run.steps.size();
@@ -81,7 +81,7 @@ DirectedHunt::DirectedHunt(CheckedProgram& program, const served::Settings& here
       try {
         trace = shorten(quick, asked[p], *trace, limits).path;
       } catch (const kit::RuleFault&) {
-        // A step beside the run is refused, and the run stays as it is.
+        // The program has refused a step that only the shortening tried, so keep the original run.
         if (program.lacks_words(here.values)) throw;
       }
     }

@@ -1,7 +1,7 @@
-// The hunt that the setting `directed_runs` asks for: so many runs of `director.h`.
+// The hunt behind the setting `directed_runs`, which simulates that many runs with a Director.
 //
-// Its cost grows with the length of a lease, and not with a power of that. It proves nothing. The
-// runs follow each other in one thread, so the result is the same for any number of threads.
+// Its cost grows only linearly with the length of a lease, but it proves nothing. All runs use one
+// thread, so the result does not depend on `--threads`.
 #pragma once
 
 #include <vector>
@@ -13,16 +13,18 @@
 namespace scrutineer::node {
 
 struct DirectedHunt {
-  /// Throws what the rules throw, but for WorkStopped. `here`: the settings of a program with
-  /// `directed_runs`. Without `shortens` the traces stay as they were played.
+  /// Runs the hunt. `here` must have the setting `directed_runs`. Traces are shortened and replayed
+  /// by the judge only if `shortens` is true. Throws what the rules throw, except WorkStopped.
   DirectedHunt(CheckedProgram& program, const served::Settings& here, const kit::World& start,
                const PropertyChoice& choice, const SearchOptions& options, const Deadline& deadline,
                bool shortens);
 
-  HuntOutcome outcome;  // without its properties; `distinct` counts steps
+  /// Its `properties` stay empty (see `found`), and its `distinct` counts steps.
+  HuntOutcome outcome;
   std::vector<PropertyOutcome<kit::ReadableModel>> found;
-  int runs = 0;                // that have come to their end
-  bool is_conclusive = false;  // the lease has changed hands, or the view has no role to show that
+  int runs = 0;  // The number of finished runs.
+  /// The lease changed hands in some run, or the view has no role that could show a handover.
+  bool is_conclusive = false;
 };
 
 }  // namespace scrutineer::node

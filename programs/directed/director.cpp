@@ -8,8 +8,8 @@
 
 namespace scrutineer::node {
 
-// One run. Within a tick the nodes do all that the script wants by then. Then time passes, or, if a
-// bound forbids that, something happens that was put off.
+// Simulates one run. Within a tick, the nodes take all steps that the script has planned by then.
+// Then time passes. If a bound forbids the tick, a postponed step happens instead.
 class Director::Simulation {
  public:
   Simulation(Director& director, Script script, ScriptDice dice)
@@ -31,11 +31,12 @@ class Director::Simulation {
   using Stage = OpenCall::Phase;
 
   static constexpr int ticks_max = 1024;
-  static constexpr int steps_in_tick_max = 128;  // a client may retry at once, for ever
-  static constexpr int idle_ticks_max = 8;       // without a local state that is new in the run
+  static constexpr int steps_in_tick_max = 128;  // A client may retry for ever without waiting.
+  // A run ends after this many ticks without a new local state.
+  static constexpr int idle_ticks_max = 8;
   static constexpr int ticks_after_handover = 3;
 
-  // What is to become of a call. Times count from the run's beginning.
+  // Says when a call is served and how it ends. Times are ticks since the start of the run.
   struct CallPlan {
     OpenCall call;
     int sent_at, served_at, ends_at;
@@ -46,12 +47,12 @@ class Director::Simulation {
     std::size_t profile = 0;
     int calls_in_profile = 0;
     int calls_since_input = 0;
-    std::map<std::size_t, CallPlan> plans;  // by slot
-    std::vector<std::size_t> orphans;       // their slots
+    std::map<std::size_t, CallPlan> plans;  // The key is the call's slot.
+    std::vector<std::size_t> orphans;       // The slots that hold orphans.
     std::optional<int> wakes_at, restarts_at;
-    std::set<std::string_view> taken;  // in this tick, of the inputs that it need not take
+    std::set<std::string_view> taken;  // The optional inputs that the node has tried in this tick.
     bool leads = false;
-    bool has_called = false;  // in this life
+    bool has_called = false;  // The node has called the service in this incarnation.
   };
 
   [[nodiscard]] const kit::World& world() const { return state_after(steps_, steps_.steps.size()); }
@@ -66,7 +67,7 @@ class Director::Simulation {
     if (trigger.profile >= triggered_at_.size()) return false;
     return !is_ahead(triggered_at_[trigger.profile] + trigger.ticks);
   }
-  // The run does not end for dullness while it waits for something.
+  // Returns whether `time` is in the future. It also keeps the run from ending as idle before then.
   [[nodiscard]] bool is_ahead(int time) {
     active_at_ = std::max(active_at_, time);
     return time > now_;
@@ -74,7 +75,8 @@ class Director::Simulation {
 
   [[nodiscard]] bool is_over() const {
     const int stretch = director_.handover_ticks_ + longest_wait_;
-    // The span may come from a leader that has given its lease back, so some runs do not trust it.
+    // The measured handover may be too short if a leader released its lease, so some runs ignore
+    // it.
     const bool trusts_handover_ticks =
         director_.has_seen_handover_ && director_.runs_started_ % 4 != 1;
     const bool is_long =
@@ -95,7 +97,8 @@ class Director::Simulation {
     for (const ServerId i : order_) {
       NodeState& state = states_[at(i)];
       if (seen_.insert(node(i)).second) active_at_ = std::max(active_at_, now_);
-      // A node that makes no more calls would never come to its next mood.
+      // Skip to the last profile if the run stalls, since a node that makes no calls never
+      // advances.
       const bool is_stalled = now_ >= active_at_ + idle_ticks_max;
       while (state.profile + 1 < profiles(i).size() &&
              (is_stalled || state.calls_in_profile >= profile(i).calls)) {
@@ -118,8 +121,9 @@ class Director::Simulation {
     }
   }
 
-  // The timer may be the call's own timeout. The worst call then takes just that long, however long
-  // the bound allows: a slower one is given up, and has no effect.
+  // Lets slow calls end just before the node's timer fires. The timer may be the call's own
+  // timeout. A slower call would then be given up and have no effect, however much the bound
+  // allows.
   void beat_timer(NodeState& state) const {
     for (auto& [slot, plan] : state.plans) {
       if (plan.sent_at == now_ || !state.dice.happens(script_.beats_timer)) continue;
@@ -183,7 +187,8 @@ class Director::Simulation {
             end,  fails, !fails || state.dice.happens(its.takes_effect)};
   }
 
-  // What the victim still has on its way may harm the new leader, so the run goes on for a while.
+  // After a handover the run goes on for a while, since the victim's open calls may harm the new
+  // leader.
   void note_leader(ServerId i) {
     if (i == script_.victim) {
       victim_led_at_ = now_;
@@ -202,7 +207,7 @@ class Director::Simulation {
     script_.nodes[at(script_.victim)].profiles.back() = {};
   }
 
-  // A leader that gives the lease back leaves no gap either, and that is harmless.
+  // Ignores a leader that may have released its lease, because that small gap is harmless.
   void note_near_miss(int gap) {
     if (has_resigned_) return;
     const FaultProfile& last = profiles(script_.victim).back();
@@ -224,7 +229,7 @@ class Director::Simulation {
     return true;
   }
 
-  // The usual way first, and then the detours and crash points.
+  // Returns the actions for one step: first the plain one, then its crash points and step variants.
   [[nodiscard]] std::vector<kit::Action> variants_of(ServerId i, Act act, std::size_t slot = 0,
                                                      std::string_view name = {}) const {
     std::vector<kit::Action> variants;
@@ -267,13 +272,13 @@ class Director::Simulation {
     if (plan.call.phase == Stage::asked && plan.takes_effect) {
       if (plan.served_at > now_ && !is_forced_) return false;
       if (serve(i, slot)) return true;
-      plan.fails = true;  // max_term withholds the grant
+      plan.fails = true;  // max_term forbids the service to grant the lease.
     }
     if (plan.ends_at > now_ && !is_forced_) return false;
     const auto variants = variants_of(i, plan.fails ? Act::fail : Act::reply, slot);
     if (is_put_off(i, variants)) return false;
     if (!take_one_of(variants)) {
-      // max_failures is spent.
+      // max_failures is used up, so the call has to succeed.
       if (plan.call.phase == Stage::asked) return serve(i, slot);
       if (!take_one_of(variants_of(i, Act::reply, slot))) return false;
     }
@@ -304,7 +309,8 @@ class Director::Simulation {
     return true;
   }
 
-  // Names of jitter differ in a number, so the shorter name has the shorter wait.
+  // Takes a due input. Inputs for a jittered timer differ only in a number, so a shorter name means
+  // a shorter wait.
   bool wake(ServerId i, const Answer& answer) {
     if (answer.due.empty() || (*states_[at(i)].wakes_at > now_ && !is_forced_)) return false;
     std::vector<std::string_view> due(answer.due.begin(), answer.due.end());
@@ -317,8 +323,8 @@ class Director::Simulation {
     });
   }
 
-  // Nothing tells an event of a watch from a shutdown. So each run likes some names, which a node
-  // takes whenever it can, unless it leads.
+  // An input's name does not say whether it is a harmless watch event or a shutdown. So each run
+  // favours a random set of inputs, which a node takes whenever it can. A leader favours fewer.
   [[nodiscard]] bool is_favoured(ServerId i, const std::string& input) const {
     ScriptDice dice(kit::hash_of_text(input), at(script_.nodes[at(i)].seed));
     return dice.one_in(rules_.leads(node(i)) ? 8 : 2);
@@ -369,7 +375,7 @@ class Director::Simulation {
     return has_disrupted_;
   }
 
-  // A message between nodes comes at once, unless its receiver's calls fail.
+  // A message between nodes arrives at once, unless its receiver's calls fail.
   bool deliver() {
     return std::ranges::any_of(machine_.next_messages(world()), [&](kit::Value message) {
       const kit::Envelope envelope = machine_.envelope_of(message);
@@ -390,7 +396,7 @@ class Director::Simulation {
       if (is_wanted && machine_.after(world(), later)) late = later;
     }
     if (!take(late)) return false;
-    // A wait without a bound has no counter, and so looks dull.
+    // An unbounded wait has no counter in the state, so the run would wrongly look idle.
     if (now_ < triggered_at_.back() + 2 * longest_wait_) active_at_ = std::max(active_at_, now_);
     ++now_;
     steps_in_tick_ = 0;
@@ -421,13 +427,14 @@ class Director::Simulation {
   Steps steps_{{machine_.initial(), {}}};
   std::vector<ServerId> order_;
   std::array<NodeState, servers_max + 1> states_;
-  std::vector<int> triggered_at_;  // by mood of the victim
+  // The tick at which each of the victim's profiles fired its trigger.
+  std::vector<int> triggered_at_;
   std::unordered_set<kit::Value> seen_, delivered_;
   int now_ = 0, active_at_ = 0, victim_served_at_ = 0, ends_at_ = ticks_max;
   int steps_in_tick_ = 0, longest_wait_ = 0, calls_as_leader_ = 0;
   std::optional<int> victim_led_at_, elected_at_;
   bool has_disrupted_ = false, has_resigned_ = false, has_changed_hands_ = false;
-  bool is_forced_ = false;  // time cannot pass, so nothing is put off
+  bool is_forced_ = false;  // Time cannot pass, so no step may be postponed.
 };
 
 Script Director::next_script(ScriptDice& dice) const {
@@ -435,7 +442,7 @@ Script Director::next_script(ScriptDice& dice) const {
     return Script::drawn(dice, rules_.servers(), handover_ticks_);
   const auto& [sort, miss] =
       *std::next(near_misses_.begin(), dice.below(static_cast<int>(near_misses_.size())));
-  // What a leader does as it gives up shows only if its calls get through again just then.
+  // A leader's last actions as it steps down show only if its calls succeed again just then.
   if (sort != not_cut_off && dice.one_in(5))
     return miss.script.healed_after(miss.calls - dice.below(3));
   return miss.script.varied(dice, rules_.servers(), handover_ticks_);

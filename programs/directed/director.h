@@ -1,10 +1,11 @@
-// Plays scripts (`script.h`) on a program with a service and time.
+// Simulates scripts (`script.h`) on a node program that has a service and time.
 //
-// Each step is one of the plain machine, so a run is a true one within the bounds. The choices read
-// only the program's answers, so they do not depend on what earlier searches have learned.
+// The ordinary machine takes each step, so every run is a real run within the bounds. The choices
+// depend only on the program's answers, and not on what earlier searches have cached.
 //
-// The last tick of a margin needs several extremes at once. So every other run varies a *near
-// miss*: a script in which the rival has led soonest after the victim.
+// A violation just beyond a lease's margin needs several extremes at once. So every second run
+// varies a *near miss*: a script with the shortest gap between the victim's leadership and a
+// rival's.
 #pragma once
 
 #include <cstdint>
@@ -17,7 +18,7 @@
 
 namespace scrutineer::node {
 
-/// For one thread. The machine and the rules must outlive it.
+/// The class is not thread-safe. The machine and the rules must outlive it.
 class Director {
  public:
   using Steps = Path<kit::ReadableModel>;
@@ -25,20 +26,23 @@ class Director {
   Director(const kit::Machine& machine, const Rules& rules, const CallBounds& bounds)
       : machine_(machine), rules_(rules), bounds_(bounds) {}
 
-  /// Plays the next run. `goes_on` sees it before each step, and after the last one. Throws what
-  /// the rules throw.
+  /// Simulates the next run. Calls `goes_on` before each step and after the last one, and stops if
+  /// it returns false. Throws what the rules throw.
   void simulate(FunctionRef<bool(const Steps&)> goes_on);
-  /// Whether a rival has followed a victim as the leader in any run.
+  /// Returns whether a rival has followed a victim as the leader in any run.
   [[nodiscard]] bool has_seen_handover() const { return has_seen_handover_; }
 
  private:
   class Simulation;
   struct NearMiss {
-    int gap;    // the ticks without a leader
-    int calls;  // that have ended in the victim's last mood while it has led
+    int gap;  // The number of ticks without a leader.
+    /// The number of calls that the victim finished in its last fault profile while it still led.
+    int calls;
     Script script;
   };
-  static constexpr int not_cut_off = -1;  // a sort of near miss; the others are `Mood::spared`
+  /// The key in `near_misses_` if the victim's last profile lets calls through. Otherwise the key
+  /// is FaultProfile::spared.
+  static constexpr int not_cut_off = -1;
 
   [[nodiscard]] Script next_script(ScriptDice& dice) const;
 
@@ -46,10 +50,10 @@ class Director {
   const Rules& rules_;
   const CallBounds bounds_;
   std::uint64_t runs_started_ = 0;
-  int handover_ticks_ =
-      4;  // the most ticks from a victim's last served call to a healthy rival's lead
+  /// The longest time so far from a victim's last served call until a healthy rival led.
+  int handover_ticks_ = 4;
   bool has_seen_handover_ = false;
-  // One of each sort, so that a dead end does not get all runs.
+  // We keep one near miss of each sort, so that a dead end does not get all runs.
   std::map<int, NearMiss> near_misses_;
 };
 

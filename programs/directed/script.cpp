@@ -7,7 +7,6 @@
 namespace scrutineer::node {
 namespace {
 
-// The weights favour the one story, and leave every other mixture a chance.
 FaultProfile slow_profile(ScriptDice& dice, int calls) {
   return {.calls = calls,
           .is_slow = dice.frequency(1, 1, 4),
@@ -54,7 +53,6 @@ void end_with_late_call(ScriptDice& dice, int handover_ticks, Script& script) {
        .fails = Frequency::always,
        .is_partial = true},
       {.is_slow = Frequency::always, .is_served_late = Frequency::always}};
-  // A rival takes a free key at its first call, but it has to watch a Kubernetes Lease for long.
   script.triggers_on_late_call = !dice.one_in(3);
   for (NodeScript& node : script.nodes) node.begin = {script.triggers_on_late_call ? 3U : 1U};
   script.nodes[at(script.victim)].begin = {};
@@ -81,7 +79,7 @@ Frequency ScriptDice::frequency(int never, int sometimes, int always) {
 Script Script::drawn(ScriptDice& dice, int servers, int handover_ticks) {
   Script script;
   script.victim = 1 + dice.below(servers);
-  // The other story: one thing goes wrong, and the victim's later calls get through.
+  // In the second scenario only one thing goes wrong, and the victim's later calls succeed.
   const bool is_transient = dice.one_in(4);
   const std::vector<FaultProfile> profiles =
       is_transient ? transient_fault_profiles(dice) : lasting_fault_profiles(dice, handover_ticks);

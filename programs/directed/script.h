@@ -1,9 +1,10 @@
-// What is to go wrong in one directed run, drawn before the run begins.
+// A *script* plans the faults of one directed run. It is drawn at random before the run begins.
 //
-// Idea: a lease breaks at the extremes, and by one story. A node, the *victim*, gets the lease. Its
-// last good renewal is as slow as it may be, and then its calls fail. A rival looks at the worst
-// moment. A walk that throws dice at each step never keeps that up for a whole lease. So a script
-// gives each node a few *moods*, and each mood treats all its calls and timers alike.
+// Most leases break in the same scenario. One node, the *victim*, gets the lease. Its last
+// successful renewal is as slow as the bounds allow, and then its calls fail. A rival tries to take
+// the lease at the worst moment. A walk that chooses each step at random never keeps that up for a
+// whole lease. So a script gives each node a sequence of *fault profiles*, and each profile treats
+// all calls and timers alike.
 #pragma once
 
 #include <array>
@@ -26,7 +27,6 @@ class ScriptDice {
   [[nodiscard]] bool happens(Frequency frequency) {
     return frequency == Frequency::sometimes ? one_in(2) : frequency == Frequency::always;
   }
-  /// The arguments are weights.
   [[nodiscard]] Frequency frequency(int never, int sometimes, int always);
 
  private:
@@ -34,18 +34,23 @@ class ScriptDice {
 };
 
 struct FaultProfile {
-  int calls = 0;  // it is over when so many have ended; the last mood stays
+  /// The profile ends after this many finished calls. A node's last profile never ends.
+  int calls = 0;
   Frequency is_slow = Frequency::never;
-  Frequency is_served_late = Frequency::never;  // just before its end, and not at once
+  /// The service handles a slow call at its end, instead of at once.
+  Frequency is_served_late = Frequency::never;
   Frequency fails = Frequency::never;
-  int spared = 0;  // so many calls after an input do not fail, such as a read
-  Frequency takes_effect = Frequency::never;  // though it fails
+  int spared = 0;  // This many calls after each input never fail, such as a read before a write.
+  /// The service handles a call although the caller sees it fail.
+  Frequency takes_effect = Frequency::never;
   Frequency pauses = Frequency::never;
   Frequency misses_ticks = Frequency::never;
-  bool is_partial = false;  // a slow call takes only a part of its bound, whatever the script says
+  /// A slow call takes only part of its bound, whatever Script::is_partial says.
+  bool is_partial = false;
 };
 
-/// So many ticks after the victim has come into a mood, or had the last call before it served.
+/// The moment `ticks` after the victim enters the profile with this index. The count already starts
+/// when the service handles the last call of the previous profile.
 struct Trigger {
   std::size_t profile = 0;
   int ticks = 0;
@@ -56,34 +61,36 @@ struct NodeScript {
 
   std::vector<FaultProfile> profiles = {{}};
   Trigger begin = {};
-  Jitter jitter = Jitter::any;  // which of several due inputs it takes
-  int seed = 0;                 // for all that its moods leave to chance
+  Jitter jitter = Jitter::any;  // Selects among several due inputs.
+  int seed = 0;                 // Seeds all choices that the profiles leave to chance.
 };
 
 struct Script {
   enum class Order : std::uint8_t { victim_first, victim_last, any };
 
-  /// `span`: the ticks that a handover has taken so far.
+  /// Draws a new script. `handover_ticks`, the longest handover so far, scales its waits.
   [[nodiscard]] static Script drawn(ScriptDice& dice, int servers, int handover_ticks);
-  /// This script with a few of its parts drawn anew.
+  /// Returns a copy with a few parts drawn anew.
   [[nodiscard]] Script varied(ScriptDice& dice, int servers, int handover_ticks) const;
-  /// This script, but the victim's last mood ends after so many calls, and the rivals begin then.
+  /// Returns a copy in which the victim's last profile ends after `calls` calls. The victim is then
+  /// fault-free, and the rivals begin.
   [[nodiscard]] Script healed_after(int calls) const;
 
   ServerId victim = 1;
   std::array<NodeScript, servers_max + 1> nodes = {};
-  Order order = Order::victim_first;        // within a tick
-  bool steps_down_late = false;             // a leader steps down as late as the bounds allow
-  bool saves_orphans = false;               // until somebody begins to lead
-  Frequency is_partial = Frequency::never;  // a delay or a pause takes only a part of its bound
-  int unbounded_wait = 0;                   // the ticks that stand for `any`
-  bool takes_long_bounds = false;  // else a bound beyond a handover's ticks counts as `any`
-  Frequency beats_timer =
-      Frequency::never;  // a slow call ends just before a timer of its node fires
-  bool triggers_on_late_call =
-      false;  // the cue after the last mood comes just before its call is served
+  Order order = Order::victim_first;  // The order in which nodes act within a tick.
+  bool steps_down_late = false;       // A leader steps down as late as the bounds allow.
+  bool saves_orphans = false;         // Orphans reach the service only when a node begins to lead.
+  Frequency is_partial = Frequency::never;  // A delay or a pause takes only part of its bound.
+  int unbounded_wait = 0;  // The ticks that a delay or a pause lasts if its bound is `any`.
+  /// If false, a bound longer than a handover is capped at `unbounded_wait`.
+  bool takes_long_bounds = false;
+  /// A slow call ends just before a timer of its node fires.
+  Frequency beats_timer = Frequency::never;
+  /// An extra trigger fires just before a call of the victim's last profile is served.
+  bool triggers_on_late_call = false;
 
-  // A crash, a signal, and the inputs that a node need not take.
+  // A run has at most one *disruption*: a signal, a crash or an optional input at this node.
   ServerId disrupted_node = 1;
   Trigger disruption = {};
   int steps_before_disruption = 0;

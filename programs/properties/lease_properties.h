@@ -13,21 +13,22 @@ namespace scrutineer::node {
 
 inline constexpr std::string_view handover = "handover";
 inline constexpr std::string_view fencing = "fencing";
-/// The same as `handover`, as the premise of `single_leader`.
+/// This is the name of `handover` when it serves as the premise of `single_leader`.
 inline constexpr std::string_view second_leader = "second_leader";
 /// The member of the service's view that `fencing` reads.
 inline constexpr std::string_view write_term = "write_term";
 
-/// Whether this property needs states that remember who has led (StepBounds::keeps_leaders).
+/// Returns whether this property needs states that remember who has led
+/// (StepBounds::keeps_leaders).
 [[nodiscard]] inline bool asks_for_handover(std::string_view name) {
   return name == handover || name == second_leader;
 }
 
-/// The properties, or their premises, that these rules can express. Without rules: all of them,
-/// without their functions.
+/// Returns the properties, or their premises, that these rules can express. If `rules` is null,
+/// returns all of them, but only for listing.
 [[nodiscard]] std::vector<Property<kit::Cluster>> lease_properties(
     const std::shared_ptr<const Rules>& rules, bool are_premises);
-/// As `obstacle_to`.
+/// Says why the program cannot express this lease property. Returns "" if it can.
 [[nodiscard]] std::string lease_obstacle_to(const Vocabulary& words, std::string_view name);
 
 }  // namespace scrutineer::node

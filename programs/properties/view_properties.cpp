@@ -39,14 +39,14 @@ class Logs {
     return log_of(number(i, "log"), rules_.words().is_literal);
   }
   [[nodiscard]] std::uint64_t commit(ServerId i) const { return count_in(i, "commit"); }
-  /// How many entries a snapshot has replaced, and how many there are with those.
+  /// Returns the number of entries that a snapshot has replaced. `length` includes them.
   [[nodiscard]] std::uint64_t start(ServerId i) const {
     return compacts_ ? count_in(i, "log_start") : 0;
   }
   [[nodiscard]] std::uint64_t length(ServerId i) const { return start(i) + log(i).size(); }
   [[nodiscard]] bool leads(ServerId i) const { return rules_.leads(state_.node[at(i)]); }
   [[nodiscard]] bool is_up(ServerId i) const { return rules_.is_up(state_.node[at(i)]); }
-  /// A snapshot stands for the decided entries that it has replaced.
+  /// A snapshot counts as containing the decided entries that it has replaced.
   [[nodiscard]] bool has(ServerId i, const Decided& one) const {
     const std::uint64_t first = start(i);
     if (one.index <= first) return true;
@@ -73,7 +73,7 @@ class Logs {
   bool compacts_ = rules_.words().compacts();
 };
 
-// The entries of two logs from the first index on that neither has compacted.
+// `side_by_side` aligns two logs at the first index that neither has compacted.
 using Entries = std::span<const LogEntry>;
 std::pair<Entries, Entries> side_by_side(const Logs& one, ServerId i, const Logs& other,
                                          ServerId j) {
@@ -111,7 +111,8 @@ bool are_leaders_complete(const Logs& all) {
 bool is_data_the_same(const Logs& all) {
   std::uint64_t last_decided = 0;
   for (const Logs::Decided& one : all.decided) last_decided = std::max(last_decided, one.index);
-  // A snapshot applies its entries. A node that restarts may have forgotten its commit.
+  // A snapshot may contain only decided entries. A restarted node may have forgotten its commit
+  // index, so that index alone proves nothing.
   const auto is_early = [&](ServerId i) {
     return all.start(i) > last_decided && all.start(i) > all.commit(i);
   };
@@ -132,7 +133,7 @@ bool does_committed_stay(const Logs& all) {
   });
 }
 
-// A crash may take entries that a leader has not stored yet.
+// Ignores a leader that crashes, since it may lose entries that it has not stored yet.
 bool do_leaders_only_append(const Logs& before, const Logs& after) {
   return 0 == before.count([&](ServerId i) {
     if (!before.leads(i) || !after.is_up(i)) return false;
@@ -155,7 +156,8 @@ struct Offered {
   bool (*holds_on_step)(const Logs&, const Logs&) = nullptr;
 };
 
-// The first reachable one that is no default is the usual goal of `possible`.
+// The order matters: `possible` takes the first reachability property that is not a default as its
+// usual goal.
 const std::vector<Offered> offered = {
     {no_panic, true},
     {"election_safety", true},
@@ -174,7 +176,7 @@ const std::vector<Offered> offered = {
     {"commit_monotonic", true, false, nullptr, do_commits_stay},
     {"entry_decided", false, false, [](const Logs& all) { return !all.decided.empty(); }}};
 
-// Null for a question of the user's.
+// Returns null for other properties, such as one that the user has written.
 const raft::PropertyText* text_named(std::string_view name) {
   static const std::vector<raft::PropertyText> own = {
       {.name = no_panic,
@@ -193,7 +195,7 @@ const raft::PropertyText* text_named(std::string_view name) {
   return nullptr;
 }
 
-// Raft's functions take a server that is down for a follower.
+// Lets Raft's property functions read a node program. A server that is down appears as a follower.
 std::shared_ptr<const raft::WorldView::Reader> reader_of(
     const std::shared_ptr<const Rules>& rules) {
   const auto server_in = [rules](kit::Value node) {
@@ -208,14 +210,14 @@ std::shared_ptr<const raft::WorldView::Reader> reader_of(
                         {},
                         rules->is_up(node)};
   };
-  // The record of term 0, if there is one, looks like that of a term beyond the last.
+  // The record of term 0, if there is one, appears as an extra term after the last.
   const int terms = std::max(rules->extent().terms, static_cast<int>(rules->records()));
   return std::make_shared<const raft::WorldView::Reader>(
       raft::Settings{}, kit::Extent{rules->servers(), terms}, server_in);
 }
 
-// Raft's step invariants speak of terms and votes. They pass over a node that has lost only what
-// it has never announced.
+// Makes a step invariant about terms and votes ignore a node that has lost only an unannounced
+// ballot (`programs/rules/ballots.h`).
 void allow_unannounced_losses(const std::shared_ptr<const Rules>& rules,
                               ClusterProperty& property) {
   property.reads.push_back(rules->announced_field()->name);
@@ -230,7 +232,7 @@ void allow_unannounced_losses(const std::shared_ptr<const Rules>& rules,
   };
 }
 
-// Without rules it has no function.
+// If `rules` is null, the property can be listed but not evaluated.
 ClusterProperty view_property(const Offered& one, const std::shared_ptr<const Rules>& rules) {
   raft::PropertyText const& text = *text_named(one.name);
   const bool is_own = one.holds != nullptr || one.holds_on_step != nullptr || one.name == no_panic;
@@ -277,8 +279,8 @@ std::vector<ClusterProperty> with_leases(std::vector<ClusterProperty> all,
   return all;
 }
 
-// Code that keeps a dummy in front of its entries has a commit *index*, and we would read it as a
-// count: one entry too few. Nothing tells the two apart for sure.
+// Refuses a log that seems to begin with a dummy entry. Its `commit` would be an index, and reading
+// that as a count would miss one entry. The test is a heuristic.
 void require_no_dummy(const Rules& rules, std::string_view property) {
   for (ServerId i = 1; i <= rules.servers(); ++i) {
     const Answer& first =

@@ -1,8 +1,8 @@
-// The properties that a node program gets for free: `no_panic`, and Raft's where its view has what
-// they read. `lease_properties.h` has more for a program with a service.
+// The built-in properties of a node program: `no_panic`, and each Raft property whose members the
+// view has. `lease_properties.h` adds more for a program with a service.
 //
-// The election's properties are the built-in Raft's own functions. A log of real code has entries
-// of any value and number, so the properties of logs keep their texts and have functions here.
+// The election properties reuse the functions of the built-in Raft model. The log properties reuse
+// only its texts, because real code has any number of entries with any values.
 #pragma once
 
 #include <memory>
@@ -21,15 +21,15 @@ namespace scrutineer::node {
 
 inline constexpr std::string_view no_panic = "no_panic";
 inline constexpr std::string_view someone_elected = "leader_elected";
-/// What takes the place of election safety where a view has no term.
+/// This property replaces election safety if the view has no term.
 inline constexpr std::string_view without_terms = "single_leader";
 
-/// All properties and premises that any program may have, without their functions.
+/// Lists all properties and premises that any program may have. They cannot be evaluated.
 [[nodiscard]] std::vector<Property<kit::Cluster>> listed_view_properties(bool has_service);
-/// The properties that the view of these rules can express.
+/// Returns the properties that the view of these rules can express.
 [[nodiscard]] std::vector<Property<kit::Cluster>> view_properties(
     const std::shared_ptr<const Rules>& rules);
-/// All premises. One that the view cannot express is met at once.
+/// Returns all premises. A premise that the view cannot express counts as met.
 [[nodiscard]] std::vector<Property<kit::Cluster>> view_witnesses(
     const std::shared_ptr<const Rules>& rules);
 
@@ -39,13 +39,13 @@ inline constexpr std::string_view without_terms = "single_leader";
                                                             const Settings& values);
 /// Says why the view cannot express this property or premise; empty if it can.
 [[nodiscard]] std::string obstacle_to(const Vocabulary& words, std::string_view name);
-/// Returns each member of the view that looks like a missing one with a meaning, and that one's
-/// name.
+/// Finds misnamed members of the view. Returns pairs such as ("currentTerm", "term") if the view
+/// lacks the second name.
 [[nodiscard]] std::vector<std::pair<std::string, std::string_view>> near_misses(
     const Vocabulary& words);
 /// Returns "nobody leads; the roles seen are ...".
 [[nodiscard]] std::string roles_text(const Vocabulary& words);
-/// Throws UnavailableProperty.
+/// Throws UnavailableProperty if the view cannot express a chosen property.
 void require_in_view(const Rules& rules, const PropertyChoice& choice);
 
 }  // namespace scrutineer::node

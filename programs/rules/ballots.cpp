@@ -30,7 +30,8 @@ bool Rules::loses_ballot(kit::Value before, kit::Value after) const {
   return !(is_up(before) && is_up(after)) && !ballot_in(after).may_follow(ballot_in(before));
 }
 
-// A node may send inside the step in which it goes down, so its value then says what counts.
+// A node may send a message in the step in which it goes down. In that case the announced ballot
+// comes from `after`.
 bool Rules::loses_unannounced_ballot(kit::Value before, kit::Value after) const {
   return loses_ballot(before, after) &&
          ballot_in(after).may_follow(announced_in(is_up(after) ? before : after));

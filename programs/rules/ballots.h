@@ -1,12 +1,12 @@
-// Which term and vote a node must not forget.
+// Decides which term and vote a node must not forget.
 //
-// A node may enter a term in memory, and store it only before it next sends something. If it
-// crashes in between, nobody can tell. So a crash or a start is at fault only if it takes back the
-// *announced* ballot: the one that the node had when it last sent a message or led.
+// A node may enter a term in memory, and store it only before it next sends a message. If it
+// crashes in between, no other node notices. So a crash or a start is a violation only if it loses
+// the *announced* ballot: the one that the node had when it last sent a message or led.
 //
-// That is history, and it multiplies the states. So rules keep it only once a run has lost a ballot
-// that was not announced (`Vocabulary::keeps_announced`). Until then every loss is a violation, as
-// in the traces of 0.9.0. The states of a program that loses nothing stay as few as they are.
+// Tracking that ballot multiplies the states. So the rules track it only after some run has lost an
+// unannounced ballot (`Vocabulary::keeps_announced`). Until then every loss is a violation, as in
+// the traces of 0.9.0. A program that loses nothing gets no extra states.
 #pragma once
 
 #include <cstdint>
@@ -20,7 +20,7 @@ struct Ballot {
   std::uint64_t term = 0;
   ServerId vote = no_server;
 
-  /// A node's value has the announced ballot as one number.
+  /// Encodes the ballot as one number, for a field of the node's value.
   [[nodiscard]] std::uint64_t number() const { return term * votes + at(vote); }
   [[nodiscard]] static Ballot of(std::uint64_t number) {
     return {number / votes, static_cast<ServerId>(number % votes)};

@@ -1,11 +1,11 @@
-// What a node waits for: its open calls of the service, and how late it is.
+// Tracks a node's open calls to the service, its pauses and its clock drift.
 //
-// Idea: these are hidden members of the node's value, so the kit's machine knows nothing of them.
-// Rejected: calls as messages. A message has no age, a tick cannot wait for one, and the usual
+// These are hidden members of the node's value, so the kit's machine needs no support for them.
+// Rejected: calls as messages. A message has no age, a tick cannot wait for one, and the default
 // network would deliver a reply twice.
 //
-// Each name of a call has a slot. After these come the slots of orphans: calls that their node has
-// given up, and that the service may still handle. A bound that is `any` keeps no counter.
+// Each call name has a slot. Further slots hold *orphans*: calls that their node has given up, and
+// that the service may still handle. A bound that is `any` needs no counter.
 #pragma once
 
 #include <compare>
@@ -30,28 +30,29 @@ struct CallBounds {
   int max_drift = 0;
   int max_orphans = 0;
 
-  /// The rows that a program in this environment has.
+  /// Returns the settings that apply to a program in this environment.
   [[nodiscard]] static std::vector<Setting> settings(const Environment& environment);
-  /// Throws SettingError for bounds under which ages would have no end.
+  /// Throws SettingError if the bounds would let the ages of calls grow without limit.
   [[nodiscard]] static CallBounds of(const Settings& values, const Environment& environment);
 };
 
 struct OpenCall {
-  enum class Phase : std::uint8_t { asked, answered, none };  // free slots come last
+  /// `none` is last, so that free slots sort last.
+  enum class Phase : std::uint8_t { asked, answered, none };
   Phase phase = Phase::none;
-  std::uint64_t body = 0;  // a datum: the call, or the reply
+  std::uint64_t body = 0;  // The datum of the call, or of its reply once it is answered.
   int waited = 0;
-  int age = 0;  // the receiver's clock now, less the sender's clock when it sent
+  int age = 0;  // The receiver's clock now, minus the sender's clock at the time of sending.
   auto operator<=>(const OpenCall&) const = default;
 };
 
 struct Pending {
-  int overdue = 0;  // the ticks in a row for which it has left a due input waiting
-  int missed = 0;   // the ticks that its clock has missed
+  int overdue = 0;  // Counts the consecutive ticks for which a due input has waited.
+  int missed = 0;   // Counts the ticks that the node's clock has missed.
   boost::container::small_vector<OpenCall, 4> slots;
 };
 
-/// Immutable after `add_fields`; any thread.
+/// After `add_fields`, the object is immutable and thread-safe.
 class CallRules {
  public:
   CallRules(const CallBounds& bounds, const Environment& environment,
@@ -59,25 +60,26 @@ class CallRules {
 
   [[nodiscard]] std::size_t slots() const { return names_.size() + at(bounds_.max_orphans); }
   [[nodiscard]] bool is_orphan(std::size_t slot) const { return slot >= names_.size(); }
-  /// Only for a name that is known, and a slot that is not an orphan's.
+  /// `slot_of` requires a known name. `datum_of` requires a slot that is not an orphan's.
   [[nodiscard]] std::size_t slot_of(const std::string& name) const;
   [[nodiscard]] std::uint64_t datum_of(std::size_t slot) const { return data_.at(slot); }
-  /// What the name of an action on this slot ends with: "", "_t0", "Orphan", "Orphan_2".
+  /// Returns the suffix for the names of this slot's actions, such as "", "_t0" or "Orphan_2".
   [[nodiscard]] std::string suffix_of(std::size_t slot) const;
 
-  /// Appends the hidden members of a node; `read` and `write` take all fields, once laid out.
+  /// Appends the hidden members to a node's fields. Pass the whole list to `read` and `write`,
+  /// after kit::lay_out.
   void add_fields(std::vector<kit::FieldPlace>& fields);
   [[nodiscard]] Pending read(std::span<const kit::FieldPlace> fields, kit::Value node) const;
   void write(std::span<const kit::FieldPlace> fields, Pending pending,
              kit::ValueEditor& node) const;
 
-  /// A new call abandons the open one of its name.
+  /// A new call abandons any open call with the same name.
   void send(Pending& pending, const Sent& call) const;
   void serve(Pending& pending, std::size_t slot, std::uint64_t reply) const;
-  /// A call that the service has not seen becomes an orphan, if there is room and it is no read.
+  /// Frees the slot. An unserved call becomes an orphan, unless it only reads or no slot is free.
   void abandon(Pending& pending, std::size_t slot) const;
   void crash(Pending& pending) const;
-  /// Counts a tick. Returns the key of a bound that forbids it; else an empty text.
+  /// Advances the counters by a tick. Returns the key of a bound that forbids the tick, or "".
   [[nodiscard]] std::string_view tick(Pending& pending, bool has_due, bool is_late) const;
 
  private:
@@ -89,9 +91,9 @@ class CallRules {
   int age_max_;
   std::vector<std::string> reads_;
   std::vector<std::string> names_;
-  std::vector<std::uint64_t> data_;  // of the names
+  std::vector<std::uint64_t> data_;  // The datum of each name.
   std::size_t first_field_ = 0;
-  std::deque<std::string> texts_;  // the names of the fields
+  std::deque<std::string> texts_;  // Owns the names of the fields.
 };
 
 }  // namespace scrutineer::node

@@ -14,8 +14,8 @@
 namespace scrutineer::node {
 namespace {
 
-// Goes down into the member that has the most values, as long as there are objects, or lists of
-// them.
+// Finds the member that takes the most distinct values, descending through objects and lists of
+// objects.
 Growth fastest_member(const std::vector<const Answer*>& answers, const Dialect& dialect,
                       bool has_advice = true) {
   if (!answers.back()->state) {
@@ -45,18 +45,19 @@ Growth fastest_member(const std::vector<const Answer*>& answers, const Dialect& 
       if (seen.size() >= most) name = key;
       most = std::max(most, seen.size());
     }
-    if (most < values.size() / 4) break;  // it is the object that grows
+    // If no single member varies much, the object itself grows.
+    if (most < values.size() / 4) break;
     path += (path.empty() ? "" : ".") + name;
     for (nlohmann::json& one : values) one = part_of(one, name);
   }
   if (path.empty()) path = "state";
   const std::size_t dot = path.rfind('.');
-  // What the view shows, under whatever name, is part of the state that properties judge.
+  // Properties read the view, so a member that it shows under any name must not be left out.
   std::set<std::map<std::string, std::uint64_t>> views;
   for (const Answer* one : answers) views.insert(one->view);
   const bool is_shown =
       views.size() >= answers.size() / 4 || answers.back()->view.contains(path.substr(dot + 1));
-  // A place in a list, or in the source, is no member to leave out.
+  // `leave_out` cannot name a list index or a source location.
   const std::string last = path.substr(dot + 1);
   const bool is_place = last.find_first_not_of("0123456789") == std::string::npos ||
                         last.find_first_of(":(") != std::string::npos;
@@ -72,7 +73,7 @@ Growth fastest_member(const std::vector<const Answer*>& answers, const Dialect& 
 // Without a term in the view, max_term bounds nothing. The walks would notice that only after
 // minutes, since messages pile up with the terms. Returns the member that seems to be the term.
 std::string hidden_term(const std::vector<const Answer*>& answers, const Dialect& dialect) {
-  constexpr std::size_t terms_min = 8;  // no search gets through so many
+  constexpr std::size_t terms_min = 8;  // No search could finish this many terms.
   if (answers.back()->view.contains("term")) return "";
   std::map<std::string, std::set<nlohmann::json>> values;
   for (const Answer* one : answers) {
@@ -86,7 +87,8 @@ std::string hidden_term(const std::vector<const Answer*>& answers, const Dialect
   return "";
 }
 
-// No election takes a log so far by itself; a budget may.
+// Returns the growth at which a log counts as unbounded. Elections alone never add that many
+// entries, but each budgeted input may add one.
 std::size_t endless_log(const kit::Bounds& bounds) {
   std::size_t entries = 24;
   for (const auto& [name, most] : bounds.max_inputs) entries += at(most);
@@ -97,13 +99,16 @@ std::size_t endless_log(const kit::Bounds& bounds) {
 struct Seen {
   // Within bounds on terms and faults, a node passes through a few dozen local states in one run.
   static constexpr std::size_t usual_states_max = 160;
-  static constexpr std::size_t repetitions_max = 1000;  // of a counter that has an end
+  // A counter that passes this many values counts as unbounded.
+  static constexpr std::size_t repetitions_max = 1000;
 
-  std::map<std::uint64_t, std::size_t> locals;  // with their places among the answers
+  std::map<std::uint64_t, std::size_t> locals;  // Maps each local state to its index in `answers`.
   std::vector<const Answer*> answers;
-  std::map<unsigned, std::size_t> inputs;  // how many of the local states each one has brought
+  // Counts the new local states that each input has caused.
+  std::map<unsigned, std::size_t> inputs;
   std::size_t states_max = usual_states_max;
-  std::size_t returned_at = 0;  // how many answers there were at the last return to an old state
+  // The size of `answers` when the node last returned to an old state.
+  std::size_t returned_at = 0;
 
   // Time takes a node through many more local states, but it keeps coming back to old ones. A clock
   // or a version that counts up never does.
@@ -113,7 +118,7 @@ struct Seen {
   [[nodiscard]] bool goes_round() const { return 4 * returned_at > answers.size(); }
 };
 
-// The input of the program that an action is, if any.
+// Returns the action's input number if it is one of the program's own inputs, without a fault.
 std::optional<unsigned> own_input(const kit::Machine& machine, const Rules& rules,
                                   const kit::Action& action) {
   const kit::ActionKinds& kinds = machine.kinds();
@@ -123,7 +128,7 @@ std::optional<unsigned> own_input(const kit::Machine& machine, const Rules& rule
   return meaning.step == Meaning::Step::input ? std::optional(input) : std::nullopt;
 }
 
-// `seen` has its full number of local states, and the program has time or a service.
+// Looks for growth in a program with time or a service, once `seen` has reached its limit.
 Growth growth_in_time(const Seen& seen, ServerId party, const Rules& rules) {
   if (seen.goes_round()) return {};
   Growth growth = fastest_member(seen.answers, rules.program().dialect, false);
@@ -133,7 +138,7 @@ Growth growth_in_time(const Seen& seen, ServerId party, const Rules& rules) {
   return growth;
 }
 
-// The inputs that have brought a large share of the local states.
+// Returns the inputs that caused a large share of the local states.
 std::vector<std::string> frequent_inputs(const Seen& seen, const Rules& rules) {
   std::size_t most = 0;
   for (const auto& [input, count] : seen.inputs) most = std::max(most, count);
@@ -145,13 +150,13 @@ std::vector<std::string> frequent_inputs(const Seen& seen, const Rules& rules) {
   return names;
 }
 
-// A counter that changes what its own input does must stay in the state.
+// Returns whether a counter affects what its own input does. If so, it must stay in the state.
 bool is_read(const Rules& rules, kit::Value node, unsigned input) {
   constexpr std::size_t most = Seen::repetitions_max;
   return rules.repetitions(node, input, most, true) < rules.repetitions(node, input, most);
 }
 
-// `action` has led to a local state that is new in this walk.
+// Looks for growth after `action` has reached a local state that is new in this walk.
 Growth growth_at(const kit::Machine& machine, const Rules& rules, const kit::Action& action,
                  kit::Value node, Seen& seen, bool is_log_bounded) {
   const Dialect& dialect = rules.program().dialect;
@@ -166,7 +171,7 @@ Growth growth_at(const kit::Machine& machine, const Rules& rules, const kit::Act
     return {fmt::format("the member {}; show it in the view as term, so that max_term bounds it",
                         printable(term))};
   }
-  // A counter may have an end, and then the walk has to go on: a timer runs again in each term.
+  // A counter may be bounded, like a timer that restarts in each term. Then allow more states.
   if (seen.answers.size() == Seen::usual_states_max && !seen.inputs.empty() && answer->state) {
     const auto most =
         std::ranges::max_element(seen.inputs, {}, [](auto& one) { return one.second; });
@@ -182,8 +187,8 @@ Growth growth_at(const kit::Machine& machine, const Rules& rules, const kit::Act
   return growth;
 }
 
-// A leader may lose its role in every walk before its counter of heartbeats is noticed. So an input
-// without a budget gets a trial of its own, once it has brought a few local states.
+// Repeats an input without a budget, once it has caused a few new local states. Otherwise a leader
+// might lose its role in every walk before we notice that it counts heartbeats.
 Growth growth_on_trial(const kit::Machine& machine, const Rules& rules, const kit::Action& action,
                        kit::Value node, const Seen& seen) {
   constexpr std::size_t few = 8;
@@ -205,7 +210,7 @@ bool shows_disk(const Rules& rules, const kit::World& world) {
   });
 }
 
-// A step by chance that changes the state.
+// Returns a random step that changes the state, if there is one.
 std::optional<std::pair<kit::Action, kit::World>> step_from(const kit::Machine& machine,
                                                             const Program& program,
                                                             const kit::World& world,
@@ -224,10 +229,11 @@ std::optional<std::pair<kit::Action, kit::World>> step_from(const kit::Machine& 
 Growth run_first_walks(const std::shared_ptr<const Rules>& its_rules, const kit::Bounds& bounds,
                        bool is_log_bounded, const Deadline& end) {
   constexpr int walks = 12;
-  constexpr int patience = 24;  // steps without a new local state
+  constexpr int patience = 24;  // A walk ends after this many steps without a new local state.
   const Rules& rules = *its_rules;
   const kit::Machine machine(its_rules, bounds);
-  std::mt19937_64 random(1);  // its sequence is the same everywhere, unlike a distribution's
+  // We use the engine directly, because distributions differ between standard libraries.
+  std::mt19937_64 random(1);
   const auto goes_on = [&] {
     return rules.runaways() == 0 && !rules.program().is_late() && !end.is_reached();
   };
@@ -235,7 +241,7 @@ Growth run_first_walks(const std::shared_ptr<const Rules>& its_rules, const kit:
   const bool has_horizon = std::ranges::count(machine.bounds().max_inputs, kit::tick_budget,
                                               &std::pair<std::string, int>::first) > 0;
   bool has_disk = false;
-  Growth tried;  // a whole walk says more
+  Growth tried;  // This is only a fallback, since a whole walk gives a better diagnosis.
   for (int walk = 0; walk < walks && goes_on(); ++walk) {
     kit::World world = machine.initial();
     std::array<Seen, servers_max + 1> seen;
@@ -244,8 +250,8 @@ Growth run_first_walks(const std::shared_ptr<const Rules>& its_rules, const kit:
       const auto step = step_from(machine, rules.program(), world, random);
       if (!step) break;
       world = steps.emplace_back(*step).second;
-      // This only spares the search a second beginning. Few checks of a lease, or of a node without
-      // a disk, would need it.
+      // Asking now only saves the search a restart. Leases and nodes without a disk seldom need
+      // announced ballots.
       has_disk = has_disk || shows_disk(rules, world);
       if (has_disk && !is_timed) rules.asks_for_announced(steps);
       for (ServerId i = rules.services().empty() ? 1 : no_server; i <= rules.servers(); ++i) {

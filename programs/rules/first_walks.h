@@ -1,5 +1,5 @@
-// The seeded walks that come before any search of a node program. They collect its vocabulary
-// (`rules.h`), and notice local states that have no end.
+// Seeded random walks that precede any search of a node program. They collect its vocabulary
+// (`vocabulary.h`), and detect a local state that grows without limit.
 #pragma once
 
 #include <memory>
@@ -10,15 +10,17 @@
 
 namespace scrutineer::node {
 
-/// What keeps growing at some node.
+/// Describes a part of a node's state that keeps growing.
 struct Growth {
-  std::string text = {};  // "the member state.ticks", with advice; empty if nothing does
+  /// For example "the member state.ticks", with advice. It is empty if nothing grows.
+  std::string text = {};
   bool is_of_log = false;
-  std::vector<std::string> inputs = {};  // that have brought much of it
-  std::string member = {};  // of `state` that grows, if nothing else shows it; it may be left out
+  std::vector<std::string> inputs = {};  // The inputs that caused much of the growth.
+  std::string member = {};  // The growing member of `state`, if it seems safe to leave out.
 };
 
-/// Throws what the rules throw, also for want of a word. No step begins after `end`.
+/// Throws what the rules throw, including the fault for a name that the vocabulary lacks. No step
+/// begins after `end`.
 [[nodiscard]] Growth run_first_walks(const std::shared_ptr<const Rules>& rules,
                                      const kit::Bounds& bounds, bool is_log_bounded,
                                      const Deadline& end);

@@ -1,4 +1,5 @@
-// The steps of a node program's rules: which request an event is, and what its answer does.
+// The handler calls of a node program. Each one translates an event of the kit into a request, and
+// the answer into an outcome.
 #include "programs/rules/rules.h"
 
 #include <algorithm>
@@ -30,7 +31,7 @@ kit::Outcome impossible() {
   return outcome;
 }
 
-// Two ways of one step may differ only in how many further choices they have met.
+// Ignores the number of further choices, which may differ between variants with the same result.
 std::uint64_t effect_without_choices(Answer answer) {
   answer.choices = {};
   return effect_of(answer);
@@ -73,8 +74,8 @@ void Rules::require_words(const Transition& transition, AddWords add) const {
       "the step brings a name that the node program has not used before; only a search can go on");
 }
 
-// The threads of most starts reach one state in any order. Their choices would only make each
-// trace longer (see `begins_down`), so they count only if one of them leads elsewhere.
+// In most starts, the threads reach the same state in any order. Their preemptions would only
+// lengthen each trace (see `begins_down`), so we use them only if one changes the result.
 bool Rules::asks_for_choices_of_start(const Transition& start, Choices& known) const {
   constexpr kit::StepVariant delay = kit::StepVariant::delay;
   const std::size_t count = std::min(start.answer->choices[delay], choices_max[delay]);
@@ -156,8 +157,8 @@ kit::Outcome Rules::outcome_of(const Transition& transition, kit::Value node,
   return outcome;
 }
 
-// A step may commit an entry and compact it. A leader had that entry before; any other node may
-// have had a stale one in its place.
+// Marks the entries that the step commits. A step may commit an entry and compact it at once. We
+// then read it from the previous log, but only at a leader: another node's entry may be stale.
 void Rules::add_decided(const Answer& answer, kit::Value node, kit::Outcome& outcome) const {
   const Answer* const before = answer_in(node);
   const bool keeps_leading =
@@ -193,7 +194,7 @@ kit::Outcome Rules::gone_down(ServerId me, kit::Value node, std::uint64_t disk,
   return outcome;
 }
 
-// The node goes down inside the row's step, after it has sent so many of its messages.
+// Returns the outcome if the node goes down inside the step, after sending `sent` messages.
 kit::Outcome Rules::ended(const Transition& transition, std::size_t sent, std::uint64_t disk,
                           kit::Value node, Pending pending) const {
   add_calls(transition, sent, pending);
@@ -203,7 +204,8 @@ kit::Outcome Rules::ended(const Transition& transition, std::size_t sent, std::u
   return outcome;
 }
 
-// There is only one initial state. So if a first start may go another way, it has to be a step.
+// The kit has only one initial state. So if the first start has variants, the node begins down, and
+// the start becomes a step.
 bool Rules::begins_down(const Answer& first) const {
   return std::ranges::any_of(kit::step_variants, [&](kit::StepVariant one) {
     const bool counts = one != kit::StepVariant::delay || words_.choices[one].of_start > 0;
@@ -226,9 +228,10 @@ kit::Outcome Rules::begin(ServerId i) const {
   return begins_down(*first.answer) ? gone_down(i, 0, 0, {}) : outcome_of(first, 0, {});
 }
 
-// ---- one turn
+// ---- one handler call
 
-// An event at one party: whom it asks what, and what becomes of the node's calls before the answer.
+// Handles one event at a node or at the service. The constructor chooses the request and updates
+// the open calls, and `outcome` applies the answer.
 class Rules::HandlerCall {
  public:
   HandlerCall(const Rules& rules, ServerId me, kit::Value node, const kit::Event& event,
@@ -249,12 +252,13 @@ class Rules::HandlerCall {
     }
   }
 
-  /// The request of the step, without `taken`; nothing if it has none, or is not possible.
+  /// Returns the step's request without `taken`, or nothing if the step is disabled or needs none.
   [[nodiscard]] std::optional<Exchange> exchange() const {
     return is_possible_ ? asked_ : std::nullopt;
   }
-  /// The row of such a request. Few steps draw a token that still exists, and only their requests
-  /// say which ones do. A trace file has only the request that its run makes.
+  /// Returns the transition for the request. It sets `taken` only if the step would otherwise draw
+  /// a token that still exists, which is rare. A trace file has only the final request, so the
+  /// first lookup may fail.
   [[nodiscard]] const Transition* transition_of(Request request) const {
     const Transition* const transition = rules_.program_->transition_for(from_, request);
     if (asked_->server == no_server ||
@@ -269,7 +273,7 @@ class Rules::HandlerCall {
       return transition;
     return rules_.program_->transition_for(from_, request);
   }
-  /// The history that the request follows; null for a start.
+  /// Returns the history that precedes the request, or null for a start.
   [[nodiscard]] const Transition* from() const { return from_; }
 
   [[nodiscard]] kit::Outcome outcome() {
@@ -300,7 +304,8 @@ class Rules::HandlerCall {
     return holds;
   }
 
-  // A trace file knows only the local states of its run.
+  // Records the request. Returns false if the local state is unknown, as it can be with a trace
+  // file.
   bool ask(ServerId party, const Request& request) {
     asked_ = {0, party, request};
     if (request.kind == Request::Kind::start) return true;
@@ -350,7 +355,7 @@ class Rules::HandlerCall {
       asked_->request.choice = meaning.choice;
       asked_->request.step_variant = meaning.step_variant;
     }
-    // The code may be unfit for an input that the user has ruled out.
+    // Never run an input that the user has ruled out, since the code may not support it.
     return meaning.spent_budget.empty() ||
            needs(false, "", "has no budget for this input", meaning.spent_budget);
   }
@@ -389,10 +394,10 @@ class Rules::HandlerCall {
            ask(me_, reply);
   }
 
-  // Null if the step is not possible.
+  // Returns null if the step is disabled.
   const Transition* transition_within_bounds() {
     const Request& request = asked_->request;
-    // A trace file has only the way that its run takes.
+    // The plain step says which variants exist. A trace file lacks it, so skip the check there.
     if (request.choice > 0 && rules_.program_->is_live() &&
         !needs(request.choice <=
                    transition_of(without_variant(request))->answer->choices[request.step_variant],
@@ -407,7 +412,7 @@ class Rules::HandlerCall {
       if (rules_.asks_for_choices_of_start(*transition, known))
         throw kit::RuleFault("a race decides this start; only a search can go on");
     }
-    // A bound may withhold the usual way of a step, and not its other ways.
+    // A bound may disable the plain step but allow its variants, so learn the variants first.
     const auto has_variant = [&](kit::StepVariant one) {
       return answer.choices[one] > 0 && rules_.bounds_.cluster.allows(one);
     };
@@ -442,7 +447,7 @@ class Rules::HandlerCall {
   kit::TurnNotes* notes_;
   ServerId me_;
   bool is_possible_ = true;
-  const Transition* now_ = nullptr;  // of the node, if it runs
+  const Transition* now_ = nullptr;  // The node's history, or null if it is not running.
   const Transition* from_ = nullptr;
   std::optional<Exchange> asked_;
   Pending pending_;
@@ -461,7 +466,8 @@ kit::Outcome Rules::after_input(ServerId me, kit::Value node, const std::string&
   return outcome_of(transition, node, pending_in(node));
 }
 
-// Asks only for rows that a turn would ask for. The usual way of a step says which choices it has.
+// Requests only the transitions that the handler calls would request. Plain steps go first, because
+// their answers say which variants exist.
 void Rules::prepare(std::span<const kit::ComingTurn> turns, FunctionRef<void()> poll) const {
   std::vector<Program::Call> calls, choices;
   for (const kit::ComingTurn& one : turns) {

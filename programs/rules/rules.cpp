@@ -23,7 +23,7 @@ bool is_signal(const std::string& input, const Dialect& dialect) {
   return dialect.has_events && input.starts_with('(') && input.ends_with(')');
 }
 
-// The kit has some actions of its own.
+// Adds the prefix "Input" to a name that would clash with one of the kit's own actions.
 std::string action_name(const std::string& input) {
   const std::string name = identifier_of(input);
   const bool is_taken = name == "Crash" || name == "Restart" || name == "Partition" ||
@@ -70,7 +70,7 @@ void Rules::declare_abilities() {
                 .costly_turns = this,
                 .cut_log = this,
                 .crash_points = 0,
-                .has_last_term = true,  // nobody knows where its state keeps terms
+                .has_last_term = true,  // We cannot know where `state` keeps its terms.
                 .records_term_0 = words_.leads_in_term_0,
                 .explains_refusals = false,
                 .outside_source = "the node program"};
@@ -157,9 +157,9 @@ void Rules::add_input(Meaning meaning, std::string called, std::string_view budg
   meanings_.push_back(std::move(meaning));
 }
 
-// A crash inside an input or a restart is an input of its own, which counts as a crash. So is each
-// detour of an input, which counts against its budget. The inputs that a node takes alone come
-// first.
+// Each crash point of an input or a restart becomes a separate input, which counts as a crash. Each
+// step variant becomes one too, and counts against the variant's budget. The inputs that involve
+// only one node come first.
 void Rules::list_inputs() {
   using Step = Meaning::Step;
   const auto add_variants = [&](const Meaning& usual, const std::string& called,
@@ -213,11 +213,12 @@ void Rules::list_types() {
 
 void Rules::list_members() {
   std::set<std::string> roles = words_.roles;
-  // A question may speak of a leader before any walk has seen one. If the program has another word
-  // for it, a question with this one must be refused.
+  // A user's property may mention "leader" before any walk has seen one. But if the program has
+  // another name for that role, the property must be refused.
   const auto leads = [&](std::string_view role) { return words_.leads(role); };
   if (std::ranges::none_of(roles, leads)) roles.insert("leader");
-  if (roles.size() == 1) roles.insert("follower");  // a choice has two words at least
+  // A field of the kind `choice` needs at least two values.
+  if (roles.size() == 1) roles.insert("follower");
   for (const std::string& role : roles) {
     if (role != roles_[0]) roles_.push_back(texts_.emplace_back(role));
   }
@@ -339,7 +340,7 @@ std::uint64_t Rules::log_length(const Answer& answer) const {
   return (words_.is_literal ? 0 : answer.log_start) + log_of(answer.log).size();
 }
 
-// A bound that is `any` keeps no counter, so rules with wide bounds take the steps again.
+// A bound that is `any` has no counter, so we repeat the steps under wide finite bounds.
 CallBounds Rules::least_bounds_of(Steps steps) const {
   constexpr std::array times = {&CallBounds::max_delay, &CallBounds::max_pause,
                                 &CallBounds::max_drift};
@@ -353,7 +354,8 @@ CallBounds Rules::least_bounds_of(Steps steps) const {
   std::optional<kit::World> world = machine.first_state();
   for (const auto& [action, state] : steps) {
     world = machine.after(*world, action);
-    if (!world) return bounds_.calls;  // the counters have put two orphans into another order
+    // The step can fail if the new counters have reordered two orphans.
+    if (!world) return bounds_.calls;
     for (ServerId i = 1; i <= extent_.servers; ++i) {
       const Pending pending = counting->pending_in(world->node[at(i)]);
       least.max_pause = std::max(least.max_pause, pending.overdue);

@@ -1,11 +1,11 @@
-// A node program as a protocol of the kit, beside those in C++ and in Lua.
+// Presents a node program as a protocol of the kit, like the protocols in C++ and Lua.
 //
-// Idea: a node's value has a member for each member of its view, so properties, texts and traces
-// read it as any other. One hidden member names the local state, or the disk of a node that is
-// down. A message is its envelope and its body.
+// A node's value has a field for each member of its view, so properties and traces read it like any
+// other node. One hidden field identifies the local state, or the disk if the node is down. A
+// message consists of its envelope and its body.
 //
-// A service (`service.h`), the calls of it (`calls.h`) and time add five kinds of inputs: Serve,
-// Return, Fail, Drop and Tick. `docs/leases.md` has their meaning.
+// A service (`service.h`), calls to it (`calls.h`) and time add five kinds of input: Serve, Return,
+// Fail, Drop and Tick. `docs/leases.md` explains them.
 #pragma once
 
 #include <deque>
@@ -31,39 +31,41 @@ class Remembered;
 
 namespace scrutineer::node {
 
-/// What withholds a step.
+/// The bounds that can disable a step, and the options that shape states.
 struct StepBounds {
   kit::Bounds cluster;
   int max_term = 0;
-  int max_entries = -1;  // none
+  int max_entries = -1;  // -1 means no bound.
   CallBounds calls = {};
-  bool keeps_leaders = false;     // states remember who has ever led, as sights
-  bool has_local_tokens = false;  // a new token differs only from the ones that its node holds
-  bool has_any_term = false;      // max_term only gives the rules their form
+  bool keeps_leaders = false;  // States remember who has ever led (kit::Protocol::sights).
+  /// A new token differs only from the tokens that its own node holds.
+  bool has_local_tokens = false;
+  bool has_any_term = false;  // max_term then shapes the fields, but disables no step.
 };
 
-/// What an input of the kit is to the program.
+/// Says what one of the kit's inputs means for the node program.
 struct Meaning {
   enum class Step : std::uint8_t { input, restart, serve, reply, fail, drop, tick };
   Step step = Step::input;
-  std::string name = {};  // of an input, as the program knows it
-  std::size_t slot = 0;   // of a call
+  std::string name = {};  // The program's own name for the input.
+  std::size_t slot = 0;   // The slot of the call (`calls.h`).
   std::size_t crash_point = 0;
   std::size_t choice = 0;
   kit::StepVariant step_variant = kit::StepVariant::delay;
-  std::uint64_t datum = 0;             // of the name
-  std::string_view spent_budget = {};  // the key of its budget, if that is 0
+  std::uint64_t datum = 0;  // The datum of `name`.
+  /// The key of the input's budget, if the user has set that to 0.
+  std::string_view spent_budget = {};
 };
 
-/// Turns throw kit::RuleFault and kit::Refusal. Any thread.
+/// The class is thread-safe. Handler calls (`turn`) throw kit::RuleFault and kit::Refusal.
 class Rules final : public kit::Protocol,
                     public kit::OpaqueValues,
                     public kit::CostlyTurns,
                     public kit::CutLog,
                     public kit::Glances {
  public:
-  /// The words of the first starts are added to `words`. `settings` is a hash of the settings; the
-  /// parts of the extent are a hash of that, the terms and the words.
+  /// Adds the names from the first starts to `words`. `settings` is a hash of the settings.
+  /// Extent::parts becomes a hash of the settings, the terms and the vocabulary.
   Rules(std::shared_ptr<Program> program, StepBounds bounds, std::shared_ptr<NeededWords> needed,
         Vocabulary words, std::uint64_t settings);
 
@@ -72,44 +74,48 @@ class Rules final : public kit::Protocol,
   [[nodiscard]] const Environment& environment() const { return program_->dialect.environment; }
   [[nodiscard]] const CallRules& calls() const { return calls_; }
   [[nodiscard]] Pending pending_in(kit::Value node) const { return calls_.read(node_, node); }
-  /// The shortest history of a node that runs, or for `no_server` of the service; else null.
+  /// Returns the shortest history of a node, or of the service for `no_server`. Returns null if the
+  /// node is not running.
   [[nodiscard]] const Transition* history_in(ServerId party, kit::Value value) const;
-  /// The same rules for one story: with another source of answers, and other texts of bodies.
+  /// Returns a copy for showing one trace, with another source of answers and other texts for
+  /// bodies.
   [[nodiscard]] std::shared_ptr<const Rules> with(
       std::shared_ptr<Program> program, std::map<std::uint64_t, std::string> body_texts) const;
-  /// The same rules and values, with any number of terms and entries.
+  /// Returns a copy with the same layout of values, but without bounds on terms and entries.
   [[nodiscard]] std::shared_ptr<const Rules> unbounded() const;
-  /// What an input does to a live node, although no answer offers it.
+  /// Applies an input to a running node, even if the node does not offer it.
   [[nodiscard]] kit::Outcome after_input(ServerId me, kit::Value node,
                                          const std::string& name) const;
-  /// Returns the member of nodes with this name in the view; null if there is none.
+  /// Returns the member of nodes with this name in the view, or null if there is none.
   [[nodiscard]] const kit::FieldPlace* member(std::string_view name) const;
-  /// The requests behind the first starts, and behind one step.
+  /// Appends the requests of the first starts to `run`. The second overload appends the requests of
+  /// one step.
   void add_exchanges(std::vector<Exchange>& run) const;
   void add_exchanges(std::size_t step, ServerId me, kit::Value node, const kit::Event& event,
                      std::vector<Exchange>& run) const;
-  /// Returns how often in a row this input of the kit changes the node, up to `most`. With
-  /// `only_state`, it stops where the steps begin to differ in anything but `state`.
+  /// Returns how many consecutive times this input changes the node, up to `most`. With
+  /// `only_state`, it stops when the steps differ in anything but `state`.
   [[nodiscard]] std::size_t repetitions(kit::Value node, unsigned input, std::size_t most,
                                         bool only_state = false) const;
   [[nodiscard]] const Meaning& meaning_of(unsigned input) const { return meanings_[input]; }
-  /// How many entries the log has, with the ones that a snapshot has replaced.
+  /// Returns the log's length, including the entries that a snapshot has replaced.
   [[nodiscard]] std::uint64_t log_length(const Answer& answer) const;
 
-  /// A run from the first state on.
+  /// The steps of a run, from the initial state.
   using Steps = std::span<const std::pair<kit::Action, kit::World>>;
-  /// The least bounds on calls and time that allow the run.
+  /// Returns the smallest bounds on calls and time that allow the run.
   [[nodiscard]] CallBounds least_bounds_of(Steps steps) const;
 
   // ---- see `ballots.h`
 
-  /// Null unless these rules keep the announced ballots.
+  /// Returns null unless these rules track announced ballots.
   [[nodiscard]] const kit::FieldPlace* announced_field() const;
-  /// Whether a crash, an exit or a start takes back only what the node has not announced. REQUIRES:
-  /// the rules keep that.
+  /// Returns whether a crash, an exit or a start loses a ballot, but only one that the node has not
+  /// announced. REQUIRES: the rules track announced ballots.
   [[nodiscard]] bool loses_unannounced_ballot(kit::Value before, kit::Value after) const;
-  /// If the run ends with such a step, and these rules cannot tell, it asks for rules that can, as
-  /// for a new word. Returns whether it has.
+  /// Returns true if the run ends by losing an unannounced ballot, and these rules do not track
+  /// announcements. It then sets `keeps_announced` in the needed vocabulary, so that the next rules
+  /// do.
   bool asks_for_announced(Steps steps) const;
 
   // ---- as a protocol
@@ -142,7 +148,7 @@ class Rules final : public kit::Protocol,
   [[nodiscard]] kit::Envelope envelope(kit::Value message) const override;
   [[nodiscard]] kit::Outcome turn(ServerId me, kit::Value node, const kit::Event& event,
                                   kit::TurnNotes* notes = nullptr) const override;
-  /// The answer that describes a node which is up and has not panicked; else null.
+  /// Returns the answer that describes the node, or null if the node is down or has panicked.
   [[nodiscard]] const Answer* answer_in(kit::Value node) const;
 
   [[nodiscard]] int signal(ServerId, kit::Value node) const override { return leads(node) ? 1 : 0; }
@@ -166,11 +172,11 @@ class Rules final : public kit::Protocol,
   [[nodiscard]] std::set<kit::Cut> known_cuts() const override;
   [[nodiscard]] std::string name_of_bound(const std::string& text) const override;
 
-  /// The tokens of this node that anybody holds.
+  /// Returns a bit for each token of this node that any node or the service still holds.
   [[nodiscard]] int glance(const kit::Cluster& cluster, ServerId me) const override;
 
  private:
-  class HandlerCall;  // in `turns.cpp`, with all else that takes a step
+  class HandlerCall;  // See `handler_calls.cpp`.
   enum MessageMember : std::uint8_t { of_type, of_term, of_from, of_to, of_body };
 
   [[nodiscard]] Vocabulary with_first_words(Vocabulary words);
@@ -188,8 +194,8 @@ class Rules final : public kit::Protocol,
   [[nodiscard]] kit::Value with_announced(kit::Value node, kit::Value before, bool announces) const;
   [[nodiscard]] bool loses_ballot(kit::Value before, kit::Value after) const;
   [[nodiscard]] Tokens tokens_in(kit::Value node) const;
-  /// Adds its preemptions to `known` and to the needed words, if they are new and make a
-  /// difference.
+  /// If a start has new preemptions that change its result, adds them to `known` and to the needed
+  /// vocabulary, and returns true.
   bool asks_for_choices_of_start(const Transition& start, Choices& known) const;
   [[nodiscard]] bool begins_down(const Answer& first) const;
   [[nodiscard]] Request first_request(ServerId party) const;
@@ -214,22 +220,22 @@ class Rules final : public kit::Protocol,
   std::shared_ptr<NeededWords> needed_;
   std::uint64_t settings_;
   kit::Extent extent_;
-  std::uint64_t service_name_;  // a datum
+  std::uint64_t service_name_;  // This is a datum.
   Vocabulary words_;
   CallRules calls_;
   std::optional<Service> service_;
 
-  std::deque<std::string> texts_;  // of the views below
+  std::deque<std::string> texts_;  // Owns the strings behind the string views below.
   std::vector<kit::InputText> inputs_;
-  std::vector<Meaning> meanings_;  // by input
+  std::vector<Meaning> meanings_;  // It has one element per input.
   std::vector<std::string_view> types_, roles_, sights_;
   std::vector<bool> torn_types_, leading_roles_;
-  std::vector<std::string> members_;  // by member of a node: its name in the view
+  std::vector<std::string> members_;  // The name in the view for each visible field of a node.
   std::vector<kit::FieldPlace> node_, message_, mark_;
   std::map<std::uint64_t, std::string> body_texts_;
 
-  Shards<Tokens> tokens_;                        // by the value of a node
-  std::shared_ptr<kit::Remembered> remembered_;  // its header has oneTBB
+  Shards<Tokens> tokens_;                        // Caches `tokens_in` by the node's value.
+  std::shared_ptr<kit::Remembered> remembered_;  // A pointer keeps oneTBB out of this header.
   mutable std::mutex sending_;
   mutable std::set<kit::Value> sent_;
 };

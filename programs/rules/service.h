@@ -1,7 +1,7 @@
-// The service of a node program, as a service of the kit.
+// Presents the service of a node program as a service of the kit.
 //
-// Its value has a member for each member of its view, and a hidden one for its local state. The kit
-// begins a service at the value 0, so each member counts from what the first answer has.
+// Its value has a field for each member of its view, and a hidden field for its local state. The
+// kit starts a service at the value 0, so each field is stored relative to the first answer.
 #pragma once
 
 #include <deque>
@@ -14,10 +14,10 @@
 
 namespace scrutineer::node {
 
-/// Immutable; any thread.
+/// The class is immutable and thread-safe.
 class Service {
  public:
-  /// `first` is the row of its start. `name` must outlive it.
+  /// `first` is the transition that starts the service. `name` must outlive this object.
   Service(std::string_view name, const Transition& first, const std::set<std::string>& members);
   Service(const Service&) = delete;
   Service& operator=(const Service&) = delete;
@@ -26,18 +26,17 @@ class Service {
   [[nodiscard]] std::uint64_t local_in(kit::Value value) const {
     return fields_.back().number_in(value);
   }
-  /// The value after this row.
   [[nodiscard]] kit::Value value_after(const Transition& transition) const;
 
  private:
-  std::vector<std::string> members_;  // by field: its name in the view
-  std::deque<std::string> names_;     // of the fields
+  std::vector<std::string> members_;  // The name in the view for each field.
+  std::deque<std::string> names_;     // Owns the names of the fields.
   std::vector<kit::FieldPlace> fields_;
   kit::ServiceText text_;
 };
 
-/// Says what is wrong with the answer of a row, where only its request and its party can tell that;
-/// else returns an empty text.
+/// Checks the rules that depend on the request or on who answers, such as "a tick sends nothing".
+/// Returns the error, or "".
 [[nodiscard]] std::string fault_of_exchange(const Transition& transition);
 
 }  // namespace scrutineer::node

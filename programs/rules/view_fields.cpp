@@ -10,7 +10,7 @@
 namespace scrutineer::node {
 namespace {
 
-// Lists of names are sets, so they come in order.
+// Renames the servers in a JSON value. A list of server names counts as a set, so it is sorted.
 nlohmann::json renamed_json(nlohmann::json value, std::span<const std::uint8_t> to) {
   const auto name_in = [](const nlohmann::json& one) {
     return one.is_string() ? server_named(one.get<std::string>()) : no_server;
@@ -43,7 +43,7 @@ kit::FieldPlace field_of(std::string_view name, kit::FieldKind kind, const kit::
   return field;
 }
 
-// Trace files and questions have some names for themselves.
+// Names that trace files or Lua reserve get the prefix "view_".
 std::string field_name(const std::string& member, std::span<const kit::FieldPlace> others) {
   constexpr std::string_view taken =
       " id up reaches elected decided panic state and break do else elseif end false for function "

@@ -1,4 +1,4 @@
-// The members of a view as fields of the kit, for nodes and for the service.
+// Converts the members of a view into fields of the kit, for nodes and for the service.
 #pragma once
 
 #include <cstdint>
@@ -14,7 +14,7 @@ namespace scrutineer::node {
 [[nodiscard]] kit::FieldPlace field_of(std::string_view name, kit::FieldKind kind,
                                        const kit::Extent& extent,
                                        std::span<const std::string_view> words = {});
-/// A name for this member of a view that none of the other fields has.
+/// Returns a field name for this member of the view that differs from all names in `others`.
 [[nodiscard]] std::string field_name(const std::string& member,
                                      std::span<const kit::FieldPlace> others);
 /// See kit::OpaqueValues::shows_renamed.

@@ -12,7 +12,7 @@
 namespace scrutineer::node {
 namespace {
 
-// Whether the row is a start, or the first step after it that changes anything.
+// Returns whether the transition is a start, or the first step after it that changes anything.
 bool is_beginning(const Transition& transition) {
   const Transition* before = transition.before;
   while (before != nullptr && before->is_idle()) before = before->before;
@@ -54,8 +54,8 @@ void Vocabulary::add_choices(const Transition& transition, const kit::Bounds& bo
   const bool is_start = request.kind == Request::Kind::start;
   for (const kit::StepVariant one : kit::step_variants) {
     if (transition.answer->choices[one] == 0 || !bounds.allows(one)) continue;
-    if (is_start && one == kit::StepVariant::delay)
-      continue;  // see Rules::asks_for_choices_of_start
+    // Rules::asks_for_choices_of_start handles the preemptions of a start.
+    if (is_start && one == kit::StepVariant::delay) continue;
     std::string input;
     if (request.kind == Request::Kind::input)
       input = nlohmann::json::parse(kit::datum_of(request.what).json);
@@ -90,7 +90,7 @@ void Vocabulary::add(const Transition& transition, const kit::Bounds& bounds) {
   if (answer.leaves_it_up()) roles.insert(answer.role);
   leads_in_term_0 |= answer.term == 0 && leads(answer.role);
   add_choices(transition, bounds);
-  // A step takes one crash point or one detour.
+  // A step takes either a crash point or a variant, never both.
   if (answer.crash_points.empty() || bounds.max_crashes == 0 || request.choice > 0) return;
   if (request.kind == Request::Kind::tick) return;
   const nlohmann::json what = nlohmann::json::parse(kit::datum_of(request.what).json);

@@ -1,9 +1,9 @@
-// The names that a node program uses.
+// The *vocabulary* of a node program: the names, or *words*, of its inputs, messages and members.
 //
-// The kit wants to know all inputs, types of messages and members beforehand, and a program
-// declares none. So a few seeded walks collect them: the *vocabulary*. A step that needs a word
-// beyond it fails like a handler. If a run reaches such a step, the vocabulary grows, and the
-// search begins again. That is cheap, since the program keeps its rows.
+// The kit needs all these names in advance, but a program declares none. So a few seeded walks
+// collect them. A step that uses an unknown name throws kit::RuleFault. If a run reaches that step,
+// the vocabulary grows and the search restarts. A restart is cheap, because the transitions stay
+// cached.
 #pragma once
 
 #include <cstddef>
@@ -18,12 +18,12 @@
 
 namespace scrutineer::node {
 
-/// Whether this input lets a preempted thread go on, as `resume` and `resume_2` do.
+/// Returns whether this input lets a preempted thread go on, as `resume` and `resume_2` do.
 [[nodiscard]] inline bool is_resume(std::string_view input) { return input.starts_with("resume"); }
 
-/// The most detours of one kind that each sort of step has.
+/// The largest number of step variants of one kind, for each type of step.
 struct Choices {
-  std::map<std::string, std::size_t> of_inputs = {};  // the empty name stands for all deliveries
+  std::map<std::string, std::size_t> of_inputs = {};  // The empty name covers all deliveries.
   std::size_t of_reply = 0, of_start = 0;
 
   bool operator==(const Choices&) const = default;
@@ -31,21 +31,22 @@ struct Choices {
 };
 
 struct Vocabulary {
-  // By name: the most crash points that such a step has.
+  // These map each input and message type to its largest number of crash points.
   std::map<std::string, std::size_t> inputs, types;
   std::size_t start_points = 0;
   std::set<std::string> members, roles;
   bool leads_in_term_0 = false;
-  /// Traces of release de478f2 were made with the view read to the letter: only "leader" leads,
-  /// every member of an entry counts, and `log_start` means nothing.
+  /// Traces of release de478f2 read the view literally: only the role "leader" leads, every member
+  /// of a log entry counts, and `log_start` is ignored.
   bool is_literal = false;
   kit::ByStepVariant<Choices> choices = {};
   bool has_service = false;
   std::set<std::string> calls = {}, service_members = {};
   std::size_t reply_points = 0;
-  // Beside a service: whether a node draws tokens as it begins; later; and whether it ends.
+  // These say whether a node draws tokens as it starts, draws them later, or exits. Only programs
+  // with a service set them.
   bool draws_first = false, draws_later = false, exits = false;
-  bool keeps_announced = false;  // see `ballots.h`
+  bool keeps_announced = false;  // See `ballots.h`.
 
   static constexpr std::size_t calls_max = 16;
 
@@ -53,20 +54,22 @@ struct Vocabulary {
   [[nodiscard]] bool has(const std::string& member) const { return members.contains(member); }
   [[nodiscard]] bool leads(std::string_view role) const;
   [[nodiscard]] bool compacts() const { return !is_literal && has("log_start"); }
-  /// Whether a node may draw a token while another party holds an earlier one of its tokens.
+  /// Returns whether a node may draw a token while another party holds an earlier one of its
+  /// tokens.
   [[nodiscard]] bool draws_again(const kit::Bounds& bounds) const {
     return draws_later || (draws_first && (exits || bounds.max_crashes > 0));
   }
-  /// All words in one text. Checkpoints have its hash, so a word of a new kind adds to it only
-  /// where a program has one.
+  /// Returns the whole vocabulary as text. Checkpoints store its hash, so a new kind of word must
+  /// leave the text unchanged for programs that do not use it.
   [[nodiscard]] std::string text() const;
 
-  /// Adds the words that this row needs within these bounds; `add_choices` adds only its choices.
+  /// Adds the words that the transition needs within the bounds. `add_choices` adds only its step
+  /// variants.
   void add(const Transition& transition, const kit::Bounds& bounds);
   void add_choices(const Transition& transition, const kit::Bounds& bounds);
 };
 
-/// The words that steps have needed, for all rules that share them. Any thread.
+/// Collects the words that steps have needed. Several Rules share it, under the mutex.
 struct NeededWords {
   std::mutex mutex;
   Vocabulary words;

@@ -17,7 +17,7 @@ struct SpotLedger {
   PlanLedger plans;
   std::set<const Transition*> in_any_order;
   SpotCheckCounts counts;
-  // Of the last spot checks:
+  // These members describe the last spot checks.
   std::size_t transitions = 0;
   decltype(kit::Bounds::max_inputs) max_inputs;
   unsigned factor = 0;
@@ -25,7 +25,7 @@ struct SpotLedger {
 
 namespace {
 
-// The budget, in answers. Its floor is lower where answers are long, since those take longer.
+// The budget counts answers. Its minimum is lower if answers are long, since they take more time.
 constexpr std::uint64_t answers_per_transition = 1;
 constexpr std::uint64_t floor_bytes = 8'000'000;
 constexpr std::uint64_t floor_min = 2'000, floor_max = 20'000;
@@ -66,7 +66,8 @@ class SpotChecks {
   }
 
  private:
-  // The text of an answer depends on who has asked first, but its defined part does not.
+  // Returns the minimum budget. It measures the `defined_part` of answers, because their raw text
+  // depends on which thread asked first.
   [[nodiscard]] std::uint64_t floor() const {
     constexpr std::size_t samples = 16;
     std::uint64_t bytes = 1;
@@ -90,7 +91,8 @@ class SpotChecks {
     for (std::size_t k = 0; k < count; ++k) ledger_.in_any_order.insert(sampled(k));
   }
 
-  // Where a history first gets another answer than its row has; `place` is its size if nowhere.
+  // The first answer of a history that differs from the cache. If none differs, `place` is the
+  // history's length.
   struct Mismatch {
     std::size_t place;
     std::uint64_t effect = 0;
@@ -105,7 +107,8 @@ class SpotChecks {
     return {place};
   }
 
-  // Returns how many answers it has compared. The first trial that fails is the one to show.
+  // Returns the number of compared answers. If trials fail, it refuses the program with the first
+  // one.
   std::uint64_t try_all(const std::vector<SpotTrial>& trials) {
     std::vector<Mismatch> found(trials.size());
     std::atomic<std::size_t> first_failed{trials.size()};
@@ -124,8 +127,8 @@ class SpotChecks {
     return count;
   }
 
-  // Nobody can read a history of hundreds of steps. So it loses each stretch that ends in the local
-  // state where it began, as long as some answer stays wrong.
+  // Shortens the failing history for the reader, and refuses the program. It removes each loop back
+  // to the same local state, as long as some answer stays wrong.
   [[noreturn]] void refuse(TransitionGraph::Edges edges, Mismatch mismatch) const try {
     edges.resize(mismatch.place + 1);
     int tries = 200;
@@ -149,7 +152,7 @@ class SpotChecks {
     }
     program_.refuse_state(*edges.back()->transition, requests_in(edges), mismatch.effect);
   } catch (const WorkStopped& stopped) {
-    // An earlier proof of a sweep must not outlive this difference.
+    // Refuse even though the time is up. Otherwise a sweep would keep its earlier proofs.
     throw kit::Refusal(fmt::format(
         "the node program answers one event in one state in two ways, so its state lacks something "
         "or it is not deterministic. The event is: {}. With more time Scrutineer can say more, but "
@@ -161,7 +164,8 @@ class SpotChecks {
   kit::Share share_;
   SpotLedger& ledger_;
   const std::vector<const Transition*> transitions_;
-  std::vector<std::vector<std::uint64_t>> whole_states_;  // of the last trials, by compared answer
+  // Answer::whole_state for each compared answer of the last trials.
+  std::vector<std::vector<std::uint64_t>> whole_states_;
 };
 
 }  // namespace
@@ -178,7 +182,7 @@ unsigned spot_check_factor(const Settings& values) {
   return setting.is_effort ? static_cast<unsigned>(values.get(setting)) : 1;
 }
 
-// It works on a copy of the ledger, so runs of a suite need not wait for each other.
+// Works on a copy of the ledger, so that the runs of a suite need not wait for each other.
 SpotCheckCounts spot_check(Program& program, const kit::Bounds& bounds, kit::Share share,
                            std::uint64_t seed, unsigned factor) {
   program.test_histories(share);

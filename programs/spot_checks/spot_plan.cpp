@@ -12,20 +12,21 @@
 namespace scrutineer::node {
 namespace {
 
-constexpr std::size_t walk_moves_max = 16;  // changes of state, beyond the walk's first row
+// Limits the changes of state after a walk's first transition.
+constexpr std::size_t walk_moves_max = 16;
 constexpr std::size_t lookahead_states = 300;
 constexpr std::size_t short_series = 4;
 constexpr std::size_t series_of_message = 40;
 constexpr std::size_t series_of_input = 300;
 constexpr std::size_t states_per_series = 6;
 
-// How a neighbour comes to its row.
+// What a neighbour history does before the transition that it tests.
 enum Variant : std::uint8_t { other_path_and_idle_steps, other_path, idle_steps, variants };
 
 std::size_t bit_of_transition(std::size_t kind) { return 2 * kind; }
 std::size_t bit_of_series(std::size_t kind) { return 2 * kind + 1; }
 
-// For a ledger. Rows stay where they are as long as their program lives.
+// The parts may be pointers, because a transition keeps its address while its program lives.
 template <class... Parts>
 std::uint64_t ledger_key(const Parts&... parts) {
   return boost::hash_value(std::tie(parts...));
@@ -54,7 +55,8 @@ std::vector<SpotTrial> SpotPlan::trials(const Effort& effort) {
   add_all_series(1, effort.series_max, share_of_rest(5));
   add_neighbours(share_of_rest(3));
   bool has_all_pairs = add_walks(effort.budget);
-  // A step between the two rows of a pair may have hidden what the first one wrote.
+  // Try the pairs again, since a step between the two may have overwritten what the first one
+  // wrote.
   const std::uint64_t end = std::min(share_of_rest(2), cost_ + effort.extra_walks_budget);
   for (std::uint64_t before = 0; has_all_pairs && cost_ < end && cost_ > before;) {
     before = cost_;
@@ -70,7 +72,7 @@ std::vector<SpotTrial> SpotPlan::trials(const Effort& effort) {
   return std::exchange(trials_, {});
 }
 
-// ---- chance
+// ---- random choices
 
 template <class T>
 std::vector<T> SpotPlan::shuffled(std::vector<T> all) {
@@ -88,7 +90,7 @@ std::vector<std::size_t> SpotPlan::shuffled_kinds() {
 
 // ---- one history
 
-// Takes one of the shortest ways. The walk stops short if the way exceeds the budget of an input.
+// Takes a random shortest path to the state. It stops early if the path exceeds an input's budget.
 SpotPlan::Walk SpotPlan::replay_to(std::size_t local) {
   Edges path;
   for (; local != 0; local = path.back()->from) {
@@ -119,7 +121,7 @@ bool SpotPlan::may_append(const Walk& walk, const Edge& edge) const {
   return std::ranges::count_if(edges, is_same) < budget->second;
 }
 
-// Only the first rows of a history may go without a comparison.
+// Only a prefix of a history can skip the comparison.
 bool SpotPlan::append(Walk& walk, const Edge& edge, bool is_compared) {
   if (!may_append(walk, edge)) return false;
   walk.trial.edges.push_back(&edge);
@@ -136,7 +138,7 @@ bool SpotPlan::append(Walk& walk, const Edge& edge, bool is_compared) {
   return true;
 }
 
-// Returns false for a history that compares nothing, or that a plan has had.
+// Returns false if the history compares nothing or has been tried before.
 bool SpotPlan::keep(Walk walk) {
   if (walk.trial.compared() == 0) return false;
   std::vector<const Transition*> transitions;
@@ -149,13 +151,13 @@ bool SpotPlan::keep(Walk walk) {
 
 // ---- walks
 
-// Whether a row of this kind would make a new pair with a row of the walk.
+// Returns whether a transition of this kind would make a new pair with a transition of the walk.
 bool SpotPlan::makes_new_pair(const Walk& walk, std::size_t kind, bool is_near) const {
   return !walk.seen.is_subset_of(ledger_.far[kind]) ||
          (is_near && !walk.recent.is_subset_of(ledger_.near[kind]));
 }
 
-// Takes the idle rows that are the second row of a new pair, or may be the first row of one.
+// Appends the idle transitions that complete a new pair, or that may begin one.
 void SpotPlan::take_idle_steps(Walk& walk) {
   const TransitionGraph::Local& here = graph_.locals[walk.trial.edges.back()->to];
   Kinds before_all = ~Kinds(walk.seen.size());
@@ -169,7 +171,8 @@ void SpotPlan::take_idle_steps(Walk& walk) {
   }
 }
 
-// Returns a shortest way on that makes a new pair, or that leads to an idle row which does.
+// Returns a shortest continuation that makes a new pair, or that reaches an idle transition which
+// does.
 SpotPlan::Edges SpotPlan::path_to_new_pair(const Walk& walk) {
   const std::size_t start = walk.trial.edges.back()->to;
   std::unordered_map<std::size_t, const Edge*> incoming = {{start, nullptr}};
@@ -186,7 +189,7 @@ SpotPlan::Edges SpotPlan::path_to_new_pair(const Walk& walk) {
     const TransitionGraph::Local& here = graph_.locals[queue[k]];
     if (k > 0 && std::ranges::any_of(here.idle, makes_far_pair))
       return path_with(incoming[queue[k]]);
-    // A node that has jumped to the last term has little left to do.
+    // Prefer low terms, because a node in the last term has little left to do.
     Edges changing = shuffled(here.changing);
     std::ranges::stable_sort(changing, {},
                              [](const Edge* one) { return one->transition->answer->term; });
@@ -213,7 +216,8 @@ void SpotPlan::walk_on(Walk& walk) {
   }
 }
 
-// Begins with a row of this kind, mostly of an early term. Returns whether a new pair has come.
+// Adds a walk that begins with a transition of this kind, preferably in an early term. Returns
+// whether the walk has a new pair.
 bool SpotPlan::add_walk(std::size_t kind) {
   const Edges& all = graph_.by_kind[kind];
   const Edge* first = all[below(all.size())];
@@ -233,7 +237,7 @@ bool SpotPlan::add_walk(std::size_t kind) {
 
 // Returns whether the walks have stopped finding new pairs.
 bool SpotPlan::add_walks(std::uint64_t until) {
-  constexpr int tries = 4;  // from other rows of the kind, since not all lead to the same places
+  constexpr int tries = 4;  // Transitions of one kind lead to different states, so try several.
   std::vector<std::size_t> open = shuffled_kinds();
   while (!open.empty() && cost_ < until) {
     std::erase_if(open, [&](std::size_t kind) {
@@ -248,8 +252,9 @@ bool SpotPlan::add_walks(std::uint64_t until) {
 
 // ---- series
 
-// A counter that runs out changes little in a node that has only started, and a node in its last
-// term has little left to do. So the other states come first, and they show different views.
+// Chooses where the series of this kind begin, with as many different views as possible. It avoids
+// nodes that have only just started, where an expiring counter changes little. It also avoids late
+// terms, where little is left to do.
 SpotPlan::Edges SpotPlan::beginnings_of_series(std::size_t kind) {
   Edges all = shuffled(graph_.by_kind[kind]);
   std::erase_if(all, [&](const Edge* edge) { return graph_.repeated(*edge) == nullptr; });
@@ -267,7 +272,7 @@ SpotPlan::Edges SpotPlan::beginnings_of_series(std::size_t kind) {
   return best;
 }
 
-// A later round returns to a state, replays its series, and walks on in another way.
+// Once each beginning has had a round, later rounds replay a series and continue with a new walk.
 void SpotPlan::add_series(const Edges& beginnings, std::size_t round) {
   const Edge& first = *beginnings[round % beginnings.size()];
   const bool is_message = first.transition->request.kind == Request::Kind::deliver;
@@ -310,7 +315,8 @@ void SpotPlan::add_all_series(std::size_t first_round, std::size_t end_round, st
 
 // ---- neighbours
 
-// Tries the state's new idle rows, and one new row that changes it. Returns whether there was any.
+// Tries the state's untried idle transitions, and one untried transition that changes the state.
+// Returns false if none was left.
 bool SpotPlan::add_neighbour(std::size_t local, unsigned variant) {
   const TransitionGraph::Local& here = graph_.locals[local];
   if (here.incoming.size() < (variant == idle_steps ? 1U : 2U)) return false;
@@ -325,7 +331,7 @@ bool SpotPlan::add_neighbour(std::size_t local, unsigned variant) {
   const Edge& in = *here.incoming[variant == idle_steps ? 0 : 1 + below(here.incoming.size() - 1)];
   Walk walk = replay_to(in.from);
   (void)append(walk, in, false);
-  // The program was asked its idle rows in their order, so the reverse shows more.
+  // The search asked for the idle transitions in sorted order, so the reverse order reveals more.
   for (auto edge = here.idle.rbegin(); edge != here.idle.rend() && variant != other_path; ++edge) {
     (void)append(walk, **edge, has_open_idle);
     ledger_.done.insert(key_of(*edge));
@@ -356,11 +362,12 @@ void SpotPlan::add_neighbours(std::uint64_t until) {
 
 // ---- aimed
 
-// The shortest ways come first: they have the plainest values.
+// The shortest paths come first, because they have the simplest values.
 std::vector<SpotTrial> SpotPlan::aimed(const std::vector<SpotTrial>& tried,
                                        const std::vector<std::vector<std::uint64_t>>& whole_states,
                                        std::uint64_t budget) {
-  std::set<std::tuple<std::size_t, std::size_t, std::uint64_t>> paths;  // length, trial and value
+  // Each element is a length, a trial's index and a whole state.
+  std::set<std::tuple<std::size_t, std::size_t, std::uint64_t>> paths;
   for (std::size_t t = 0; t < tried.size(); ++t) {
     for (std::size_t k = 0; k < whole_states[t].size(); ++k) {
       if (whole_states[t][k] != 0) paths.emplace(tried[t].replayed + k + 1, t, whole_states[t][k]);

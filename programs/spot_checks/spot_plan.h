@@ -1,16 +1,19 @@
-// Which histories the spot checks try, within a budget.
+// Chooses the histories that the spot checks try, within a budget.
 //
-// A member that `state` forgets is written by one step and read by a later one. Neither is known,
-// so the plan spreads its budget over these histories:
+// If `state` forgets a member, one step writes it and a later step reads it. We know neither step,
+// so the plan spreads its budget over four sorts of history.
 //
-//   walks       each kind of row after each other kind (`row_graph.h`), both right after it and
-//               later. A walk heads for the nearest pair that no history has had, and ends where
-//               there is none
-//   series      one step again and again, for counters, and then a walk
-//   neighbours  each row after another way into its local state, and after the idle rows there
-//   aimed       each row after each value that a member under `leave_out` was seen to have
+// *Walks* try each kind of transition (`transition_graph.h`) after each other kind, both directly
+// and later. A walk heads for the nearest untried pair, and ends if there is none.
 //
-// A plan depends on the rows, the ledger and the seed alone.
+// *Series* repeat one step many times to expose counters, and then continue as a walk.
+//
+// *Neighbours* try each transition after another path into its local state, and after the idle
+// transitions there.
+//
+// *Aimed* histories try transitions after each observed value of a member under `leave_out`.
+//
+// A plan depends only on the transitions, the ledger and the seed.
 #pragma once
 
 #include <cstddef>
@@ -28,26 +31,31 @@
 
 namespace scrutineer::node {
 
-/// A history from a start on. The answers from `replayed` on are compared with their rows.
+/// A history to try. The answers from index `replayed` on are compared with the cache.
 struct SpotTrial {
   TransitionGraph::Edges edges;
   std::size_t replayed = 0;
 
   [[nodiscard]] std::size_t compared() const { return edges.size() - replayed; }
-  /// In answers. A replayed request gets no answer, and takes about a third of the time.
+  /// Returns the cost in answers. A replayed request gets no answer, and takes about a third of the
+  /// time.
   [[nodiscard]] std::uint64_t cost() const { return compared() + (replayed + 2) / 3; }
 };
 
-/// What the plans for one program have had so far. A later plan spends its budget on the rest.
+/// Records what earlier plans for the program have tried, so that a later plan tries something
+/// else.
 struct PlanLedger {
-  /// A set of kinds: bit 2k for a row of kind k, and the next bit for a series of such rows.
+  /// A set of kinds. Bit 2k marks a transition of kind k, and bit 2k + 1 marks a series of them.
   using Kinds = boost::dynamic_bitset<>;
 
   TransitionGraph::KindNumbers kinds;
-  /// By kind: what has come before such a row at any distance, and in the same local state.
+  /// For each kind, `far` has the kinds that have preceded it at any distance, and `near` has the
+  /// kinds that have preceded it in the same local state.
   std::vector<Kinds> far, near;
-  std::map<std::pair<std::size_t, std::size_t>, std::size_t> series;  // by kind and length
-  std::unordered_set<std::uint64_t> done;  // hashes of histories, and of rows with their purpose
+  /// Counts the rounds of each series, by kind and length.
+  std::map<std::pair<std::size_t, std::size_t>, std::size_t> series;
+  /// Hashes of the tried histories, and of each transition with the variant that tried it.
+  std::unordered_set<std::uint64_t> done;
 };
 
 class SpotPlan {
@@ -57,13 +65,15 @@ class SpotPlan {
            PlanLedger& ledger, std::uint64_t seed);
 
   struct Effort {
-    std::uint64_t budget;              // in answers; the last history may overdraw it
-    std::uint64_t extra_walks_budget;  // the part that walks may use once they have had all pairs
-    std::size_t series_max;            // of one kind
+    std::uint64_t budget;  // It counts answers. The last history may exceed it.
+    /// Walks may use this much of the budget after they have tried all pairs.
+    std::uint64_t extra_walks_budget;
+    std::size_t series_max;  // This limit applies to each kind.
   };
   [[nodiscard]] std::vector<SpotTrial> trials(const Effort& effort);
 
-  /// `whole_states`: by trial and compared answer, the hash of the state with all its members.
+  /// Plans the aimed histories. `whole_states` has Answer::whole_state for each compared answer of
+  /// each trial in `tried`.
   [[nodiscard]] std::vector<SpotTrial> aimed(
       const std::vector<SpotTrial>& tried,
       const std::vector<std::vector<std::uint64_t>>& whole_states, std::uint64_t budget);
@@ -73,10 +83,11 @@ class SpotPlan {
   using Edges = TransitionGraph::Edges;
   using Kinds = PlanLedger::Kinds;
 
-  // A trial in the making.
+  // A trial under construction.
   struct Walk {
     SpotTrial trial;
-    Kinds seen, recent;  // its kinds; `recent` from the last change of state on
+    /// `seen` has all kinds in the trial, and `recent` the kinds since the last change of state.
+    Kinds seen, recent;
     bool has_new_pair = false;
   };
 
@@ -106,9 +117,11 @@ class SpotPlan {
 
   PlanLedger& ledger_;
   TransitionGraph graph_;
-  std::mt19937_64 random_;  // its sequence is the same everywhere, unlike a distribution's
-  std::map<std::uint64_t, std::ptrdiff_t> input_budgets_;  // by the datum of an input's name
-  std::map<std::size_t, Edges> beginnings_;                // of series, by kind
+  /// We use the engine directly, because distributions differ between standard libraries.
+  std::mt19937_64 random_;
+  /// The key is the datum of an input's name.
+  std::map<std::uint64_t, std::ptrdiff_t> input_budgets_;
+  std::map<std::size_t, Edges> beginnings_;  // Caches `beginnings_of_series` by kind.
   std::vector<SpotTrial> trials_;
   std::uint64_t cost_ = 0;
 };

@@ -15,9 +15,9 @@
 namespace scrutineer::node {
 namespace {
 
-// What a request is, apart from its numbers and texts.
+// The parts of a request that decide its kind.
 struct Outline {
-  std::string text;  // the name of an input; or the type of a body, and its truth values
+  std::string text;  // An input's name, or a body's type followed by its booleans.
   std::optional<std::uint64_t> term = {};
 };
 
@@ -64,7 +64,8 @@ TransitionGraph::TransitionGraph(const std::vector<const Transition*>& transitio
   };
   std::map<std::pair<Request::Kind, std::uint64_t>, Outline> outlines;
   for (const Transition* transition : transitions) {
-    if (transition->answer->is_end) continue;  // each try would cost a process
+    // Skip steps that end the process, since each try would need a new one.
+    if (transition->answer->is_end) continue;
     const auto [outline, is_new] =
         outlines.try_emplace({transition->request.kind, transition->request.what});
     if (is_new) outline->second = outline_of(transition->request);

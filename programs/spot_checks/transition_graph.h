@@ -1,10 +1,11 @@
-// The rows that a node program has answered, as a graph of its local states. The spot checks take
-// their histories from it.
+// The cached transitions of a node program, as a graph of local states.
 //
-// Each row has a kind, such as "a candidate gets a refusal of its own term, and nothing changes".
-// Rows of one kind mostly run the same lines of the program, so a few stand for thousands.
+// The spot checks take their histories from this graph. Each transition has a *kind*, such as "a
+// candidate gets a refusal of its own term, and nothing changes". Transitions of one kind mostly
+// run the same lines of the program, so a few represent thousands.
 //
-// The graph depends on the set of rows alone, and not on which thread has asked a row first.
+// The graph depends only on the set of transitions, and not on the order in which threads added
+// them.
 #pragma once
 
 #include <cstddef>
@@ -21,7 +22,7 @@ struct TransitionGraph {
 
   struct Edge {
     const Transition* transition;
-    std::size_t from, to;  // places in `locals`; after a panic, `to` is nowhere
+    std::size_t from, to;  // Indices into `locals`. After a panic, `to` is `nowhere`.
     std::size_t kind;
 
     [[nodiscard]] bool is_idle() const { return from == to; }
@@ -29,25 +30,25 @@ struct TransitionGraph {
   using Edges = std::vector<const Edge*>;
 
   struct Local {
-    Edges idle = {}, changing = {};  // by request
+    Edges idle = {}, changing = {};  // Both are sorted by request.
     Edges incoming = {};
-    std::size_t depth = nowhere;  // the length of its shortest history
+    std::size_t depth = nowhere;  // The length of the state's shortest history.
   };
 
   /// The number of each kind, by its hash.
   using KindNumbers = std::map<std::uint64_t, std::size_t>;
 
-  /// `rows` are in the order of `Program::rows`. New kinds get the next numbers in `numbers`.
+  /// `transitions` must be ordered as by Program::transitions. New kinds are added to `numbers`.
   TransitionGraph(const std::vector<const Transition*>& transitions, KindNumbers& numbers);
   TransitionGraph(const TransitionGraph&) = delete;
   TransitionGraph& operator=(const TransitionGraph&) = delete;
 
-  /// The edge that repeats the request of this one in the state after it; null if there is none.
+  /// Returns the edge that repeats this edge's request in the next state, or null if there is none.
   [[nodiscard]] const Edge* repeated(const Edge& edge) const;
 
   std::vector<Edge> edges;
-  std::vector<Local> locals;   // the first is a node that is down, and its rows are the starts
-  std::vector<Edges> by_kind;  // only the edges that a history reaches
+  std::vector<Local> locals;   // Element 0 is a node that is down, and its edges are the starts.
+  std::vector<Edges> by_kind;  // Holds only the edges that are reachable from a start.
 };
 
 }  // namespace scrutineer::node

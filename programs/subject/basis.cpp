@@ -86,7 +86,7 @@ std::optional<StopReason> in_time_left(const CheckOptions& options, const CheckO
   const auto begin =
       Deadline::Clock::now() - std::chrono::duration_cast<std::chrono::milliseconds>(spent);
   SearchOptions left = options.left_since(begin).search;
-  left.ranks = &Ranks::alone();  // only the first rank judges
+  left.ranks = &Ranks::alone();  // Only the first rank runs these tests.
   LimitedWork work(left);
   std::atomic<std::uint64_t> done{0};
   const Activity checking(

@@ -7,21 +7,21 @@
 
 namespace scrutineer::node {
 
-/// Whether the outcome speaks of all runs, and so needs a complete `state`.
+/// Returns whether the outcome makes a claim about all runs, which requires a complete `state`.
 [[nodiscard]] bool needs_spot_checks(const Check& check, const CheckOutcome& outcome);
 
-/// Tests that the program's `state` is complete. If a limit ends that, the outcome loses what it
-/// has proved. Throws kit::Refusal.
+/// Tests that the program's `state` is complete. If a limit stops the test, whatever held becomes
+/// undecided. Throws kit::Refusal.
 [[nodiscard]] SpotCheckCounts make_spot_checks(const Rules& rules, const Check& check,
                                                const CheckOptions& options, CheckOutcome& outcome);
 
-/// Makes up for the tests of determinism that walks have saved, as far as the limits allow. The
-/// spot checks do so too. Throws kit::Refusal.
+/// Runs the determinism tests that walks have skipped, as far as the limits allow.
+/// `make_spot_checks` includes these tests. Throws kit::Refusal.
 void test_histories(const Rules& rules, const CheckOptions& options, const CheckOutcome& outcome);
 
-/// With all that the program has been asked so far.
+/// The counts cover all requests to the program so far.
 [[nodiscard]] std::shared_ptr<const Basis> basis_of(const Rules& rules, SpotCheckCounts tests);
-/// Notes that a limit has cut the judging short, so that nothing holds. Findings stay.
+/// Marks each property without a trace as undecided, because a limit has stopped the final tests.
 void leave_undecided(CheckOutcome& outcome, StopReason stop);
 
 }  // namespace scrutineer::node

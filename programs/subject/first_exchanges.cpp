@@ -23,7 +23,7 @@ std::string exchange_text(const std::string& request, const std::string& answer)
 std::string first_exchanges(CheckedProgram& program, const served::Settings& here) {
   constexpr std::size_t steps_max = 4;
   const Settings& values = here.values;
-  // An input, then calls and deliveries that change something, as long as there are any.
+  // Take an input, and then prefer calls and deliveries that change the state.
   Path<served::Model> path{{here.machine->initial(), {}}};
   while (path.steps.size() < steps_max) {
     const kit::World now = end_of(path);

@@ -22,14 +22,14 @@
 namespace scrutineer::node {
 namespace {
 
-// Rows of tables, at most. Without `state`, every delivery leads somewhere new. With a service,
-// most rows ask the program nothing.
+// These constants limit the rows of the search's tables. Without `state`, every delivery reaches a
+// new local state, so the limit is low. With a service, most rows need no request.
 constexpr std::size_t table_rows_without_state = 8192;
 constexpr std::size_t table_rows_with_service = std::size_t{1} << 22U;
-// The default limit where the local states have no end.
+// The default limit on states if a local state grows without limit.
 constexpr std::uint64_t endless_states = 100'000;
 
-// The verdict does not need it, so it is left out if the time is over.
+// The verdict does not need coverage, so this returns null if the time is up.
 std::shared_ptr<const Coverage> coverage_if_any(Program& program) try {
   if (program.dialect.coverage.empty() || !program.is_live()) return nullptr;
   return std::make_shared<const Coverage>(coverage_of(program));
@@ -37,13 +37,14 @@ std::shared_ptr<const Coverage> coverage_if_any(Program& program) try {
   return nullptr;
 }
 
-// `with_all_words` catches the fault, and begins again.
+// Throws if the trace needs rules that track announced ballots. `with_all_words` then restarts.
 void require_announced(const Rules& rules, const Trace& trace) {
   if (rules.asks_for_announced(served::kit_path(trace).steps))
     throw kit::RuleFault("the run loses a term or a vote that its node has never announced");
 }
 
-// A finding may have been kept before the first starts of its nodes became steps.
+// Prepends a start for each node that begins down. A stored finding may date from rules in which
+// the first starts were not steps.
 Schedule after_first_starts(const Rules& rules, Schedule schedule) {
   for (ServerId i = rules.servers(); i >= 1; --i) {
     if (!rules.is_up(rules.initial(i)))
@@ -118,23 +119,25 @@ void ProgramSubject::count_calls(const Values& values, SearchOptions& options) c
   };
 }
 
-// Returns what grows, if the local states seem to have no end. Then there are no tables.
+// Adapts the options to the program. If a local state seems to grow without limit, it disables
+// tables and returns a description of the growth.
 std::string ProgramSubject::fit_options(const Values& values, CheckOptions& options) const {
   count_calls(values, options.search);
   std::string growth = program_->growth(values).text;
   program_->require_unrefused(values);
   const auto rules = program_->rules(values);
-  // Without `state` every delivery leads somewhere new, so most rows would be asked in vain.
+  // Without `state`, every delivery reaches a new local state, so most table rows would be wasted.
   if (!rules->program().has_state()) {
     options.closure_rows_max = 0;
     options.table_rows_max = options.table_rows_max.value_or(table_rows_without_state);
   }
-  // A closure would bring each node the replies of all states of the service, and most never come.
+  // Complete tables would pair each node with every reply of the service, and most never arrive.
   if (program_->environment().has_service()) {
     options.closure_rows_max = 0;
     options.table_rows_max = options.table_rows_max.value_or(table_rows_with_service);
   }
-  if (rules->abilities().glances != nullptr) options.guesses = false;  // it has no tables
+  // Rules that read the whole cluster cannot have tables.
+  if (rules->abilities().glances != nullptr) options.guesses = false;
   if (growth.empty()) return growth;
   options.closure_rows_max = options.table_rows_max = 0;
   options.guesses = false;
@@ -174,8 +177,8 @@ CheckOutcome ProgramSubject::cover(const Values& values, const PropertyChoice& c
   });
 }
 
-// To remember who has led would multiply all states, and rule symmetry out. So a handover has a
-// search of its own, which ends at the first one. It need not learn the tables again.
+// Remembering who has led would multiply the states and rule out symmetry. So a second search looks
+// for a handover, and ends at the first one. It reuses what the first search has learned.
 CheckOutcome ProgramSubject::check_in_stages(const Values& values, const PropertyChoice& choice,
                                              const CheckOptions& options,
                                              const ReductionNames& in_force) const {
@@ -195,7 +198,8 @@ CheckOutcome ProgramSubject::check_in_stages(const Values& values, const Propert
   if (outcome.stop == StopReason::exhausted || outcome.stop == StopReason::witnessed ||
       outcome.stop == StopReason::constraint) {
     CheckOptions left = both.left_since(begin);
-    // Another run of a suite may have brought new words, and with them other values.
+    // Another run of a suite may have extended the vocabulary, which changes how values are
+    // encoded.
     if (program_->rules(values) != first_rules) left.known = nullptr;
     left.search.checkpoint = nullptr;
     left.graph_states_max.reset();
@@ -316,7 +320,7 @@ CheckOutcome ProgramSubject::rehearse(Check trial, CheckOptions options,
                                       FunctionRef<void(const std::string&)> show) const {
   show(first_exchanges(*program_, rulebook()->configured(trial.settings)));
   choose_properties(trial, std::vector{std::string(no_panic)});
-  // Local states without an end have long histories, and each new row replays one.
+  // A growing local state has long histories, and each new transition replays one.
   const bool is_endless = !program_->growth(trial.settings).text.empty();
   options.search.limits.states_max = is_endless ? 300 : 5000;
   options.closure_rows_max = options.table_rows_max = 0;
@@ -334,8 +338,7 @@ CheckOutcome ProgramSubject::rehearse(Check trial, CheckOptions options,
 
 // ---- what a result is worth
 
-// The searches behind remarks may ask for more rows, which are no part of the basis. So they come
-// last.
+// Remarks come last, because their searches may add transitions that the basis must not count.
 void ProgramSubject::check_vacuity(const Check& check, const CheckOptions& options,
                                    CheckOutcome& outcome) const try {
   const auto rules = program_->rules(check.settings);

@@ -1,8 +1,8 @@
 // A node program as the subject of checks. Begin here to read `programs/`.
 //
-// The kit does the searching, as for any protocol. This class adds what only real code needs: a
-// search begins again when the program brings a new word, new processes confirm each
-// counterexample, and spot checks test the program's `state` before anything is said to hold.
+// The kit does the searching, as for any protocol. This class adds what only real code needs. A
+// search restarts when the program uses a new name (`rules/vocabulary.h`). New processes confirm
+// each counterexample. Spot checks test the program's `state` before any property is said to hold.
 #pragma once
 
 #include <memory>

@@ -26,8 +26,8 @@ Remark caveat(std::string subject, std::string text, Weight weight) {
           .kind = Remark::Kind::caveat};
 }
 
-// A view decides which properties there are, and a slip in it must not pass for a verdict. Without
-// a term the search may have no end, so such a remark is final.
+// The view decides which properties are checked, so a mistake in it must not yield "holds". Without
+// a term the search may never end, so these remarks are final (Remark::is_final).
 void remark_on_defaults(const Vocabulary& words, const Check& check, std::vector<Remark>& remarks) {
   const auto misses = near_misses(words);
   for (const auto& [member, meant] : misses) {
@@ -73,7 +73,8 @@ void remark_on_defaults(const Vocabulary& words, const Check& check, std::vector
   }
 }
 
-// The roles go into the verdict's line if a premise has failed there.
+// If nobody leads, lists the roles seen. They join a decisive remark if there is one, so that the
+// verdict's line shows them.
 void remark_on_roles(const Vocabulary& words, CheckOutcome& outcome) {
   const auto leads = [&](const std::string& role) { return words.leads(role); };
   if (!words.has("role") || outcome.stop != StopReason::exhausted) return;
@@ -142,7 +143,8 @@ bool awaits_renewal(const Rules& rules, const kit::World& world) {
   return false;
 }
 
-// Tables also ask the service about calls that no run makes, so a renewal needs a real run.
+// Tables also ask the service about calls that no run makes, so we look for a renewal in a real
+// run.
 void remark_on_renewals(const std::shared_ptr<const Rules>& rules, const Check& check,
                         const CheckOptions& options, CheckOutcome& outcome) {
   const Program& program = rules->program();
@@ -202,7 +204,7 @@ void remark_on_settings(const Rules& rules, const Check& check, const SpotCheckC
 
 void add_remarks(const std::shared_ptr<const Rules>& rules, const Check& check,
                  const CheckOptions& options, const SpotCheckCounts& tests, CheckOutcome& outcome) {
-  // That no third thread was ever held up says nothing about the user's code.
+  // An unused `resume_2` only means that few threads were preempted at once, which needs no remark.
   std::erase_if(outcome.remarks, [](const Remark& one) {
     return is_resume(one.subject) && one.subject.find('_') != std::string::npos;
   });

@@ -1,5 +1,5 @@
-// What makes the result of a node program worth less than it seems: a slip in its view, or a
-// setting that has tested nothing.
+// Remarks that qualify the result for a node program, such as a mistake in its view or a setting
+// that has tested nothing.
 #pragma once
 
 #include <memory>
@@ -10,7 +10,7 @@
 
 namespace scrutineer::node {
 
-/// Adds them after the remarks that any protocol gets (`checks/vacuity/`).
+/// Appends to the remarks that every protocol gets (`checks/vacuity/`).
 void add_remarks(const std::shared_ptr<const Rules>& rules, const Check& check,
                  const CheckOptions& options, const SpotCheckCounts& tests, CheckOutcome& outcome);
 

@@ -12,7 +12,7 @@ bool changes(const Site& site, std::string_view what) {
   return std::ranges::count(site.changes, what) > 0;
 }
 
-// How much a site tells a reader who asks about this member.
+// Rates how relevant a site is to a change of this member. A higher number is better.
 int weight_of(const Site& site, std::string_view member) {
   const auto is_of_view = [](const std::string& name) { return !name.starts_with('('); };
   if (changes(site, member)) return 5;
@@ -38,8 +38,8 @@ const Site& best_site(const Exchange& one, const Culprit& culprit) {
   return *best;
 }
 
-// A crash or a tick runs no code. Then the node's last change of the member is to blame, or the
-// write that followed it and did not save it.
+// A crash or a tick has no source line. So blame the node's last change of the member, or a later
+// disk write that failed to save it.
 std::optional<Site> site_before(const Story& story, const Run& run, const Culprit& culprit) {
   std::optional<Site> of_member, any;
   for (const Exchange& one : run) {

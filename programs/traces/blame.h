@@ -1,9 +1,8 @@
-// From the step that a proof blames to a line of the user's code.
+// Finds the line of the user's code behind the step that an explanation blames.
 //
-// A proof names a step, and often a member of the view: "the vote changed at step 5". The program
-// names the lines at which each step has changed something. The site of a finding is where the two
-// meet. It is a fact about the run, and may be beside the bug: nobody knows where a test is
-// missing.
+// An explanation names a step, and often a member of the view: "the vote changed at step 5". The
+// program reports which lines changed what in each step. The finding's site is the line that
+// matches both. It may only be near the bug, since a missing check has no line.
 #pragma once
 
 #include "programs/checked_program.h"
@@ -11,8 +10,8 @@
 
 namespace scrutineer::node {
 
-/// Gives each moment its site, and the explanation the site of its culprit. Call it once the proof
-/// is final. `has_finding`: the trace decides a property, or has a sequel.
+/// Sets the site of each moment, and the site that the explanation blames. Call it once the
+/// explanation is final. `has_finding` says that the trace decides a property or has a sequel.
 void add_sites(Story& story, const Run& run, bool has_finding);
 
 }  // namespace scrutineer::node

@@ -1,4 +1,4 @@
-// Whether today's code still does what a trace has recorded.
+// Checks whether the current code still does what a trace has recorded.
 #pragma once
 
 #include <cstddef>
@@ -11,11 +11,11 @@ namespace scrutineer::node {
 
 struct Departure {
   std::size_t step;
-  std::string text;  // "n2 now answers otherwise: view.role is ..."
+  std::string text;  // For example "n2 now does otherwise: view.role is ...".
 };
 
-/// Gives the requests of a recorded run to new processes of a program. Returns where a node first
-/// shows, sends or offers something else. Its `state` and `disk` are its own business.
+/// Sends the requests of a recorded run to new processes. Returns the first step at which a node
+/// shows, sends or offers something else. Differences in `state` and `disk` are ignored.
 [[nodiscard]] std::optional<Departure> departure_from(const Run& run, Program& program);
 
 }  // namespace scrutineer::node

@@ -18,7 +18,7 @@
 namespace scrutineer::node {
 namespace {
 
-// Whether nothing differs but hidden members and numbers, such as what is left of a lease.
+// Returns whether nothing differs but hidden members and numbers, such as what is left of a lease.
 bool is_countdown(std::span<const kit::FieldPlace> fields, kit::Value before, kit::Value after) {
   return std::ranges::all_of(fields, [&](const kit::FieldPlace& field) {
     const auto is_number = [&](kit::Value value) {
@@ -54,10 +54,11 @@ class LeaseStory {
   }
 
  private:
-  // One call from its sending on; its transits are the call, and then the reply.
+  // One call to the service. `request` and `transit` index Story::transits. `transit` is the
+  // request until the call is served, and then the reply.
   struct Call {
     ServerId node;
-    std::optional<std::size_t> slot;  // none for an orphan
+    std::optional<std::size_t> slot;  // An orphan has no slot.
     std::uint64_t body;
     std::size_t request, transit;
     std::size_t served = 0;
@@ -104,7 +105,7 @@ class LeaseStory {
     story_.moments[k].delivered.push_back(call.transit);
   }
 
-  // The call that the step at `k` is about.
+  // Returns the call that step `k` serves or answers.
   Call& call_of(std::size_t k) {
     const std::size_t slot = meaning_at(k)->slot;
     const ServerId i = action(k).server;
@@ -159,7 +160,8 @@ class LeaseStory {
         fmt::format("n{} has given this call up, and it lands now", call.node));
   }
 
-  // A call that has left its slot is lost, unless the node has such an orphan.
+  // Marks the node's calls as in flight or lost. A call that has left its slot is lost, unless it
+  // has become an orphan.
   void settle(std::size_t k, ServerId i) {
     Pending now = rules_.pending_in(world(k).node[at(i)]);
     const auto orphans =
@@ -204,8 +206,8 @@ class LeaseStory {
     moment.is_folded = is_idle && k < last_ && action(k) == action(k + 1);
   }
 
-  // Calls and ticks change hidden members all the time, which is not worth a cell. A row has the
-  // changes of the ticks that it folds.
+  // Ignores hidden members, which calls and ticks change all the time. If several ticks are folded
+  // into one row of the table, that row shows all their changes.
   void describe_changes(std::size_t k) {
     std::size_t first = k - 1;
     while (story_.moments[first].is_folded && !story_.moments[k].is_folded) --first;
@@ -223,15 +225,16 @@ class LeaseStory {
     return rules_.environment().time_text(ticks_[k]);
   }
 
-  // ---- the proof
+  // ---- the explanation
 
-  // "4 s (step 10)".
+  // Returns a text such as "4 s (step 10)".
   std::string when(std::size_t k) {
     if (k == 0 || !rules_.environment().has_time()) return cite_.step(k);
     return fmt::format("{} ({})", time_at(k), cite_.step(k));
   }
 
-  // The call that the store serves at this step, or whose reply arrives; null if there is none.
+  // Returns the call that the store serves at this step, or whose reply arrives, or null if there
+  // is none.
   [[nodiscard]] const Call* call_behind(std::size_t k) const {
     const auto call = std::ranges::find_if(calls_, [&](const Call& one) {
       return one.served == k || (one.ended == k && one.served > 0 && is(Meaning::Step::reply, k));
@@ -255,8 +258,9 @@ class LeaseStory {
     });
   }
 
-  // Of two leaders, one was granted the lease first. It has outlasted that lease or given it back,
-  // or the call of another node has taken it away. `began`: the step at which each began to lead.
+  // Blames a step for two simultaneous leaders. Either the first holder led after its lease expired
+  // or after it released the lease, or another node's call took the lease away. `began` has the
+  // step at which each node began to lead.
   Culprit culprit_among(const std::map<ServerId, std::size_t>& began, Sentences& proof) {
     const auto granted = [&](const auto& one) {
       const Call* const call = call_behind(one.second);
@@ -282,7 +286,7 @@ class LeaseStory {
     return {second->second, "role", false, second->first};
   }
 
-  // "on Take, which n1 sent at 0 s (step 1)".
+  // Returns a text such as "on Take, which n1 had sent at 0 s (step 1)".
   std::string cause_of(std::size_t k) {
     const Call* const call = call_behind(k);
     if (call == nullptr) return is_tick(k) ? "by a tick" : "by " + story_.moments[k].action;
@@ -303,7 +307,7 @@ class LeaseStory {
                                       rules_.environment().service, change, cause_of(k)));
   }
 
-  // The last stretch of steps at which something was so; nothing if it never was.
+  // Returns the last half-open range of steps in which the predicate held, if it ever did.
   template <class Predicate>
   [[nodiscard]] std::optional<std::pair<std::size_t, std::size_t>> last_stretch(
       const Predicate& predicate) const {
@@ -324,7 +328,7 @@ class LeaseStory {
   }
 
   Sentences tenures_proof() {
-    constexpr std::size_t changes_max = 3;  // a longer list is the table again
+    constexpr std::size_t changes_max = 3;  // A longer list would only repeat the table.
     std::multimap<std::size_t, Sentence> by_step;
     std::vector<std::string> both;
     std::map<ServerId, std::size_t> began;
@@ -376,7 +380,7 @@ class LeaseStory {
     return proof;
   }
 
-  // "This run has a call that takes 2 s (from step 1) and a pause of n1 for 1 s (from step 5)."
+  // Returns a sentence such as "This run has a call that takes 2 s (step 1) and a crash (step 5)."
   Sentence needs_sentence() {
     const Environment& environment = rules_.environment();
     std::vector<std::string> parts;
@@ -435,7 +439,7 @@ class LeaseStory {
   const kit::ActionKinds& kinds_ = machine_.kinds();
   const Rules& rules_;
   std::size_t last_;
-  std::vector<std::size_t> ticks_;  // by step: how many there have been
+  std::vector<std::size_t> ticks_;  // The number of ticks up to each step.
   std::vector<Call> calls_;
   Citations cite_;
 };

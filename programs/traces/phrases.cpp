@@ -37,7 +37,7 @@ std::string ProgramPhrases::message_after(const served::KitTrace& trace, const k
   return text.erase(text.find_last_not_of(' ') + 1);
 }
 
-// The story adds the text of a panic.
+// For a panic this names only the step. `story_of` adds the panic's text.
 Sentences ProgramPhrases::proof(const served::Settings& settings, const Trial& trial,
                                 const WorldPath& path,
                                 const std::vector<std::size_t>& numbers) const {

@@ -1,4 +1,4 @@
-// Where the traces of a node program differ from those of any protocol of the kit.
+// Overrides the kit's wording of traces for node programs.
 #pragma once
 
 #include <memory>

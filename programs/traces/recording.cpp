@@ -150,7 +150,8 @@ std::set<std::string> setting_keys(const json& document) {
   std::set<std::string> keys;
   const json settings = document.is_object() ? document.value("settings", json()) : json();
   for (const auto& [group, members] : settings.items()) {
-    if (!members.is_object()) {  // a checkpoint has no groups
+    // A checkpoint does not group its settings.
+    if (!members.is_object()) {
       keys.insert(group);
       continue;
     }
@@ -171,7 +172,7 @@ std::shared_ptr<CheckedProgram> recorded_program(const json& document) {
     const int servers =
         JsonPlace(document).member("settings").member("servers").integer(1, servers_max);
     json hello = recordings[0].at("hello");
-    // An earlier release has ignored these members.
+    // The release that wrote this trace ignored these members of hello.
     if (!recordings[0].at("words").contains("service")) {
       for (const char* name : {"service", "tick"}) hello.erase(name);
     }

@@ -1,8 +1,9 @@
-// What a node program did in a trace: its requests, its answers and its logs.
+// Records a node program's requests, answers and logs in a trace file, and reads them back.
 //
-// Idea: a trace must open without the program, and must never start one. So its file has the
-// answers that new processes gave along the trace, and these are the only rows of a program that is
-// not live. Stories are told from such rows too, so `check` and `show` tell the same.
+// A trace must open without the program, and must never start one. So the file contains the answers
+// that new processes gave along the trace. Loading it gives a Program that is not live and has only
+// these transitions. `check` builds its story from a recording too, so it prints the same as
+// `show`.
 #pragma once
 
 #include <memory>
@@ -18,22 +19,23 @@ namespace scrutineer::node {
 [[nodiscard]] Run run_of(CheckedProgram& program, const served::Settings& settings,
                          const Path<served::Model>& path);
 
-/// The first step that needs a node to pause; 0 if there is none.
+/// Returns the first step that needs a node to pause, or 0 if there is none.
 [[nodiscard]] std::size_t first_pause(const Run& run);
 
-/// The member `node` of a trace.
+/// Returns the member `node` of a trace file.
 [[nodiscard]] nlohmann::ordered_json recording_json(CheckedProgram& program,
                                                     const served::Settings& settings,
                                                     const Path<served::Model>& path);
 /// Returns the program that a trace file or a result has recorded. Throws NotATrace.
 [[nodiscard]] std::shared_ptr<CheckedProgram> recorded_program(const nlohmann::json& document);
-/// The keys of the settings in a trace file, a result or a checkpoint.
+/// Returns the keys of the settings in a trace file, a result or a checkpoint.
 [[nodiscard]] std::set<std::string> setting_keys(const nlohmann::json& document);
 
-/// Gives the run's answers to a program that is not live; the run then has that program's copies.
+/// Caches the run's answers in a program that is not live, and points the run at the cached
+/// answers.
 void load_answers(Program& program, Run& run, const std::vector<std::string>& answers);
 
-/// The lines that take one node through the run, `hello` first.
+/// Returns the lines that take one node through the run, `hello` first.
 [[nodiscard]] std::string requests_text(const std::string& hello, const Run& run, ServerId server);
 
 }  // namespace scrutineer::node

@@ -27,7 +27,8 @@ std::vector<std::string> lines_in(const std::string& text) {
   return lines;
 }
 
-// The text of a panic may be a whole stack, and the log has what an exit leaves behind.
+// Shows the first lines of a panic, which may be a whole stack trace, and the last lines of the
+// log.
 void describe_panic(const Exchange& one, Story& story) {
   constexpr std::size_t lines_max = 6;
   std::vector<std::string> text = lines_in(*one.answer->panic);
@@ -42,14 +43,12 @@ void describe_panic(const Exchange& one, Story& story) {
   if (proof.empty() || one.step != story.length()) return;
   std::string quoted =
       fmt::format("n{} panicked at step {}: \"{}\".", one.server, one.step, text[0]);
-  if (!log.empty() &&
-      text[0].starts_with("the program ")) {  // it has ended without a text of its own
+  if (!log.empty() && text[0].starts_with("the program ")) {
     quoted += fmt::format(" Its standard error ends with \"{}\".", fmt::join(log, "\", \""));
   }
   proof.insert(proof.begin(), {std::move(quoted), {one.step}});
 }
 
-// Empty for a word that explains itself.
 std::string_view meaning_of(std::string_view need) {
   if (need == "pause") return "a stalled node";
   return need == "preemption" ? "a race inside a node" : "";
@@ -62,7 +61,7 @@ Sentence needs_sentence(const CheckedProgram& checked, const served::KitTrace& t
   std::vector<std::pair<std::string_view, std::size_t>> all = {
       {"preemption", uses.step_variant[kit::StepVariant::delay]},
       {"duplicate message", uses.duplicate}};
-  // Few runs have one of these, so a run without them does not say so.
+  // These faults are rare, so the sentence mentions them only if the run has them.
   for (const auto& rare : {std::pair("signal", uses.signal),
                            {"failed write", uses.step_variant[kit::StepVariant::failed_write]},
                            {"failed dial", uses.step_variant[kit::StepVariant::failed_dial]}}) {
@@ -89,11 +88,13 @@ Sentence needs_sentence(const CheckedProgram& checked, const served::KitTrace& t
   return sentence;
 }
 
-// The name of such an action is for typing: "DelayIn_timeout_2(n1)".
+// Describes the event in plain words, since an action's name can be as cryptic as
+// "DelayIn_timeout_2(n1)".
 void describe_event(const Exchange& one, Moment& moment) {
   const Request& request = one.request;
   if (request.kind == Request::Kind::start) moment.event = "starts";
-  if (request.kind == Request::Kind::deliver) moment.event = "a call fails";  // or it has a message
+  // If the step delivers a message, the list of steps shows the message instead of this text.
+  if (request.kind == Request::Kind::deliver) moment.event = "a call fails";
   if (request.kind == Request::Kind::input) {
     moment.event =
         printable(nlohmann::json::parse(kit::datum_of(request.what).json).get<std::string>());
@@ -137,7 +138,7 @@ void describe_exchange(const Exchange& one, const Environment& environment, Stor
                   point.disk == 0 ? "is empty" : "has " + kit::datum_of(point.disk).text));
 }
 
-// The short list of steps has no notes, so the last few that explain the run move into the proof.
+// The short list of steps omits notes, so move the last few reasons into the explanation.
 void add_reasons(const Run& run, const Environment& environment, Story& story) {
   constexpr std::size_t reasons_max = 3;
   Sentences& proof = story.explanation.proof;

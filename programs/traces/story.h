@@ -1,4 +1,4 @@
-// The story of a node program's trace: the kit's story, and what only the program could tell.
+// Builds the story of a node program's trace from the kit's story and the program's answers.
 #pragma once
 
 #include "programs/checked_program.h"
@@ -6,7 +6,7 @@
 
 namespace scrutineer::node {
 
-/// With the logs of its steps, their notes, and the texts of its panics.
+/// The story includes the logs and notes of the steps, and the texts of panics.
 [[nodiscard]] Story story_of(CheckedProgram& checked, served::KitTrace trace);
 
 }  // namespace scrutineer::node

@@ -38,7 +38,7 @@ void close_pipe(int& end) {
   if (end >= 0) close(std::exchange(end, -1));
 }
 
-// Returns 0, or the number of the error. `group`: 0 for a new one.
+// Returns 0 on success, or else the error number. If `group` is 0, starts a new group.
 int spawn_in_group(pid_t& started, Command command, std::array<int, 3> streams, pid_t group) {
   posix_spawn_file_actions_t files;
   posix_spawnattr_t attributes;
@@ -120,7 +120,7 @@ Process::~Process() {
 
 void Process::stop() {
   if (keeper_ != 0) kill(-keeper_, SIGKILL);
-  if (program_ != 0) kill(program_, SIGKILL);  // it may have left the group
+  if (program_ != 0) kill(program_, SIGKILL);  // The program may have left the group.
   for (pid_t* one : {&keeper_, &program_}) {
     while (*one != 0 && waitpid(*one, nullptr, 0) < 0 && errno == EINTR) {
     }
@@ -130,7 +130,7 @@ void Process::stop() {
   for (int* end : {&lifeline_, &input_, &its_input_, &output_, &errors_}) close_pipe(*end);
 }
 
-// Its output has ended; its status follows in a moment.
+// Describes how the program ended. Its output has closed, so its exit status should follow soon.
 std::string Process::end_text() {
   for (int tries = 0; tries < 2000; ++tries) {
     int status = 0;
@@ -150,14 +150,14 @@ std::string Process::end_text() {
   return "closed its standard output";
 }
 
-// It leaves the status for `end_text`.
+// Does not reap the process, because `end_text` needs the exit status.
 bool Process::has_exited() const {
   siginfo_t info{};
   return waitid(P_PID, static_cast<id_t>(program_), &info, WEXITED | WNOHANG | WNOWAIT) == 0 &&
          info.si_pid != 0;
 }
 
-// The first `scanned` bytes have no newline.
+// Moves complete lines from the buffer to `lines`. The first `scanned` bytes contain no newline.
 void Process::take_lines(std::size_t scanned, std::vector<std::string>& lines) {
   std::size_t begin = 0;
   for (std::size_t end = unread_.find('\n', scanned); end != std::string::npos;
@@ -180,11 +180,11 @@ Process::Response Process::ask(std::string_view text, milliseconds timeout,
 
 Process::Response Process::ask(std::string_view text, std::size_t count, milliseconds first_timeout,
                                milliseconds timeout, FunctionRef<void()> heed_limits) {
-  constexpr int poll_milliseconds =
-      20;  // milliseconds; a child may hold the pipe of a program that has ended
+  // We must check for an exit now and then, since a child of the program may keep the pipe open.
+  constexpr int poll_milliseconds = 20;
   Response response;
   Clock::time_point due = Clock::now() + first_timeout;
-  bool was_over = false;  // before the poll, so the poll sees all that the program has written
+  bool was_over = false;  // After the program exits, one more poll collects its remaining output.
   while (response.lines.size() < count && response.end.empty()) {
     const ssize_t written = text.empty() ? 0 : write(input_, text.data(), text.size());
     text.remove_prefix(static_cast<std::size_t>(std::max<ssize_t>(written, 0)));
@@ -192,8 +192,9 @@ Process::Response Process::ask(std::string_view text, std::size_t count, millise
         {{output_, POLLIN, 0}, {errors_, POLLIN, 0}, {text.empty() ? -1 : input_, POLLOUT, 0}}};
     const Clock::time_point now = Clock::now();
     heed_limits();
+    // Retry if a signal interrupts the poll.
     if (poll(ends.data(), ends.size(), now < due && !was_over ? poll_milliseconds : 0) < 0)
-      continue;  // a signal
+      continue;
     if (ends[1].revents != 0 && read_some(errors_, log_) > 0) keep_end(log_);
     const std::size_t scanned = unread_.size();
     const std::size_t known = response.lines.size();

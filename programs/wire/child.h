@@ -1,10 +1,11 @@
-// One running copy of a node program: lines go to its standard input, and lines come back.
+// One process of a node program. We write lines to its standard input and read lines back.
 //
-// Idea: no copy may outlive us, even if we are killed. So each copy runs in the process group of a
-// small keeper, which reads a pipe that only we can write to. When the pipe ends, the keeper kills
-// its group. That also takes the children of a program, such as the one behind `go run`.
+// No process may outlive Scrutineer, even if Scrutineer is killed. So each process joins the
+// process group of a small shell, the keeper, which reads a pipe that only we can write to. When
+// the pipe closes, the keeper kills its group. That includes the program's children, such as the
+// binary that `go run` starts.
 //
-// Rejected: PR_SET_PDEATHSIG, which is tied to one thread and misses children; a keeper made by
+// Rejected: PR_SET_PDEATHSIG, which is tied to one thread and misses children; and a keeper made by
 // fork alone, which would hold a copy of all our memory.
 #pragma once
 
@@ -24,30 +25,30 @@
 
 namespace scrutineer::node {
 
-/// The `moment` of a WorkStopped during a build, a `hello` or the first walks.
+/// WorkStopped reports this moment if a limit ends a build, a `hello` or the first walks.
 inline constexpr const char* before_ready = "before the node program was ready";
 
 /// How a node program is started.
 struct Command {
   std::vector<std::string> words;
-  std::string folder = {};                  // empty: the current one
-  std::chrono::milliseconds timeout{2000};  // for one step
-  std::string go_package = {};              // the folder that it was built from, if we built it
-  std::string python_file = {};             // the adapter, if we supply its runtime
+  std::string folder = {};                  // Empty means the current folder.
+  std::chrono::milliseconds timeout{2000};  // This limit applies to each step.
+  std::string go_package = {};              // The source folder, if Scrutineer built the program.
+  std::string python_file = {};  // The adapter's file, if Scrutineer supplies the Python runtime.
 
   auto operator<=>(const Command&) const = default;
 };
 
-/// Who would like to have a process again: one thread of one user, for one node.
+/// Identifies who last used a process, so that the same thread can get it back for the same node.
 struct Claim {
-  std::uint64_t user = 0;  // 0: nobody
+  std::uint64_t user = 0;  // The serial number of a Program, or 0 for nobody.
   std::thread::id thread = {};
   int node = 0;
 
   bool operator==(const Claim&) const = default;
 };
 
-/// One thread at a time.
+/// Only one thread may use a process at a time.
 class Process {
  public:
   /// Throws kit::Refusal if the program cannot be started.
@@ -57,31 +58,36 @@ class Process {
   ~Process();
 
   struct Response {
-    std::vector<std::string> lines;  // whole ones; there may be more than were asked for
-    std::string end = {};  // why there are fewer: "ended with status 1". The process is gone then.
+    std::vector<std::string> lines;  // Complete lines. There may be more than the caller asked for.
+    /// Says why lines are missing, such as "ended with status 1". If it is set, the process is
+    /// gone.
+    std::string end = {};
     bool has_hung = false;
   };
-  /// Writes the text, and reads until `count` lines have come. The first may take `first_timeout`,
-  /// and each other `timeout`. Meanwhile it calls `heed_limits`, which may throw. Throws
-  /// kit::Refusal for a line without end.
+  /// Writes the text, and reads until `count` lines have arrived. The first line may take
+  /// `first_timeout`, and each later line `timeout`. Calls `heed_limits` while it waits, which may
+  /// throw. Throws kit::Refusal if a line is too long.
   [[nodiscard]] Response ask(std::string_view text, std::size_t count,
                              std::chrono::milliseconds first_timeout,
                              std::chrono::milliseconds timeout, FunctionRef<void()> heed_limits);
-  /// Reads one line, as a tool answers. Throws WorkStopped at the deadline.
+  /// Reads one line, such as the result of a build tool. Throws WorkStopped at the deadline.
   [[nodiscard]] Response ask(std::string_view text, std::chrono::milliseconds timeout,
                              const Deadline& deadline = {});
   /// Returns what the program has written beyond the lines that `ask` returned.
   [[nodiscard]] std::string stray_output(std::chrono::milliseconds wait);
-  /// Returns the end of what it has written to standard error since the last call.
+  /// Returns the tail of what the program has written to standard error since the last call.
   [[nodiscard]] std::string take_log();
 
-  int exit_status = -1;                 // once it has ended by itself
-  std::string greeting;                 // the last `hello` that it has answered
-  bool has_stepped = false;             // it has been asked for a step
-  bool has_awaited_extra_line = false;  // we have waited whether a line of its was an answer
-  std::uint64_t reader = 0;  // the user that knows the digests which it has given since `hello`
+  int exit_status = -1;      // It is -1 until the process exits by itself.
+  std::string greeting;      // The last `hello` request that the process answered.
+  bool has_stepped = false;  // True after the first request for a step.
+  /// True once `require_no_more` has waited after a suspicious line.
+  bool has_awaited_extra_line = false;
+  /// The Program that has seen all digests of this process since its `hello`.
+  std::uint64_t reader = 0;
   Claim claim;
-  std::any position;  // where its node stands, in the words of the claim's user; empty: nowhere
+  /// The node's current state, in a form that the claim's user chooses. Empty means unknown.
+  std::any position;
 
  private:
   void spawn(const Command& command);

@@ -14,7 +14,7 @@ constexpr std::size_t digits_of_double = 17;
 
 bool is_digit(char c) { return c >= '0' && c <= '9'; }
 
-// Removes the first token and the blanks before it, and returns the token; empty at the end.
+// Removes the first token and the blanks before it, and returns the token, or "" at the end.
 std::string_view take_token(std::string_view& text) {
   text.remove_prefix(std::min(text.find_first_not_of(" \t\r"), text.size()));
   if (text.empty()) return {};
@@ -32,7 +32,8 @@ std::string_view take_token(std::string_view& text) {
 
 bool is_separator(char c) { return c == ',' || c == ':' || c == ' ' || c == '\t' || c == '\r'; }
 
-// These two take the place of the first character, and return the place after the last.
+// This function and the next take the index of a value's first character, and return the index
+// after its last.
 inline std::size_t end_of_string(std::string_view text, std::size_t k) {
   const char* const begin = text.data();
   for (++k; k < text.size(); k += text[k] == '\\' ? 2U : 1U) {

@@ -1,8 +1,8 @@
-// How long a request to a node program may outlast a time limit or a signal.
+// Decides how long a request to a node program may outlast a time limit or a signal.
 //
-// A search looks at its limits between two requests, and then ends in good order. But one request
-// may be slow, and some work sends hundreds without a look. So every request ends a little after
-// the limit, whoever has sent it. The replay of a finding comes last, and gets a little more.
+// A search checks its limits between requests, and then stops cleanly. But a single request may be
+// slow, and some work sends hundreds without a check. So every request is aborted shortly after the
+// limit. The replay of a finding comes last, and gets a little more time.
 #pragma once
 
 #include <atomic>
@@ -16,7 +16,7 @@
 
 namespace scrutineer::node {
 
-/// Any thread.
+/// The class is thread-safe.
 class Overtime {
  public:
   static constexpr std::chrono::milliseconds of_search{2000};
@@ -26,8 +26,8 @@ class Overtime {
   /// latest of these limits counts.
   [[nodiscard]] std::shared_ptr<void> add_budget(const Deadline& budget);
 
-  /// Returns why a request has to end, if the deadline, its signal or the budgets are that long
-  /// ago.
+  /// Returns a reason to abort a request if the deadline, a signal or the end of the last budget
+  /// lies at least `overtime` in the past.
   [[nodiscard]] std::optional<StopReason> reason_to_stop(const Deadline& deadline,
                                                          std::chrono::milliseconds overtime);
 

@@ -15,7 +15,7 @@ namespace scrutineer::node {
 namespace {
 
 using nlohmann::json;
-using Leaves = std::map<std::string, json>;  // by their pointers
+using Leaves = std::map<std::string, json>;  // The keys are JSON pointers.
 
 bool is_word(std::string_view text) {
   return !text.empty() && identifier_of(text) == text && text != "true" && text != "false" &&
@@ -35,7 +35,7 @@ void add_leaves(json& value, const json::json_pointer& place, Leaves& leaves) {
   }
 }
 
-// Also removes the objects that had nothing else.
+// Also removes each enclosing object that becomes empty.
 void erase_leaf(json& body, json::json_pointer place) {
   do {
     body[place.parent_pointer()].erase(place.back());
@@ -55,7 +55,8 @@ void add_changes(const std::string& name, const json* before, const json* after,
     std::map<std::pair<std::size_t, std::string>, std::pair<const json*, const json*>> parts;
     for (const json* side : {before, after}) {
       for (const auto& [key, part] : side->items()) {
-        auto& both = parts[{side->is_array() ? key.size() : 0, key}];  // so that 10 follows 9
+        // Indices sort by length first, so that 10 follows 9.
+        auto& both = parts[{side->is_array() ? key.size() : 0, key}];
         (side == before ? both.first : both.second) = &part;
       }
     }
@@ -119,7 +120,7 @@ std::map<std::uint64_t, std::string> body_texts(const std::set<std::uint64_t>& b
                                                 const std::set<std::string>& hidden) {
   constexpr std::size_t size_max = 90;
   std::map<std::uint64_t, std::pair<json, Leaves>> rests;
-  std::map<std::string, std::vector<json>> values;  // by pointer
+  std::map<std::string, std::vector<json>> values;  // The keys are JSON pointers.
   for (const std::uint64_t body : bodies) {
     auto& [rest, leaves] = rests[body];
     rest = rest_of_body(json::parse(kit::datum_of(body).json));
@@ -132,7 +133,8 @@ std::map<std::uint64_t, std::string> body_texts(const std::set<std::uint64_t>& b
   std::map<std::uint64_t, std::string> texts;
   for (auto& [body, both] : rests) {
     auto& [rest, leaves] = both;
-    std::multimap<std::size_t, std::string, std::greater<>> common;  // the longest first
+    // The longest constant member is dropped first.
+    std::multimap<std::size_t, std::string, std::greater<>> common;
     for (const auto& [place, value] : leaves) {
       const std::vector<json>& all = values[place];
       const bool is_common = all.size() > 1 && std::ranges::count(all, value) == std::ssize(all);

@@ -16,16 +16,17 @@ namespace {
 
 using std::chrono::milliseconds;
 
-constexpr milliseconds patience{30'000};  // at its `hello` a program may compile itself
+// `hello` gets a long timeout, because the program may compile itself first.
+constexpr milliseconds patience{30'000};
 
-// The last lines of a log, for a message.
+// Formats the tail of a log for an error message.
 std::string log_note(std::string log) {
   log.erase(0, log.size() - std::min<std::size_t>(log.size(), 600));
   log.erase(log.find_last_not_of('\n') + 1);
   return log.empty() ? "" : "; its standard error ends with: " + log;
 }
 
-// A line of a log in JSON has members, but none that the wire knows.
+// Returns whether the line looks like a JSON log record: it has members, but none of the wire's.
 bool is_foreign(const std::string& line) {
   constexpr std::array<std::string_view, 8> known = {R"("view")",   R"("state")",  R"("send")",
                                                      R"("inputs")", R"("disk")",   R"("panic")",
@@ -41,7 +42,8 @@ void require_no_more(Process& process, const Process::Response& response, std::s
   for (const std::string& line : response.lines) {
     if (response.lines.size() > count) (void)object_in(line);
   }
-  // The wire allows such an answer, so we wait for the real one only once.
+  // A line that looks like a log record may be a valid answer, so we wait for another line only
+  // once per process.
   const auto odd = std::ranges::find_if(response.lines, is_foreign);
   if (odd != response.lines.end() && !std::exchange(process.has_awaited_extra_line, true)) {
     wait = milliseconds(200);
@@ -63,7 +65,7 @@ ProcessPool::Caveats ProcessPool::caveats(const std::string& hello) {
 
 Process::Response ProcessPool::ask(Process& process, std::string_view text, std::size_t count,
                                    milliseconds first_timeout, Purpose purpose) {
-  // Preparation has no result to lose, so only its quick requests outlast the limit.
+  // Preparation has no result to lose, so its requests get only a short grace period.
   const Deadline last_moment =
       Deadline(deadline.end()).not_before(Deadline::Clock::now()).with_grace();
   const bool is_replay = purpose == Purpose::replay;
@@ -125,7 +127,7 @@ std::string ProcessPool::greet(Process& process, const std::string& hello, Purpo
   process.greeting = hello;
   process.reader = 0;
   process.position.reset();
-  (void)process.take_log();  // what it printed so far belongs to no step
+  (void)process.take_log();  // Discard the log so far, which belongs to no step.
   const std::lock_guard lock(mutex_);
   caveats_[hello].assumptions = texts_in(answer, "assumes");
   if (answer.value("events", nlohmann::json()) == true)
@@ -133,10 +135,10 @@ std::string ProcessPool::greet(Process& process, const std::string& hello, Purpo
   return response.lines[0];
 }
 
-// Null if a new copy should be started.
+// Returns the best idle process for the claim, or null if the caller should start a new one.
 std::unique_ptr<Process> ProcessPool::idle_one(const Claim& claim, std::size_t replays) {
   constexpr std::size_t spares_max = 12;
-  // What we have built ourselves starts in milliseconds; an interpreter may take a second.
+  // A Go program that we built starts in milliseconds, but an interpreter may take a second.
   const std::size_t replays_of_start = command.go_package.empty() ? 2000 : 100;
   const std::lock_guard lock(mutex_);
   if (idle_.empty()) return nullptr;

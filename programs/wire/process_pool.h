@@ -1,8 +1,8 @@
-// The running copies of a node program, which the threads of a command share.
+// The pool of a node program's processes, which all threads of a command share.
 //
-// A thread that walks along a run asks one node after the other. If it has a copy for each node,
-// each copy can go on from where it stands. But a copy may take long to start, so further ones are
-// started only after many replays that they would have saved.
+// A thread that follows a run sends requests to several nodes. With one process per node, each
+// process can continue from its current state without a replay. But a process may be slow to start,
+// so the pool adds one only after it would have saved many replays.
 #pragma once
 
 #include <chrono>
@@ -19,8 +19,7 @@
 
 namespace scrutineer::node {
 
-/// The copies of one command. A thread that needs one takes an idle one, or starts another. Any
-/// thread.
+/// A thread that needs a process takes an idle one, or starts a new one. The class is thread-safe.
 class ProcessPool {
  public:
   explicit ProcessPool(Command its_command) : command(std::move(its_command)) {}
@@ -28,8 +27,8 @@ class ProcessPool {
   /// The purpose of a request decides how long it may outlast the limits (`overtime.h`).
   enum class Purpose : std::uint8_t { preparation, search, replay };
 
-  // All requests go through these three functions. They throw kit::Refusal and WorkStopped, and the
-  // process is of no further use then.
+  // All requests go through the next three functions. If one of them throws kit::Refusal or
+  // WorkStopped, the caller must discard the process.
 
   /// Sends `hello`, and returns the answer.
   std::string greet(Process& process, const std::string& hello,
@@ -41,29 +40,30 @@ class ProcessPool {
   [[nodiscard]] Process::Response ask_patiently(Process& process, const std::string& request,
                                                 Purpose purpose);
 
-  /// Returns a copy that has answered this `hello`, and counts as standing nowhere. Throws as
-  /// `greet`.
+  /// Returns a process that has answered this `hello` and has no `position`. Throws like `greet`.
   [[nodiscard]] std::unique_ptr<Process> take(const std::string& hello);
-  /// The same, but a copy that was given back with this claim keeps its `stand`. That would save
-  /// so many `replays`.
+  /// Prefers the process that was last taken with `claim`, which keeps its `position`. `replays` is
+  /// the number of requests that the caller must replay if it gets another process.
   [[nodiscard]] std::unique_ptr<Process> take(const std::string& hello, const Claim& claim,
                                               std::size_t replays);
   /// The `assumes` and `warns` of an answer to hello.
   struct Caveats {
     std::vector<std::string> assumptions, warnings;
   };
-  /// There are none before a copy has answered this `hello`.
+  /// Returns empty lists until a process has answered this `hello`.
   [[nodiscard]] Caveats caveats(const std::string& hello);
   void give_back(std::unique_ptr<Process> process);
   void end_all();
 
   const Command command;
   Overtime overtime;
-  // Only the one thread that reads the settings writes these.
+  // Only the thread that reads the settings may write the following members.
   std::string first_greeting;
-  Deadline deadline;   // of the whole command
-  Deadline walks_end;  // the first walks stop there, so that a sweep's rung keeps to its time
-  std::optional<std::uint64_t> memory_bytes_max;  // of the work before any search
+  Deadline deadline;  // The whole command ends at this deadline.
+  /// The first walks stop at this deadline, so that each search of a sweep keeps to its budget.
+  Deadline walks_end;
+  /// Limits the memory for work that precedes a search.
+  std::optional<std::uint64_t> memory_bytes_max;
 
  private:
   [[nodiscard]] Process::Response ask(Process& process, std::string_view text, std::size_t count,
@@ -71,14 +71,15 @@ class ProcessPool {
   [[nodiscard]] std::unique_ptr<Process> idle_one(const Claim& claim, std::size_t replays);
 
   std::mutex mutex_;
-  std::vector<std::unique_ptr<Process>> idle_;  // the oldest first
-  std::size_t spares_ = 0;                      // were started although others were idle
-  std::size_t replays_lost_ = 0;                // for want of a spare, since the last one
+  std::vector<std::unique_ptr<Process>> idle_;  // The oldest process comes first.
+  std::size_t spares_ = 0;  // Counts the processes that were started while others were idle.
+  /// Counts the replayed requests that another spare process would have saved.
+  std::size_t replays_lost_ = 0;
   std::map<std::string, Caveats> caveats_;
 };
 
 /// Throws kit::Refusal if the process has written more than `count` lines, or does so within
-/// `wait`. A line too many would be taken for the answer to the next request.
+/// `wait`. We would mistake an extra line for the answer to the next request.
 void require_no_more(Process& process, const Process::Response& response, std::size_t count,
                      std::chrono::milliseconds wait = {});
 

@@ -31,11 +31,11 @@ std::string short_text(const json& text) {
   for (const char c : beginning_of(text.get_ref<const std::string&>(), size_max)) {
     if (c != '\r') spaced += c == '\t' ? std::string(4, ' ') : std::string(1, c);
   }
-  // A source file may have any bytes, and the way through JSON leaves only UTF-8.
+  // A source file may contain any bytes. The round trip through JSON replaces invalid UTF-8.
   return printable(json::parse(text_of_json(spaced)).get<std::string>());
 }
 
-// A note is only for people, so a faulty place is no reason to lose a finding.
+// Ignores a malformed location. Notes are only for people, so a bad one must not cost a finding.
 std::optional<SourceLine> source_line_in(const json& one) {
   if (!one.is_object()) return std::nullopt;
   const json file = one.value("file", json());
@@ -45,7 +45,7 @@ std::optional<SourceLine> source_line_in(const json& one) {
   return SourceLine{file, line, short_text(one.value("function", json()))};
 }
 
-// The notes of the step for the crash point 0, and otherwise the notes of that point.
+// Returns the notes of a crash point, or the notes of the step itself if `crash_point` is 0.
 json notes_at(const Answer& answer, std::size_t crash_point) {
   if (crash_point > answer.crash_points.size()) return json::array();
   const json all = object_in(answer.line());
@@ -69,7 +69,8 @@ std::vector<Site> sites_of_notes(const json& notes) {
   return sites;
 }
 
-// A loop may write thousands of times. A report takes the first or the last site of a kind.
+// Keeps only the first and the last site for each set of changes. A loop may write thousands of
+// times, and reports use only these two.
 std::vector<Site> without_middles(std::vector<Site> all) {
   std::map<std::vector<std::string>, std::pair<const Site*, const Site*>> ends;
   for (const Site& one : all) ends.try_emplace(one.changes, &one, &one).first->second.second = &one;
@@ -90,7 +91,8 @@ void for_each_line(std::vector<Site>& sites, FunctionRef<void(SourceLine&)> visi
 
 void read_excerpt(SourceLine& one) {
   std::error_code error;
-  if (!std::filesystem::is_regular_file(one.file, error)) return;  // a pipe would never end
+  // Reading a pipe could block for ever.
+  if (!std::filesystem::is_regular_file(one.file, error)) return;
   std::ifstream file(one.file);
   std::string text;
   for (std::size_t k = 1; k <= one.line + lines_after && std::getline(file, text); ++k) {

@@ -1,4 +1,5 @@
-// The notes of an answer that have a place or a reason, and their form in a trace file.
+// Reads the notes of an answer that name a source line (a *site*) or give a reason. Also converts
+// sites to and from the JSON of a trace file.
 #pragma once
 
 #include <string>
@@ -11,23 +12,24 @@
 
 namespace scrutineer::node {
 
-/// What a site may change beside the members of the view.
+/// Site::changes holds these names and the names of the view's members.
 inline constexpr const char* changes_state = "(state)";
 inline constexpr const char* changes_disk = "(disk)";
 inline constexpr const char* changes_network = "(network)";
 
-/// Returns the sites of a step, and reads their source from the files. If the node crashes inside
-/// the step, the place of that crash point counts, if it has one. `folder`: where the program
-/// runs.
+/// Returns the sites of a step, with excerpts from their source files. If the node crashes inside
+/// the step, the crash point's own sites take precedence. Paths are relative to `folder`, where the
+/// program runs.
 [[nodiscard]] std::vector<Site> sites_in(const Answer& answer, std::size_t crash_point,
                                          const std::string& folder);
 
-/// Returns the texts of the notes with `why`, of the step and of that crash point.
+/// Returns the texts of the notes marked `why`, for the step and for the given crash point.
 [[nodiscard]] std::vector<std::string> reasons_in(const Answer& answer, std::size_t crash_point);
 
-/// Many sites share their lines, so these go into the object `sources`, by file and number.
+/// Converts sites to JSON. Sites often share source lines, so the lines go into `sources`, by file
+/// and line number.
 [[nodiscard]] nlohmann::json sites_json(const std::vector<Site>& sites, nlohmann::json& sources);
-/// The inverse. It reads no file. Throws nlohmann's exceptions.
+/// Reverses `sites_json` without reading any source file. Throws nlohmann's exceptions.
 [[nodiscard]] std::vector<Site> recorded_sites(const nlohmann::json& sites,
                                                const nlohmann::json& sources);
 

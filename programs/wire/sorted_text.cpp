@@ -21,7 +21,7 @@ std::string text_by_library(std::string_view value, const std::set<std::string>&
   return "";
 }
 
-// The order of the library's map, for names in ASCII. Most names differ in their first letters.
+// Orders ASCII names as the library's map does. Most names differ in their first letters.
 bool is_before(std::string_view one, std::string_view other) {
   const std::size_t common = std::min(one.size(), other.size());
   for (std::size_t k = 0; k < common; ++k) {
@@ -30,8 +30,8 @@ bool is_before(std::string_view one, std::string_view other) {
   return one.size() < other.size();
 }
 
-// It notes the values as a list first, so that it writes each character once. Its functions return
-// false if they give up.
+// Collects all values in a flat list before it writes, so that it copies each character only once.
+// `run`, `read` and `write` return false if the library has to take over.
 class Sorter {
  public:
   Sorter(std::string_view text, const std::set<std::string>& left_out)
@@ -46,13 +46,13 @@ class Sorter {
 
  private:
   struct Value {
-    std::string_view name;  // without its quotes, if it is a member
-    std::string_view text;  // of a list or an object: the opening bracket
-    std::size_t next = 0;   // the first value that is no part of it
+    std::string_view name;  // A member's name, without quotes.
+    std::string_view text;  // For a list or an object, this is only the opening bracket.
+    std::size_t next = 0;   // The index of the first value after this one and its parts.
     bool is_rare = false;
   };
 
-  // Returns the next character that is no blank; 0 at the end.
+  // Skips blanks, and returns the next character, or 0 at the end.
   char peek() {
     while (at_ != end_ && (*at_ == ' ' || *at_ == '\t' || *at_ == '\r')) ++at_;
     return at_ == end_ ? '\0' : *at_;
@@ -63,7 +63,7 @@ class Sorter {
     return true;
   }
 
-  // Returns whether it is plain: the library would write it in the same way.
+  // Returns whether the library would write the skipped string unchanged.
   bool skip_string(bool may_escape) {
     bool is_plain = true;
     const char* at = end_of_plain(at_ + 1, end_);
@@ -87,7 +87,7 @@ class Sorter {
   }
 
   bool read(std::string_view name, int depth) {
-    constexpr int depth_max = 190;  // below the limit of `object_in`
+    constexpr int depth_max = 190;  // This must stay below the limit of `object_in`.
     const char first = peek();
     const char* const begin = at_;
     const std::size_t own = values_.size();
@@ -151,8 +151,9 @@ class Sorter {
 
   const char *at_, *end_;
   const std::set<std::string>& left_out_;
-  std::vector<Value> values_;       // each before its parts
-  std::vector<std::size_t> parts_;  // of the lists and objects that are being written
+  std::vector<Value> values_;  // Each value precedes its parts.
+  // A stack with the parts of the lists and objects that `write` has open.
+  std::vector<std::size_t> parts_;
 };
 
 }  // namespace

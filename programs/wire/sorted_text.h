@@ -1,9 +1,9 @@
-// The one spelling of a JSON value, without parsing it into a tree.
+// Writes a JSON value in canonical form, without parsing it into a tree.
 //
-// A state is known by the hash of the text that `text_of_json` gives it, and stored files have
-// these hashes. Each new state would cost a tree of thousands of nodes, only to be written again.
-// This writes the same text in one pass. It leaves rare numbers and strings to the library, and the
-// whole value if anything else is rare.
+// A state is identified by the hash of its `text_of_json`, and stored files contain these hashes.
+// The library would build a tree of thousands of nodes for each new state, only to print it again.
+// This code produces the same text directly. It falls back on the library for unusual numbers and
+// strings, and for the whole value if anything else is unusual.
 #pragma once
 
 #include <set>
@@ -12,8 +12,8 @@
 
 namespace scrutineer::node {
 
-/// Returns the `text_of_json` of a member's value in an answer, after `leave_out`; an empty text if
-/// `object_in` would refuse that answer.
+/// Returns what `text_of_json` would give for this value after `leave_out`. Returns "" if
+/// `object_in` would refuse an answer that contains the value.
 [[nodiscard]] std::string sorted_text(std::string_view value,
                                       const std::set<std::string>& left_out);
 

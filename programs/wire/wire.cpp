@@ -34,7 +34,7 @@ Sent sent_of(ServerId to, const json& body) {
                                    beginning_of(text_of_json(value), 80), accepted));
 }
 
-// Null if it is absent: a language that has no empty list writes null for one.
+// Treats an absent member as null, since some languages write null for an empty list.
 const json& member_of(const json& object, const char* name) {
   static const json absent;
   const auto found = object.find(name);
@@ -113,7 +113,7 @@ void read_view(const json& view, int servers, bool is_recorded, Answer& answer) 
   answer.log = number_of_json(member_of(view, "log"));
 }
 
-// False, 0 and what is empty are how languages without null say "none".
+// Languages without null say "none" with false, 0 or an empty value, so these count as absent.
 std::optional<std::string> text_in(const json& all, const char* name) {
   const json& value = member_of(all, name);
   if (value.empty() || value == false || value == 0 || value == json("")) return std::nullopt;
@@ -196,7 +196,7 @@ void add_events(const Answer& answer, json& part) {
   if (!answer.exit.empty()) part["exit"] = answer.exit;
 }
 
-// A process that has ended shows nothing, and waits for nothing.
+// A node that has exited has no state or view, and accepts no input.
 void drop_after_exit(json& all, const Dialect& dialect) {
   if (!dialect.has_events || !text_in(all, "exit")) return;
   for (const char* name : {"state", "view", "inputs", "due", "signals"}) all.erase(name);
@@ -221,7 +221,7 @@ void read_members(const json& all, const Dialect& dialect, Answer& answer) {
   read_view(member_of(all, "view"), dialect.servers, dialect.has_hashes, answer);
   for (const json& one : list_in(all, "send")) answer.sent.push_back(message_in(one, dialect));
   answer.inputs = names_in(all, "inputs");
-  // Any other program may have its own use for this name.
+  // A program without time or a service may use the name `due` for something else.
   if (dialect.environment != Environment{}) answer.due = names_in(all, "due");
   if (!answer.due.empty() && !dialect.environment.has_time()) {
     reject("due", all["due"], R"(only after "tick": "1s" in the answer to hello)");
@@ -429,7 +429,7 @@ const std::vector<LogEntry>& log_of(std::uint64_t datum, bool is_literal) {
 }
 
 json object_in(std::string_view line) {
-  constexpr int depth_max = 200;  // deeper JSON could overflow the stack of whoever walks it
+  constexpr int depth_max = 200;  // Deeper JSON could overflow the stack in recursive functions.
   bool is_too_deep = false;
   const auto watch = [&](int depth, json::parse_event_t, json&) {
     return !(is_too_deep |= depth > depth_max);
@@ -475,7 +475,8 @@ Answer read_answer(std::string line, const Dialect& dialect, const StateText* kn
     leave_out(all["state"], dialect.left_out);
   }
   answer.panic = text_in(all, "panic");
-  // A bare assertion has no text, and nothing else is a reason to send this answer.
+  // An empty `panic` usually means none. But if it is the only member, it comes from an assertion
+  // without a message.
   if (all == json{{"panic", ""}}) answer.panic = "(no text)";
   if (!answer.panic) {
     if (auto fault = kit::fault_in([&] { read_members(all, dialect, answer); })) {
@@ -562,7 +563,7 @@ std::string first_difference(const json& one, std::string_view then, const json&
   }
   const json changes = json::diff(one, other);
   if (changes.empty()) return "";
-  // What a user sees in traces explains more than what is private.
+  // Prefer a difference in the view or the messages, which the user knows from traces.
   const auto is_seen = [](const json& change) {
     const std::string path = change["path"];
     return path.starts_with("/view") || path.starts_with("/send");
