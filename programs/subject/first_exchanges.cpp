@@ -26,7 +26,7 @@ std::string first_exchanges(CheckedProgram& program, const served::Settings& her
   // Take an input, and then prefer calls and deliveries that change the state.
   Path<served::Model> path{{here.machine->initial(), {}}};
   while (path.steps.size() < steps_max) {
-    const kit::World now = end_of(path);
+    const kit::World now = state_after(path, path.steps.size());
     std::optional<std::pair<kit::Action, kit::World>> step;
     const kit::ActionKinds& kinds = here.machine->kinds();
     const auto rank_of = [&](const kit::Action& action) {
