@@ -32,6 +32,7 @@ struct StoryEvent {
   bool is_kept = false;
   bool is_alarm = false;
   std::size_t candidacies = 0;
+  bool is_restart = false;
 };
 
 // What a line says that is no event of its own, before the name of the other server.
@@ -74,9 +75,10 @@ class StoryEvents {
     StoryEvent event{&fact, "", "", fact.term, 0, is_alarm, is_alarm, 0};
     switch (fact.kind) {
       case FactKind::start:
-        event.text = fact.is_new_server  ? "starts as a new server"
-                     : state.has_started ? "restarts"
-                                         : "starts";
+        event.is_restart = !fact.is_new_server && state.has_started;
+        event.text = fact.is_new_server ? "starts as a new server"
+                     : event.is_restart ? "restarts"
+                                        : "starts";
         event.role = "follower";
         event.is_kept = true;
         state.leads = false;
@@ -241,7 +243,7 @@ class StoryWriter {
                                 story_.lanes[lane].name, event.text);
     moment.action_kind = event.text.substr(0, event.text.find(' '));
     moment.actor = lane;
-    moment.is_fault = event.text == "restarts";
+    moment.is_fault = event.is_restart;
     if (event.is_alarm) {
       moment.remarks.push_back(fmt::format("part of a fault: {}", audit_.text_of(fact.place)));
     }

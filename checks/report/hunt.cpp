@@ -26,7 +26,7 @@ std::string hunt_details(const Check& check, const HuntOutcome& outcome) {
                                     ? "by a walk"
                                     : fmt::format("at width {}", outcome.found_at[p]))
                   : fmt::format("undecided: no {} was found", is_witness ? "witness" : "violation");
-    results.emplace_back(one.name, result);
+    results.push_back({one.name, result, !one.trace});
   }
   std::string text = properties_text(results) + remarks_text(outcome.remarks);
   for (std::size_t k = 0; k < outcome.widths.size(); ++k) {

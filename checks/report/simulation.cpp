@@ -128,7 +128,7 @@ std::string simulation_text(const Check& check, const SimulationOptions& options
   PropertyResults results;
   for (std::size_t p = 0; p < outcome.properties.size(); ++p) {
     const One& one = outcome.properties[p];
-    results.emplace_back(one.name, walk_result_text(one, outcome.evidence[p]));
+    results.push_back({one.name, walk_result_text(one, outcome.evidence[p]), !outcome.evidence[p]});
   }
   const std::string text = report_head(check, stories, view) + properties_text(results);
   const auto [remarks, is_expected] =

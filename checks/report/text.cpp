@@ -84,7 +84,7 @@ std::string others_text(const One& one, std::size_t asked) {
 }
 
 std::string result_text(const One& one, const CheckOutcome& outcome, std::size_t others_max) {
-  if (one.liveness) return (one.liveness->question.is_sampled() ? "" : "\n    ") + future_text(one);
+  if (one.liveness) return future_text(one);
   std::string text;
   switch (one.verdict) {
     case PropertyVerdict::holds:
@@ -403,11 +403,12 @@ std::string properties_text(const PropertyResults& results) {
   std::string text = results.empty() ? "" : "properties\n";
   std::map<std::string, std::vector<std::string>> undecided;  // by reason
   const auto add = [&](const std::string& name, const std::string& result) {
-    text += result.starts_with('\n') ? fmt::format("  {}{}\n", printable(name), result)
-                                     : fmt::format("  {:<18} {}\n", printable(name), result);
+    text += fmt::format("  {:<18} {}\n", printable(name), result);
   };
-  for (const auto& [name, result] : results) {
-    if (result.starts_with("undecided")) {
+  for (const auto& [name, result, is_undecided, is_below_name] : results) {
+    if (is_below_name) {
+      text += fmt::format("  {}\n    {}\n", printable(name), result);
+    } else if (is_undecided) {
       undecided[result].push_back(name);
     } else {
       add(name, result);
@@ -443,7 +444,7 @@ std::string unmet_text(const CheckOutcome& outcome) {
   for (const Remark& remark : outcome.remarks) {
     if (!remark.is_decisive || remark.is_allowed) continue;
     if (std::find(reasons.begin(), reasons.end(), remark.text) != reasons.end()) continue;
-    const bool is_idle = remark.text.starts_with(remark.subject + " says nothing");
+    const bool is_idle = remark.kind == Remark::Kind::vacuous;
     const auto why = is_idle ? std::string_view(remark.text).substr(remark.subject.size()) : "";
     const bool is_same = is_idle && last_why.starts_with(why);
     reasons.push_back(is_same ? "likewise " + remark.subject : remark.text);
@@ -505,7 +506,10 @@ std::string report_text(const Check& check, const CheckOutcome& outcome,
   PropertyResults results;
   for (const One& one : outcome.properties) {
     if (is_one_screen && one.verdict == PropertyVerdict::holds && !one.liveness) continue;
-    results.emplace_back(one.name, result_text(one, outcome, check.others_max));
+    results.push_back({.name = one.name,
+                       .result = result_text(one, outcome, check.others_max),
+                       .is_undecided = one.verdict == PropertyVerdict::undecided,
+                       .is_below_name = one.liveness && !one.liveness->question.is_sampled()});
   }
   text += properties_text(results) + remarks_text(outcome.remarks);
   // What a search has covered, and what that rests on, matters where something is said to hold.

@@ -57,9 +57,16 @@ namespace scrutineer {
 /// The verdict line alone. Ends with a newline.
 [[nodiscard]] std::string verdict_line(const Check& check, const CheckOutcome& outcome);
 
+struct PropertyLine {
+  std::string name;
+  std::string result;
+  bool is_undecided = false;
+  bool is_below_name = false;  // The result gets a line of its own.
+};
+using PropertyResults = std::vector<PropertyLine>;
+
 /// A line for each property and its result, under a heading; empty for none. The undecided
 /// properties that have one reason share a line.
-using PropertyResults = std::vector<std::pair<std::string, std::string>>;
 [[nodiscard]] std::string properties_text(const PropertyResults& results);
 
 /// The remarks on a result, under a heading; empty for none.

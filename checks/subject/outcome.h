@@ -102,7 +102,8 @@ struct Remark {
     never_reached,  // the subject is a witness, and no state is one
     caveat,         // about how the user has described the rules, so it holds in any bounds
     never_seen,     // no run has had the subject; one search that has it is enough
-    warning,        // the rules themselves doubt the verdict, so even a short report has it
+    warning,        // a node program doubts the verdict, so even a short report has it
+    vacuous,        // the subject is a property that no run tests; the text begins with it
   };
   std::string subject;  // what `allow` names: a guard, a property, an action, or "max_term"
   std::string text;     // a sentence without a full stop

@@ -114,6 +114,7 @@ class SearchRemarks {
     const bool has_to_say = check_.settings["servers"] > 1 || check_.properties.companions_stop;
     if (has_to_say) one.verdict = PropertyVerdict::vacuous;
     add(one.name, fmt::format("{} says nothing here: {}", one.name, why), has_to_say);
+    outcome_.remarks.back().kind = Remark::Kind::vacuous;
   }
 
   [[nodiscard]] bool has_messages() const {

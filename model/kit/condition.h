@@ -32,6 +32,7 @@ struct Condition {
   bool holds = false;
   std::string_view setting = {};  // key of the setting behind it, "guards.quorum"; empty for none
   bool is_waived = false;         // it need not hold, for a guard is off
+  int up_server = 0;              // the server that has to be up, if the condition is only that
 
   [[nodiscard]] bool is_met() const { return holds || is_waived; }
 };

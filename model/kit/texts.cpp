@@ -265,9 +265,10 @@ namespace {
 
 using Changes = std::vector<Change>;
 
-void add(Changes& changes, std::string what, std::string before, std::string after) {
+void add(Changes& changes, std::string what, std::string before, std::string after,
+         bool is_about_up = false) {
   if (before == after) return;
-  changes.push_back({std::move(what), std::move(before), std::move(after)});
+  changes.push_back({std::move(what), std::move(before), std::move(after), is_about_up});
 }
 
 void add_fields(std::string_view name, std::span<const FieldPlace> fields, Value before,
@@ -286,10 +287,11 @@ void add_fields(std::string_view name, std::span<const FieldPlace> fields, Value
           fmt::to_string(truth(before)), fmt::to_string(truth(after)));
     } else {
       const std::string_view called = member.empty() ? fields[k].called() : member;
+      const bool is_about_up = called == "up";
       add(changes,
-          called == "up" ? fmt::format("whether {} is up", name)
-                         : fmt::format("the {} of {}", called, name),
-          text_of(fields, k, before), text_of(fields, k, after));
+          is_about_up ? fmt::format("whether {} is up", name)
+                      : fmt::format("the {} of {}", called, name),
+          text_of(fields, k, before), text_of(fields, k, after), is_about_up);
     }
   }
 }

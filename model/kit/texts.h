@@ -63,9 +63,10 @@ namespace scrutineer::kit {
 
 /// One member of one node, one message, or one variable of the whole.
 struct Change {
-  std::string what;    // "the term of n2", "Answer n2>n1"
-  std::string before;  // "1", "not in flight"
-  std::string after;   // "2", "in flight"
+  std::string what;          // "the term of n2", "Answer n2>n1"
+  std::string before;        // "1", "not in flight"
+  std::string after;         // "2", "in flight"
+  bool is_about_up = false;  // A node has gone down or come up.
 
   bool operator==(const Change&) const = default;
 };

@@ -11,8 +11,10 @@ namespace {
 using Conditions = std::vector<Condition>;
 
 Condition is_up(const Machine& machine, const World& world, ServerId i) {
-  return told(fmt::format("n{} is up", i), fmt::format("n{} is down", i),
-              machine.protocol().is_up(world.node[at(i)]));
+  Condition condition = told(fmt::format("n{} is up", i), fmt::format("n{} is down", i),
+                             machine.protocol().is_up(world.node[at(i)]));
+  condition.up_server = i;
+  return condition;
 }
 
 Condition link_works(const World& world, ServerId from, ServerId to) {

@@ -26,10 +26,14 @@ constexpr std::uint32_t long_history = 6;
 std::atomic<std::uint64_t> programs_made{0};
 thread_local int first_calls = 0;  // Counts this thread's Program::FirstCalls objects.
 
+// A trace file has no member for Answer::is_end, and marks it by this prefix of the panic. So the
+// prefix is part of the file format, and must not be reworded.
+constexpr const char* process_end_mark = "the program ";
+
 // Makes up a panic as the answer of a process that has died or hung.
 std::string line_of_end(const Process::Response& response) {
   const char* const advice = response.has_hung ? " (--node-timeout allows more)" : "";
-  return text_of_json({{"panic", "the program " + response.end + advice}});
+  return text_of_json({{"panic", process_end_mark + response.end + advice}});
 }
 
 // Returns whether we can use `digests` or `stays`. With `leave_out` we cannot, since one local
@@ -292,7 +296,11 @@ const Transition* Program::insert_at(Process& process, const Itinerary* itinerar
 }
 
 const Transition* Program::add(const Transition* from, const Request& request, std::string line) {
-  return insert(make_transition(from, request, answers_.keep(std::move(line))));
+  const Answer* answer = answers_.keep(line);
+  if (answer->panic && answer->panic->starts_with(process_end_mark)) {
+    answer = answers_.keep(std::move(line), true);
+  }
+  return insert(make_transition(from, request, answer));
 }
 
 Transition Program::make_transition(const Transition* from, const Request& request,

@@ -217,7 +217,7 @@ class LeaseStory {
       state.is_changed = kit::numbers_in(shown.fields, value_of(lane, first)) !=
                          kit::numbers_in(shown.fields, value_of(lane, k));
       if (!state.is_read.empty()) continue;
-      state.change = shown.change_text(value_of(lane, first), value_of(lane, k));
+      shown.set_change(state, value_of(lane, first), value_of(lane, k));
     }
   }
 
@@ -302,7 +302,8 @@ class LeaseStory {
   Sentence change_of_store(std::size_t k) {
     const std::string time = when(k);
     const std::string change = served::ShownFields(fields_of(store_lane()))
-                                   .change_text(world(k - 1).service[0], world(k).service[0]);
+                                   .change_text(world(k - 1).service[0], world(k).service[0])
+                                   .value_or("the same view");
     return cite_.sentence(fmt::format("At {} the {} changed to {}, {}.", time,
                                       rules_.environment().service, change, cause_of(k)));
   }

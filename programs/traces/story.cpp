@@ -43,37 +43,38 @@ void describe_panic(const Exchange& one, Story& story) {
   if (proof.empty() || one.step != story.length()) return;
   std::string quoted =
       fmt::format("n{} panicked at step {}: \"{}\".", one.server, one.step, text[0]);
-  if (!log.empty() && text[0].starts_with("the program ")) {
+  if (!log.empty() && one.answer->is_end) {
     quoted += fmt::format(" Its standard error ends with \"{}\".", fmt::join(log, "\", \""));
   }
   proof.insert(proof.begin(), {std::move(quoted), {one.step}});
 }
 
-std::string_view meaning_of(std::string_view need) {
-  if (need == "pause") return "a stalled node";
-  return need == "preemption" ? "a race inside a node" : "";
-}
+// A fault that a run may need.
+struct NeededFault {
+  std::string_view name;
+  std::size_t step;               // The first step with the fault, or 0 if the run has none.
+  std::string_view meaning = {};  // It is empty if the name explains itself.
+};
 
 // Returns "This run needs a pause (step 3: a stalled node), but no ...".
 Sentence needs_sentence(const CheckedProgram& checked, const served::KitTrace& trace,
                         const Run& run) {
   const served::Uses uses = served::uses_of(trace.settings, trace.path);
-  std::vector<std::pair<std::string_view, std::size_t>> all = {
-      {"preemption", uses.step_variant[kit::StepVariant::delay]},
+  std::vector<NeededFault> all = {
+      {"preemption", uses.step_variant[kit::StepVariant::delay], "a race inside a node"},
       {"duplicate message", uses.duplicate}};
   // These faults are rare, so the sentence mentions them only if the run has them.
-  for (const auto& rare : {std::pair("signal", uses.signal),
+  for (const auto& rare : {NeededFault{"signal", uses.signal},
                            {"failed write", uses.step_variant[kit::StepVariant::failed_write]},
                            {"failed dial", uses.step_variant[kit::StepVariant::failed_dial]}}) {
-    if (rare.second > 0) all.emplace_back(rare);
+    if (rare.step > 0) all.push_back(rare);
   }
   if (checked.reports_pauses()) {
-    all.emplace(all.begin(), "pause", first_pause(run));
+    all.insert(all.begin(), NeededFault{"pause", first_pause(run), "a stalled node"});
   }
   Sentence sentence;
   std::vector<std::string> needed, needless;
-  for (const auto& [what, step] : all) {
-    const std::string_view meaning = meaning_of(what);
+  for (const auto& [what, step, meaning] : all) {
     if (step == 0) {
       needless.push_back(meaning.empty() ? fmt::format("no {}", what)
                                          : fmt::format("no {} ({})", what, meaning));
@@ -181,7 +182,7 @@ Story story_of(CheckedProgram& checked, served::KitTrace trace) {
   for (std::string* key : {&story.key, &story.brief_key}) {
     if (rules.words().has("log")) *key += "; 1:x an entry of term 1 with the value x";
   }
-  for (const Exchange& one : run) describe_exchange(one, dialect.environment, story);
+  for (const Exchange& one : loaded) describe_exchange(one, dialect.environment, story);
   const bool says_needs = checked.reports_pauses() ||
                           rules.words().choices != kit::ByStepVariant<Choices>() ||
                           trace.settings.machine->bounds().has_budget(kit::signal_budget);

@@ -297,17 +297,20 @@ std::string source_block(const Story& story, const std::optional<Site>& site) {
 
 // What fails, what was reached, what is still to come; the rest is only counted.
 std::string standings(const Story& story, std::size_t moment) {
-  std::map<std::string, std::vector<std::string>> names;
+  std::map<std::pair<std::string, Standing>, std::vector<std::string>> names;
+  std::size_t holding = 0;
   for (std::size_t p = 0; p < story.properties.size(); ++p) {
-    names[standing_at(story, moment, p)].push_back(story.properties[p]);
+    const Standing standing = story.moments[moment].properties.at(p);
+    if (standing == Standing::holds) {
+      ++holding;
+    } else {
+      names[{standing_at(story, moment, p), standing}].push_back(story.properties[p]);
+    }
   }
-  const std::size_t holding = names["holds"].size();
-  names.erase("holds");
   std::string text = "<ul class=\"standings\">\n";
-  for (const auto& [standing, those] : names) {
-    const bool is_open = standing.starts_with("not ");
-    text += fmt::format("<li class=\"{}\">{}: {}</li>\n",
-                        is_open ? "open" : standing.substr(0, standing.find(' ')), standing,
+  for (const auto& [group, those] : names) {
+    const auto& [label, standing] = group;
+    text += fmt::format("<li class=\"{}\">{}: {}</li>\n", standing_name(standing), label,
                         markup_text(fmt::format("{}", fmt::join(those, ", "))));
   }
   if (holding > 0) {

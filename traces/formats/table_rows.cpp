@@ -64,7 +64,10 @@ class Rows {
       TableCell cell{state.text, state.brief, state.rank, state.is_up, false, state.lost};
       cell.is_long = story_.lanes[lane].leading.has_value();
       cell.is_cut = cell.is_long && !options_.is_full;
-      if (cell.is_cut && k != first_) cell.text = cell.brief = state.change;
+      if (cell.is_cut && k != first_) {
+        cell.text = cell.brief = state.change;
+        cell.is_same_view = state.is_same_view;
+      }
       cell.is_reminder = cell.is_cut && !state.is_changed && moment.actor != lane;
       cell.is_cut = cell.is_cut && state.is_read.empty();
       return cell;

@@ -23,6 +23,7 @@ struct TableCell {
   bool is_long = false;                // of a lane with no short text: see Lane::leading
   bool is_cut = false;                 // a format with little room may cut it to two lines
   bool is_reminder = false;            // the step has not changed it, but the property reads it
+  bool is_same_view = false;           // it says only that no visible field has changed
 };
 
 /// A delivery between two lanes that are shown.

@@ -42,8 +42,7 @@ void add_key(Text& text, const Story& story, const RenderOptions& options, const
   const Glyphs& marks = glyphs(options.use_unicode);
   std::string key = cells_key(story, options.is_full, table.is_brief);
   if (table.is_cut) key += "; ... more, which --full shows";
-  if (table.text.find("(same view)") != std::string::npos)
-    key += "; --full shows what changed behind a same view";
+  if (table.has_same_view) key += "; --full shows what changed behind a same view";
   if (!story.transits.empty()) {
     const std::string& to = story.lanes[story.transits[0].to].name;
     key += fmt::format("; {0}{1}{2} message {0}, to {2}", letter_of(0), marks.arrow, to);

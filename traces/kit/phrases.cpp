@@ -51,8 +51,15 @@ ShownFields::ShownFields(std::span<const kit::FieldPlace> all) {
   lead_with(kit::FieldKind::term, "term");
 }
 
-std::string ShownFields::change_text(kit::Value before, kit::Value after,
-                                     const std::set<std::string_view>* also) const {
+void ShownFields::set_change(LaneState& lane, kit::Value before, kit::Value after,
+                             const std::set<std::string_view>* also) const {
+  const std::optional<std::string> text = change_text(before, after, also);
+  lane.is_same_view = !text;
+  lane.change = text.value_or("(same view)");
+}
+
+std::optional<std::string> ShownFields::change_text(kit::Value before, kit::Value after,
+                                                    const std::set<std::string_view>* also) const {
   const std::span<const kit::FieldPlace> all = fields;
   std::vector<std::string> parts;
   bool is_changed = also != nullptr && leading > 0;
@@ -78,7 +85,7 @@ std::string ShownFields::change_text(kit::Value before, kit::Value after,
     }
     parts.insert(first.name == "up" ? parts.begin() : parts.end(), text.substr(1));
   }
-  if (!is_changed) return "(same view)";
+  if (!is_changed) return std::nullopt;
   if (leading > 0)
     parts.insert(parts.begin(), kit::describe("", all.first(leading), after).substr(1));
   return fmt::format("{}", fmt::join(parts, ", "));

@@ -144,9 +144,12 @@ struct ShownFields {
   explicit ShownFields(std::span<const kit::FieldPlace> all);
 
   /// "leader t1, heard {}": the leading members, then the others that differ or are named in
-  /// `also`.
-  [[nodiscard]] std::string change_text(kit::Value before, kit::Value after,
-                                        const std::set<std::string_view>* also = nullptr) const;
+  /// `also`. Returns nothing if there is no change to show.
+  [[nodiscard]] std::optional<std::string> change_text(
+      kit::Value before, kit::Value after, const std::set<std::string_view>* also = nullptr) const;
+  /// Sets `change` and `is_same_view` of the lane.
+  void set_change(LaneState& lane, kit::Value before, kit::Value after,
+                  const std::set<std::string_view>* also = nullptr) const;
 
   std::vector<kit::FieldPlace> fields;
   std::size_t leading = 0;

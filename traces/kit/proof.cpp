@@ -255,8 +255,8 @@ class Teller {
     after.node[at(turn.server)] = turn.member.of(value_after(last), before.node[at(turn.server)]);
     const kit::Change change = kit::changes_between(trial_.machine(), before, after).at(0);
     // "The term of n1", and of "whether n1 is up" the name.
-    const bool is_up = change.what.starts_with("whether");
-    const std::string what = is_up ? fmt::format("n{}", turn.server) : "T" + change.what.substr(1);
+    const std::string what =
+        change.is_about_up ? fmt::format("n{}", turn.server) : "T" + change.what.substr(1);
     Citations cite(&numbers_);
     std::string text = fmt::format("{} had been {} ", what, change.before);
     if (since == 0) {
@@ -281,8 +281,8 @@ class Teller {
     const auto events = machine.events_of(before, action);
     if (!is_of_file || !machine.kinds().is_input(action.kind) || events.size() != 1) return {};
     std::vector<kit::Condition> needs = kit::conditions_of(machine, before, action).enabling;
-    std::erase_if(needs, [up = fmt::format("n{} is up", action.server)](const kit::Condition& one) {
-      return one.text == up;
+    std::erase_if(needs, [&](const kit::Condition& one) {
+      return one.up_server != no_server && one.up_server == action.server;
     });
     if (needs.empty()) return {};
     std::vector<std::string> reasons;

@@ -244,8 +244,8 @@ Moment moment_of(const State* before, const Action* action, const State& state,
     if (before == nullptr) continue;
     moment.lanes.back().is_changed = before->node[at(i)] != state.node[at(i)];
     moment.lanes.back().lost = lost_entries(settings, before->node[at(i)], state.node[at(i)]);
-    moment.lanes.back().change = ShownFields(machine.protocol().node_fields())
-                                     .change_text(before->node[at(i)], state.node[at(i)]);
+    ShownFields(machine.protocol().node_fields())
+        .set_change(moment.lanes.back(), before->node[at(i)], state.node[at(i)]);
   }
   const Phrases& phrases = settings.rulebook->phrases;
   for (const std::size_t k : services_with_lanes(settings)) {
@@ -253,8 +253,8 @@ Moment moment_of(const State* before, const Action* action, const State& state,
     moment.lanes.push_back(lane_state(settings, machine.protocol().services()[k].fields, value,
                                       phrases.signs_of_service(settings, k, value)));
     if (before == nullptr) continue;
-    moment.lanes.back().change =
-        ShownFields(machine.protocol().services()[k].fields).change_text(before->service[k], value);
+    ShownFields(machine.protocol().services()[k].fields)
+        .set_change(moment.lanes.back(), before->service[k], value);
     // It may count what it never tells.
     moment.lanes.back().is_changed =
         phrases.signs_of_service(settings, k, before->service[k]).text != moment.lanes.back().text;
@@ -286,8 +286,8 @@ void show_read_members(Story& story, const KitTrace& trace, std::vector<std::str
       lane.is_read.push_back(reads.empty() || std::ranges::count(reads, field.name) > 0);
       if (lane.is_read.back()) read.insert(field.name);
     }
-    lane.change = shown.change_text(state_after(trace.path, last - 1).node[at(i)],
-                                    state_after(trace.path, last).node[at(i)], &read);
+    shown.set_change(lane, state_after(trace.path, last - 1).node[at(i)],
+                     state_after(trace.path, last).node[at(i)], &read);
   }
 }
 

@@ -41,6 +41,7 @@ struct LaneState {
   std::string change = {};             // see Lane::leading: "leader t1, heard {}"
   /// By field, at the last moment only: whether the property reads it. `change` then has it too.
   std::vector<bool> is_read = {};
+  bool is_same_view = false;  // No visible field has changed, and `change` says only that.
 };
 
 /// A lost entry in a format that cannot strike it through: "~1:n1~".

@@ -19,7 +19,7 @@ std::string effects_text(const Story& story, std::size_t k) {
   std::vector<std::string> parts;
   for (std::size_t lane = 0; lane < story.lanes.size(); ++lane) {
     const LaneState& now = moment.lanes[lane];
-    if (!now.is_changed || now.change.empty() || now.change.starts_with('(')) continue;
+    if (!now.is_changed || now.change.empty() || now.is_same_view) continue;
     parts.push_back(moment.actor == lane ? now.change : story.lanes[lane].name + " " + now.change);
   }
   return with_short_ids(fmt::format("{}{}", parts.empty() ? "" : ": ", fmt::join(parts, "; ")));

@@ -77,6 +77,7 @@ class Drawing {
       cells.emplace_back();
       if (row.cells[lane]) cells[lane] = layout_.lines_of(*row.cells[lane], lane);
       if (cells[lane].size() > 1 && row.cells[lane]->is_cut) cells[lane] = two_lines(row, lane);
+      has_same_view_ |= cells[lane].size() == 1 && row.cells[lane]->is_same_view;
       on_arrow.push_back(cells[lane]);
       if (row.arrow && row.cells[lane] && row.cells[lane]->is_reminder) {  // goes below the arrow
         cells[lane].insert(cells[lane].begin(), "");
@@ -102,6 +103,7 @@ class Drawing {
 
   [[nodiscard]] const std::string& text() const { return text_; }
   [[nodiscard]] bool is_cut() const { return is_cut_; }
+  [[nodiscard]] bool has_same_view() const { return has_same_view_; }
 
  private:
   // The second line may reach the next cell of the row; that of a lone cell may also begin earlier.
@@ -226,6 +228,7 @@ class Drawing {
   std::string_view bracket_;  // of the next line
   std::string text_;
   bool is_cut_ = false;
+  bool has_same_view_ = false;
 };
 
 }  // namespace
@@ -252,7 +255,7 @@ TextTable text_table(const Story& story, const RenderOptions& options) {
     drawing.draw(row);
     if (story.repeats(row.moment) && row.moment == story.length()) drawing.end_bracket();
   }
-  return {drawing.text(), layout.is_brief, drawing.is_cut()};
+  return {drawing.text(), layout.is_brief, drawing.is_cut(), drawing.has_same_view()};
 }
 
 namespace {

@@ -29,9 +29,10 @@
 namespace scrutineer {
 
 struct TextTable {
-  std::string text;       // ends with a newline
-  bool is_brief = false;  // its lanes speak in letters
-  bool is_cut = false;    // a cell lacks its end
+  std::string text;            // ends with a newline
+  bool is_brief = false;       // its lanes speak in letters
+  bool is_cut = false;         // a cell lacks its end
+  bool has_same_view = false;  // a cell says that no visible field has changed
 };
 
 /// The table of the moments, lanes and notes that `options` ask for; no line is wider than
