@@ -35,6 +35,7 @@ class Director::Simulation {
   // A run ends after this many ticks without a new local state.
   static constexpr int idle_ticks_max = 8;
   static constexpr int ticks_after_handover = 3;
+  static constexpr std::uint64_t runs_per_long_run = 4;
 
   // Says when a call is served and how it ends. Times are ticks since the start of the run.
   struct CallPlan {
@@ -78,7 +79,7 @@ class Director::Simulation {
     // The measured handover may be too short if a leader released its lease, so some runs ignore
     // it.
     const bool trusts_handover_ticks =
-        director_.has_seen_handover_ && director_.runs_started_ % 4 != 1;
+        director_.has_seen_handover_ && director_.runs_started_ % runs_per_long_run != 1;
     const bool is_long =
         trusts_handover_ticks && now_ > triggered_at_.back() + 3 * stretch + idle_ticks_max;
     return is_long || now_ > std::min(ends_at_, active_at_ + idle_ticks_max) ||
@@ -202,7 +203,7 @@ class Director::Simulation {
           director_.handover_ticks_, now_ - std::max(victim_served_at_, triggered_at_.back()));
     note_near_miss(now_ - *victim_led_at_);
     ends_at_ = now_ + ticks_after_handover + longest_wait_;
-    if (!dice_.one_in(4)) return;
+    if (!dice_.one_in(odds::heal_after_handover)) return;
     ends_at_ += director_.handover_ticks_;
     script_.nodes[at(script_.victim)].profiles.back() = {};
   }
@@ -292,8 +293,9 @@ class Director::Simulation {
       if (advance_call(i, slot, plan)) return true;
     }
     return std::ranges::any_of(states_[at(i)].orphans, [&](std::size_t slot) {
-      const bool lands =
-          script_.saves_orphans ? elected_at_ == now_ : dice_.one_in(4 * script_.steps_per_variant);
+      const bool lands = script_.saves_orphans
+                             ? elected_at_ == now_
+                             : dice_.one_in(odds::orphan_lands * script_.steps_per_variant);
       if (!is_forced_ && !lands) return false;
       return take_one_of(variants_of(i, Act::serve, slot)) ||
              take_one_of(variants_of(i, Act::drop, slot));
@@ -327,7 +329,8 @@ class Director::Simulation {
   // favours a random set of inputs, which a node takes whenever it can. A leader favours fewer.
   [[nodiscard]] bool is_favoured(ServerId i, const std::string& input) const {
     ScriptDice dice(kit::hash_of_text(input), at(script_.nodes[at(i)].seed));
-    return dice.one_in(rules_.leads(node(i)) ? 8 : 2);
+    return dice.one_in(rules_.leads(node(i)) ? odds::leader_favours_input
+                                             : odds::follower_favours_input);
   }
 
   bool take_optional_input(ServerId i, const Answer& answer) {
@@ -367,7 +370,8 @@ class Director::Simulation {
     const Answer* const answer = rules_.answer_in(node(i));
     if (answer == nullptr) return false;
     const auto may_give = [&](const std::string& name) {
-      return !answer->due.contains(name) && !dice_.one_in(4) && give(i, name);
+      return !answer->due.contains(name) && !dice_.one_in(odds::skip_disrupting_input) &&
+             give(i, name);
     };
     has_disrupted_ = (script_.may_signal && std::ranges::any_of(answer->signals, may_give)) ||
                      (script_.may_crash && take({machine_.kinds().crash, i})) ||
@@ -443,7 +447,7 @@ Script Director::next_script(ScriptDice& dice) const {
   const auto& [sort, miss] =
       *std::next(near_misses_.begin(), dice.below(static_cast<int>(near_misses_.size())));
   // A leader's last actions as it steps down show only if its calls succeed again just then.
-  if (sort != not_cut_off && dice.one_in(5))
+  if (sort != not_cut_off && dice.one_in(odds::heal_near_miss))
     return miss.script.healed_after(miss.calls - dice.below(3));
   return miss.script.varied(dice, rules_.servers(), handover_ticks_);
 }

@@ -13,6 +13,7 @@
 
 #include "explorer/walks/random_walk.h"
 #include "model/servers.h"
+#include "programs/directed/odds.h"
 
 namespace scrutineer::node {
 
@@ -27,12 +28,13 @@ class ScriptDice {
   [[nodiscard]] bool happens(Frequency frequency) {
     return frequency == Frequency::sometimes ? one_in(2) : frequency == Frequency::always;
   }
-  [[nodiscard]] Frequency frequency(int never, int sometimes, int always);
+  [[nodiscard]] Frequency frequency(const odds::Weights& weights);
 
  private:
   RandomSource source_;
 };
 
+/// Says how often each fault hits the calls and timers of a node, for one phase of a run.
 struct FaultProfile {
   /// The profile ends after this many finished calls. A node's last profile never ends.
   int calls = 0;
@@ -60,7 +62,7 @@ struct NodeScript {
   enum class Jitter : std::uint8_t { least, most, any };
 
   std::vector<FaultProfile> profiles = {{}};
-  Trigger begin = {};
+  Trigger begin = {};           // The node takes no optional input before this moment.
   Jitter jitter = Jitter::any;  // Selects among several due inputs.
   int seed = 0;                 // Seeds all choices that the profiles leave to chance.
 };
@@ -95,8 +97,8 @@ struct Script {
   Trigger disruption = {};
   int steps_before_disruption = 0;
   bool may_signal = false, may_crash = false, may_resign = false;
-  int downtime = 0;
-  int steps_per_variant = 1;
+  int downtime = 0;           // The ticks until a node that went down restarts.
+  int steps_per_variant = 1;  // One step in this many picks among its variants and crash points.
 };
 
 }  // namespace scrutineer::node
