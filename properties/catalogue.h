@@ -44,7 +44,7 @@ struct Catalogue {
 
   /// A run ends where this property is violated, so no other claim holds without it. Usually empty.
   std::string_view ending_property;
-  /// The member in which a trace file records what the rules have answered. Usually empty.
+  /// The member in which a trace file records what a node program has answered. Usually empty.
   std::string_view recording_member;
   /// The rules and the settings may change between two runs, and the edition does not tell.
   bool may_change_unseen = false;

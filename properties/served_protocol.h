@@ -76,13 +76,13 @@ struct ServedProtocol {
   /// The members of the protocol's one service, likewise.
   std::function<std::vector<kit::FieldPlace>(const kit::Extent&)> service_fields = {};
 
-  // ---- where the rules come from outside; see also the same members of Catalogue
+  // ---- for node programs; see also the same members of Catalogue
 
   std::string_view reference = {};  // replaces the file or the name
   std::string_view ending_property = {};
   std::string_view recording_member = {};
   bool may_change_unseen = false;
-  /// Making its rules runs the user's code, so it gets none for settings that nobody has chosen.
+  /// Making a node program's rules runs its code, so we do that only for the chosen settings.
   bool has_costly_rules = false;
   bool has_last_term = false;         // see kit::Abilities
   bool any_word_may_be_name = false;  // of a server, in a question

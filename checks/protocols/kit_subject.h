@@ -109,7 +109,7 @@ class KitSubject : public Subject {
   [[nodiscard]] virtual std::unique_ptr<KitSubject> copy_for(ServedProtocol protocol) const;
   /// Says why the rules are unfit for a cover; empty if they are fit.
   [[nodiscard]] virtual std::string obstacle_in_rules(const Values& /*values*/) const { return ""; }
-  /// Whether a rule may have failed only because the rules have to be made anew.
+  /// Whether a step may have failed only because a node program's vocabulary has to grow.
   [[nodiscard]] virtual bool has_stale_rules(const Values& /*values*/) const { return false; }
   [[nodiscard]] virtual std::unique_ptr<const recovery::Nodes> nodes_in(
       const served::Settings& here) const;

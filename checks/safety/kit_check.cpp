@@ -208,7 +208,7 @@ class Rounds {
 Found after_limit(const ReadableModel& model, const std::vector<Property<Cluster>>& properties,
                   StopReason stop, const std::vector<Property<Cluster>>& within) {
   using std::chrono::milliseconds;
-  // Costly rules that have answered few calls so far may be slow.
+  // A node program that has answered few calls so far may be slow.
   const kit::Protocol& rules = model.machine().protocol();
   const kit::CostlyTurns* const costly = rules.abilities().costly_turns;
   const bool is_quick =

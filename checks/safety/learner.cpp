@@ -271,7 +271,7 @@ void Learner::throw_fault() const {
 }
 
 // ---- checkpoints: for each extent its key, whether it looks symmetric, a number that nobody
-// reads, and the known values. Nothing tells that an outside source has changed, so a digest of its
+// reads, and the known values. Nothing tells that a node program has changed, so a digest of its
 // tables follows.
 
 void Learner::read_checkpoint() {

@@ -87,7 +87,7 @@ class Learner final : public LimitedWork {
     std::vector<std::uint64_t> stored;    // by a checkpoint, until that machine comes
     kit::Known known;
     bool looks_symmetric = true;
-    std::uint64_t digest = 0;  // of the last tables, if an outside source answers the turns
+    std::uint64_t digest = 0;  // of the last tables, if the protocol is a node program
     std::optional<std::uint64_t> stored_digest;
   };
 

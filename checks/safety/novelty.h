@@ -34,7 +34,7 @@ void list_features(const kit::Machine& machine, int width, const kit::World* bef
 [[nodiscard]] std::uint64_t hash_without_messages(const kit::World& world,
                                                   kit::Value members = ~kit::Value{0});
 
-/// Announces the turns of a batch to rules with costly turns (`model/kit/coming_turns.h`), as long
+/// Announces the turns of a batch to a node program (`model/kit/coming_turns.h`), as long
 /// as the batches bring new calls. The machine and the workers must outlive it.
 [[nodiscard]] std::function<void(const std::deque<kit::World>&, std::size_t)> announcer(
     const kit::Machine& machine, Workers& workers, std::function<void()> poll);

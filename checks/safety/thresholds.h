@@ -25,7 +25,7 @@ inline constexpr std::uint64_t guessed_states = 2048;
 /// Beyond these, for each seed, and for so many states of the last round.
 inline constexpr std::uint64_t guessed_per_seed = 4;
 inline constexpr std::uint64_t searched_per_guessed = 8;
-/// With an opaque service, a scout goes so many times as deep as the last round.
+/// With a node program's service, a scout goes so many times as deep as the last round.
 inline constexpr std::uint32_t scout_factor = 3;
 /// After a scout, a search that keeps every state goes on from the seeds, for at most so many.
 inline constexpr std::uint64_t states_after_scout = 100'000;

@@ -22,7 +22,7 @@ class Basis {
   /// Adds its members to the result of this outcome.
   virtual void add_to(nlohmann::ordered_json& result, const OutcomeSummary& outcome) const = 0;
 
-  /// The choices that the rules have made in one way only, although there were others.
+  /// The choices that the node program has made in one way only, although there were others.
   [[nodiscard]] virtual const std::set<std::string>& fixed_choices() const = 0;
 
   /// What helps if a search is too large.

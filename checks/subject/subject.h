@@ -156,7 +156,7 @@ class Subject : public Catalogue {
   // ---- searches
 
   /// While the result lives, a rule that is still running well after the deadline ends with
-  /// WorkStopped. Only rules that run outside of this process can end so.
+  /// WorkStopped. Only a node program can be stopped in this way.
   [[nodiscard]] virtual std::shared_ptr<void> limit_rules(const Deadline& /*deadline*/) const {
     return nullptr;
   }

@@ -185,7 +185,7 @@ class SearchRemarks {
                : fmt::format("; if it can happen at all, raise {}", fmt::join(keys, " or "));
   }
 
-  // A search by novelty needs no tables, which take interpreted or costly rules seconds.
+  // A search by novelty needs no tables, which take seconds for Lua or a node program.
   [[nodiscard]] bool is_hunted_down(std::string_view premise,
                                     const scrutineer::Settings& values) const {
     constexpr std::uint64_t states_max = 4000;
@@ -318,7 +318,7 @@ bool is_expected(const Settings& settings, std::size_t kind) {
   if (kind >= kinds.count) return false;  // it is there only for the history of some property
   if (may_happen && !may_happen(settings.values, kinds.names[kind])) return false;
   if (kinds.is_crash[kind] || kind == kinds.restart) return bounds.max_crashes > 0;
-  // A number among step variants means nothing to a user.
+  // The number of a step variant means nothing to a user.
   if (kinds.step_variant[kind] != kit::StepVariant::none) return false;
   const kit::Budgets& budgets = settings.machine->budgets_of(static_cast<unsigned>(kind));
   if (!budgets.empty()) return bounds.max_inputs[budgets.front()].second > 0;

@@ -1,7 +1,7 @@
 // What only some protocols can do, or need. General code asks for one of these by its name, and
 // never asks what kind of protocol it has.
 //
-// The defaults fit rules in C++ and in Lua. Rules that another process answers need the others.
+// The defaults fit rules in C++ and in Lua. Node programs (`programs/`) need the other values.
 #pragma once
 
 #include <compare>
@@ -21,8 +21,8 @@ namespace scrutineer::kit {
 
 struct Cluster;
 
-/// Values have more in them than their members say. Only a turn can make such a value, or tell what
-/// a renaming does to it (`model/packed/images.h`). Only these values have data (`Datum`).
+/// A node program's values contain more than their members show. Only a turn can make one, or show
+/// what a renaming does to it (`model/packed/images.h`). Only these values have data (`Datum`).
 class OpaqueValues {
  public:
   virtual ~OpaqueValues() = default;
@@ -55,14 +55,14 @@ struct ComingTurn {
   auto operator<=>(const ComingTurn&) const = default;
 };
 
-/// How much the rules have been asked so far.
+/// How much a node program has been asked so far.
 struct CallCounts {
   std::uint64_t calls = 0;         // pairs of a local state and a request
   std::uint64_t local_states = 0;  // that are up
 };
 
-/// A new turn costs far more than a call of a function, and may hang. So the rules remember their
-/// turns, and many turns together cost less than each alone.
+/// Each new turn of a node program is a request to a process, which is slow and may hang. So the
+/// answers are cached, and a batch of turns costs less than the same turns one by one.
 class CostlyTurns {
  public:
   virtual ~CostlyTurns() = default;
@@ -81,7 +81,7 @@ struct Cut {
     delivery,  // likewise
     drop,      // a message finds its queue full
     burst,     // a step sends more messages over one link than its queue can ever hold
-    declared,  // the rules have a bound of their own, and say so
+    declared,  // a node program's adapter reports a bound of its own
     start,     // likewise, at a first start, which every run has
   };
   std::string bound;  // the key of its setting, or the text of a declared bound
@@ -91,7 +91,7 @@ struct Cut {
   [[nodiscard]] bool is_declared() const { return kind == Kind::declared || kind == Kind::start; }
 };
 
-/// The rules know where bounds have cut their turns.
+/// A node program knows where bounds have cut its turns.
 class CutLog {
  public:
   virtual ~CutLog() = default;

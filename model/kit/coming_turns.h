@@ -1,6 +1,6 @@
 // Turns that a search announces before it asks for them.
 //
-// Rules with CostlyTurns answer many calls in one local state much faster than the same calls one
+// A node program answers many calls in one local state much faster than the same calls one
 // by one. Searches meet them in another order, so they collect them first.
 #pragma once
 

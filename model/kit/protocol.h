@@ -55,8 +55,8 @@ struct InputText {
   bool is_crash = false;             // the node crashes in it, which counts as any crash
   std::string_view budget = {};      // of Bounds::max_inputs; empty: that of its name
   bool is_no_help = false;           // a request from outside: progress has to do without it
-  StepVariant step_variant =
-      StepVariant::none;       // that it takes, which counts against that budget too
+  /// An input that takes a step variant also counts against the variant's budget.
+  StepVariant step_variant = StepVariant::none;
   bool shows_service = false;  // of a common one: the nodes read the service as it was before
 
   /// The service that a node's turn has; -1 for none.
@@ -100,7 +100,7 @@ class Protocol {
   [[nodiscard]] virtual std::size_t turns_max() const { return std::size_t{1} << 24U; }
   /// Counts the different ways in which a handler has run away. Each costs as much as a table.
   [[nodiscard]] virtual std::size_t runaways() const { return 0; }
-  /// The memory that the rules have taken for what they remember; it counts towards the limit.
+  /// The memory of a node program's cached transitions; it counts towards the limit.
   [[nodiscard]] std::uint64_t bytes() const {
     return abilities_.costly_turns == nullptr ? 0 : abilities_.costly_turns->remembered_bytes();
   }

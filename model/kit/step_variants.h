@@ -1,4 +1,5 @@
-// The other ways that one step of a node can take, beside a crash in its middle.
+// A *step variant* is a node program's step with a preemption, a failed write or a failed dial.
+// Crash points are counted separately.
 #pragma once
 
 #include <array>

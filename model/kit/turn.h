@@ -46,7 +46,7 @@ struct TurnNotes {
   std::vector<Condition> needs;     // without which the event is not possible
   std::vector<Condition> wants;     // see TurnBase::wants
   std::vector<Decision> decisions;  // what the event does
-  std::string cut;                  // what a bound of the rules themselves has left out of it
+  std::string cut;                  // what a node program's own bound has left out of it
 };
 
 /// What is known of those who are chosen in an input that all nodes take together.

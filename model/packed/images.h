@@ -3,7 +3,7 @@
 // For most protocols that follows from the kinds of the members. Opaque values hide what is in
 // them, so there it follows by induction. The image of a local state is the state that the
 // renamed node reaches by the renamed history. The image of a message is what the renamed turn
-// sends to the renamed receiver; the messages to one receiver pair up in order. Opaque rules
+// sends to the renamed receiver; the messages to one receiver pair up in order. Node programs
 // have at most one service, whose images follow in the same way.
 //
 // One way to each value is enough for that. Whether all other turns agree is for `Symmetry` to say.

@@ -156,7 +156,7 @@ bool Known::read(const Machine& machine, std::span<const std::uint64_t> numbers)
       set.insert(is_wide(fields) ? value_of(fields, numbers.first(each)) : numbers[0]);
     }
   });
-  // Opaque rules know a local state by a history, which the way to the images finds again.
+  // A node program knows a local state by a history, which the way to the images finds again.
   return fits && numbers.empty() && Images(machine, *this, {0, 1, 2, 3, 4, 5, 6, 7}).are_found();
 }
 

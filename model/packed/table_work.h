@@ -33,7 +33,7 @@ class TableWork {
   /// Throws to end the work. Any thread.
   virtual void heed_limits() const = 0;
 
-  /// Announces turns to rules that gain from it.
+  /// Announces turns to a node program, which answers them in batches.
   void prepare(const CostlyTurns& rules, std::vector<ComingTurn> turns) {
     const auto among_threads = [&](std::size_t count, FunctionRef<void(std::size_t)> body) {
       share(count, true, body);

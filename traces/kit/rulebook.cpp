@@ -449,7 +449,7 @@ std::vector<Property<kit::Cluster>> shown_properties(const Settings& settings,
   return shown;
 }
 
-// It runs only the named steps, since another step may be costly, or may fail.
+// It runs only the named steps, since another step of a node program may be slow, or may fail.
 Path<Model> path_after(const Model& model, const std::vector<std::string>& actions) {
   const kit::Machine& machine = model.machine();
   Path<Model> path{{machine.initial(), {}}};

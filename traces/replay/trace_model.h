@@ -79,7 +79,7 @@ class TraceModel {
 
   // ---- whole traces; their steps must be legal
 
-  /// Returns what the rules have answered along the path, if the catalogue has a member for that.
+  /// Returns what a node program answered along the path, if the catalogue has a member for that.
   [[nodiscard]] virtual nlohmann::ordered_json recording(const Trace& path) const;
   /// Returns the trace with its explanation, ready for any format.
   [[nodiscard]] virtual Story story(const TraceFile& trace) const = 0;

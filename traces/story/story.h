@@ -88,7 +88,7 @@ struct Moment {
   std::vector<std::string> remarks;   // "elected in term 1: n1 n3  <- more than one"
   std::vector<Standing> properties;   // one for each of Story::properties
   std::vector<NamedValue> variables;  // every variable of the model
-  std::vector<std::string> log;       // the lines that the rules have logged in this step
+  std::vector<std::string> log;       // the lines that a node program logged in this step
   std::vector<std::string> changes;   // of its state and disk: "state.votes: [] -> [n1]"
   // For the list of steps (`formats/text/steps.h`):
   std::string event;                // the action in plain words, "timeout"; empty: as `action`
