@@ -16,7 +16,7 @@ std::string hunt_details(const Check& check, const HuntOutcome& outcome) {
     const CheckedProperty& one = outcome.properties[p];
     const bool is_witness = one.kind == PropertyKind::reachable;
     if (one.liveness) {
-      results.emplace_back(one.name, sample_text(one));
+      results.push_back({one.name, sample_text(one), one.verdict == PropertyVerdict::undecided});
       continue;
     }
     const std::string result =

@@ -6,6 +6,7 @@
 // are the same for all.
 #pragma once
 
+#include <optional>
 #include <set>
 #include <string>
 #include <string_view>
