@@ -1,7 +1,7 @@
 // The hunt behind the setting `directed_runs`, which simulates that many runs with a Director.
 //
-// Its cost grows only linearly with the length of a lease, but it proves nothing. All runs use one
-// thread, so the result does not depend on `--threads`.
+// It stays cheap for long leases, where a complete search does not, but it proves nothing. All runs
+// use one thread, so the result does not depend on `--threads`.
 #pragma once
 
 #include <vector>

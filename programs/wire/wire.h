@@ -168,7 +168,9 @@ struct Answer {
   std::vector<DrawnToken> tokens = {};
   /// The tokens in the state and the disk. Only trace files set this.
   std::uint64_t recorded_tokens = 0;
-  // `effect` does not cover the next five members.
+
+  // ---- members that `effect` does not cover
+
   /// Says whether the call renews a lease, if the service knows that.
   std::optional<bool> renews = {};
   bool abandons = false;  // The step drops a call or a thread that real code would keep.
@@ -176,13 +178,17 @@ struct Answer {
   /// The datum of the minimum values that the program requests for its own settings.
   std::uint64_t asks = 0;
   std::uint64_t fixed = 0;  // The datum of the choices that the step could not explore.
-  // Scrutineer interprets the following members of the view.
+
+  // ---- members of the view that Scrutineer interprets
+
   std::string role = "none";
   std::uint64_t term = 0;  // It is capped at `term_limit`.
   ServerId voted_for = no_server;
   std::uint64_t log = 0;
   std::uint64_t log_start = 0;  // The number of entries that a snapshot has replaced.
   std::uint64_t commit = 0;
+
+  // ---- hashes
 
   /// A hash of the step's result. Two answers agree if their effects are equal.
   std::uint64_t effect = 0;
