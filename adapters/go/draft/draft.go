@@ -194,13 +194,7 @@ func draftText(o *outline, isModest bool) string {
 }
 
 // problemIn type-checks a copy of the project with the draft in it. It returns "" if all is well.
-func problemIn(p *load.Project, draft string) (problem try.Failure) {
-	defer func() {
-		cause := recover()
-		if problem, _ = cause.(try.Failure); problem == "" && cause != nil {
-			panic(cause)
-		}
-	}()
+func typeCheckWithDraft(p *load.Project, draft string) {
 	defer func(imports []string) { p.Root.Imports = imports }(p.Root.Imports)
 	trial := *p
 	trial.Packages = nil
@@ -214,7 +208,6 @@ func problemIn(p *load.Project, draft string) (problem try.Failure) {
 		p.Root.Imports = append(p.Root.Imports, strings.Trim(spec.Path.Value, `"`))
 	}
 	trial.TypeCheck()
-	return ""
 }
 
 // adapterText returns a draft that compiles. No list of shapes is complete, so the type checker has
@@ -222,11 +215,12 @@ func problemIn(p *load.Project, draft string) (problem try.Failure) {
 func adapterText(p *load.Project) string {
 	o := newOutline(p)
 	text := draftText(o, false)
-	if problem := problemIn(p, text); problem != "" {
-		first, _, _ := strings.Cut(string(problem), "\n")
+	check := func() { typeCheckWithDraft(p, text) }
+	if err := try.Catch(check); err != nil {
+		first, _, _ := strings.Cut(err.Error(), "\n")
 		_, cause, _ := strings.Cut(first, ": ")
 		text = draftText(o, true) + "\n// A draft with more guesses did not compile: " + cause + "\n"
-		if problemIn(p, text) != "" {
+		if try.Catch(check) != nil {
 			try.Fail("no draft for %s compiles (%s); docs/ordinary-go.md shows an adapter "+
 				"to write by hand", p.TypedDir, cause)
 		}

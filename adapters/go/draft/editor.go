@@ -7,6 +7,7 @@
 package draft
 
 import (
+	"crypto/sha256"
 	"encoding/json"
 	"fmt"
 	"io/fs"
@@ -89,7 +90,9 @@ func editorSettings(w *workspace.Workspace) string {
 		try.Must(w.Run(w.TempDir, environment, "work", "init"))
 		try.Must(w.Run(w.TempDir, environment,
 			append(append([]string{"work", "edit"}, options...), "-use="+runtime)...))
-		variables["GOWORK"] = filepath.Join(gopath, workspace.Digest([]byte(top))[:8], "go.work")
+		// Users have this path in the settings of their editors, so it must not change.
+		name := fmt.Sprintf("%x", sha256.Sum256([]byte(top)))[:8]
+		variables["GOWORK"] = filepath.Join(gopath, name, "go.work")
 		try.Check(os.MkdirAll(filepath.Dir(variables["GOWORK"]), 0o777))
 		try.Check(os.Rename(fresh, variables["GOWORK"]))
 	}

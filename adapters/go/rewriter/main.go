@@ -21,40 +21,41 @@ import (
 	"fmt"
 	"os"
 	"runtime/debug"
+	"strings"
 
 	"scrutineer/draft"
 	"scrutineer/rewriter/build"
 	"scrutineer/rewriter/load"
-	"scrutineer/rewriter/rewrite"
 	"scrutineer/rewriter/try"
 	"scrutineer/rewriter/workspace"
 )
 
 func main() {
-	defer func() {
-		cause := recover()
-		if text, ok := cause.(try.Failure); ok {
-			fmt.Fprintln(os.Stderr, text)
-			os.Exit(1)
-		} else if cause != nil {
-			panic(cause)
-		}
-	}()
+	debug.SetGCPercent(400)
+	if err := try.Catch(run); err != nil {
+		fmt.Fprintln(os.Stderr, err)
+		os.Exit(1)
+	}
+}
+
+func run() {
 	if len(os.Args) != 5 {
 		try.Fail("usage: rewriter GO SOURCES build|debug|program|draft FOLDER")
 	}
-	debug.SetGCPercent(400)
-	verb := os.Args[3]
-	w := workspace.Open(os.Args[1], os.Args[2], os.Args[4], verb == "debug")
-	p := load.Load(w)
-	defer p.MentionUntestedVersions()
-	rewrite.CopyDependencies(p)
-	answer := ""
-	if verb == "draft" {
-		p.TypeCheck()
-		answer = draft.Adapter(p)
-	} else {
-		answer = build.Program(p, verb == "program")
+	verb, answer := os.Args[3], ""
+	p := load.NewProject(workspace.Open(os.Args[1], os.Args[2], os.Args[4], verb == "debug"))
+	err := try.Catch(func() {
+		p.ReadPackages(p.ListPackages())
+		if verb == "draft" {
+			build.Prepare(p)
+			answer = draft.Adapter(p)
+		} else {
+			answer = build.Program(p, verb == "program")
+		}
+	})
+	if err != nil && p.Untested != nil {
+		try.Fail("%s, which may be why the build fails:\n%v", strings.Join(p.Untested, "; "), err)
 	}
+	try.Check(err)
 	try.Check(json.NewEncoder(os.Stdout).Encode(answer))
 }

@@ -36,7 +36,7 @@ func (p *Project) chooseClient(adapters string) {
 		p.Client = *c
 	}
 	for _, pattern := range p.Client.NotRewritten { // they hardly run, so they should compile quickly
-		p.Flags = append(p.Flags, "-gcflags="+pattern+"=-l -dwarf=false")
+		p.AddCompilerFlags(pattern, "-l -dwarf=false")
 	}
 	if p.Client.NeedsMiniredis {
 		for _, one := range p.listMiniredis() {
@@ -59,18 +59,5 @@ func (p *Project) noteVersions(c *patch.Client) {
 				break
 			}
 		}
-	}
-}
-
-// MentionUntestedVersions is deferred around a build, which fails if a patch no longer fits.
-func (p *Project) MentionUntestedVersions() {
-	if p.Untested == nil {
-		return
-	}
-	cause := recover()
-	if text, ok := cause.(try.Failure); ok {
-		try.Fail("%s, which may be why the build fails:\n%s", strings.Join(p.Untested, "; "), text)
-	} else if cause != nil {
-		panic(cause)
 	}
 }

@@ -27,9 +27,8 @@ func (p *Project) followIDs(all []*ListedPackage) {
 	g := p.graphOfDraws(all)
 	hasSource := g.leadingTo(func(d *definition) bool { return d.names("crypto/rand", "math/rand") })
 	hasDraw := g.leadingTo(func(d *definition) bool {
-		return d.contains(func(n ast.Node) bool {
-			selector, ok := n.(*ast.SelectorExpr)
-			return ok && drawingName.MatchString(selector.Sel.Name)
+		return query.Contains(d.Node, func(selector *ast.SelectorExpr) bool {
+			return drawingName.MatchString(selector.Sel.Name)
 		})
 	})
 	namesProcess := g.leadingTo(func(d *definition) bool {
@@ -119,12 +118,9 @@ func (p *Project) rewriteForIDs(source *ListedPackage, all []*ListedPackage) boo
 func (g *mentionGraph) setsGlobal(d *definition, isInGlobal map[*definition]bool) bool {
 	f, isFunction := d.Node.(*ast.FuncDecl)
 	if !isFunction {
-		return d.isVariable() && d.contains(func(n ast.Node) bool {
-			_, isCall := n.(*ast.CallExpr)
-			return isCall
-		})
+		return d.isVariable() && query.Contains(d.Node, func(*ast.CallExpr) bool { return true })
 	}
-	return f.Recv == nil && f.Name.Name == "init" || d.contains(func(n ast.Node) bool {
+	return f.Recv == nil && f.Name.Name == "init" || query.Contains(d.Node, func(n ast.Node) bool {
 		for _, target := range storedInto(n) {
 			name := leftmostName(target)
 			if f.Recv != nil && name.Obj != nil && name.Obj.Decl == f.Recv.List[0] {

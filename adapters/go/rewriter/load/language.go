@@ -62,7 +62,7 @@ func (p *Project) chooseLanguage(one *ListedPackage) {
 	if version < 20 {
 		version = 20
 	}
-	p.Flags = append(p.Flags, fmt.Sprintf("-gcflags=%s=-lang=go1.%d", one.Path, version))
+	p.AddCompilerFlags(one.Path, fmt.Sprint("-lang=go1.", version))
 }
 
 // leastVersion returns the oldest Go for which a build constraint can have this value; 0 if any.

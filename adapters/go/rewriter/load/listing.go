@@ -34,6 +34,7 @@ type ListedPackage struct {
 	Path              string // in the workspace
 	Version           int    // of the language; see versionOf
 	Sources           []patch.File
+	Assets            []patch.File // embedded files, assembly and C
 	StartsGoroutines  bool
 	IsRewritten       bool
 	IsRewrittenForIDs bool            // see ids.go
@@ -55,7 +56,7 @@ func (p *Project) list(folder, target string, environment ...string,
 	if err != nil {
 		return nil, err.Error()
 	}
-	p.Note(workspace.Digest(output))
+	p.listings.Add(string(output))
 	for reader := json.NewDecoder(bytes.NewReader(output)); reader.More(); {
 		one := &ListedPackage{}
 		try.Check(reader.Decode(one))
@@ -88,7 +89,7 @@ func nearestGoMod(folder string) string {
 	return ""
 }
 
-func (p *Project) listPackages() []*ListedPackage {
+func (p *Project) ListPackages() []*ListedPackage {
 	goMod, gopath := p.Env.GOMOD, p.Env.GOPATH+":"+debianGopath
 	if goMod != "" && goMod != os.DevNull {
 		return p.listModule(goMod, gopath)

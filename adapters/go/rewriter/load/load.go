@@ -9,7 +9,6 @@ import (
 	"go/scanner"
 	"go/token"
 	"go/types"
-	"os"
 	"path"
 	"path/filepath"
 	"regexp"
@@ -37,25 +36,32 @@ type SourcePackage struct {
 	IsOwn       bool   // it is the user's, and no logger
 }
 
+// A Project is the user's package with everything that it imports.
 type Project struct {
 	*workspace.Workspace
-	Fset      *token.FileSet
-	Info      *types.Info
-	Texts     map[*token.File][]byte
-	Listed    map[string]*ListedPackage
-	Packages  []*SourcePackage // each after those that it imports
-	Root      *SourcePackage
-	Client    patch.Client    // whose store the adapter uses; empty if none
-	Foreign   map[string]bool // imports beyond the standard library that run as they are
-	Untested  []string        // sentences about the client's modules; see versions.go
-	SharedIDs []string        // packages whose random globals all nodes share; see ids.go
-	Needed    []*ListedPackage
+	Fset  *token.FileSet
+	Info  *types.Info // set by TypeCheck
+	Texts map[*token.File][]byte
 
-	HasOtherVersions bool                         // see listModule
-	standInNames     map[string]map[string]string // see standIns
-	// fileConflict is a line that does not compile with the stand-in of os.File, since it mixes that
-	// type with a dependency's. The code then keeps the real type, and may open no file.
+	Listed   map[string]*ListedPackage // all packages, by import path and by path in the workspace
+	Needed   []*ListedPackage          // the packages outside the standard library, imports first
+	Packages []*SourcePackage          // the packages to rewrite, imports first
+	Root     *SourcePackage            // the package in the user's folder
+	Overlays []patch.File              // changed files of the standard library and the runtime
+	Client   patch.Client              // the library of the adapter's store; zero if there is none
+
+	// The report lists these facts among its assumptions.
+	Foreign          map[string]bool // direct dependencies that are not rewritten
+	Untested         []string        // one sentence for each module that is newer than we tested
+	SharedIDs        []string        // packages whose random globals all nodes share; see ids.go
+	HasOtherVersions bool            // the dependencies come from a GOPATH, not from go.mod
+
+	// FileConflict names a line that mixes our stand-in for os.File with a dependency's real one, and
+	// so does not compile. If it is set, all code keeps the real type and cannot open files.
 	FileConflict string
+
+	listings     workspace.Fingerprint        // of the output of `go list`
+	standInNames map[string]map[string]string // the cached results of StandIns
 }
 
 // These start goroutines or wait, on behalf of their callers.
@@ -100,16 +106,10 @@ func NewProject(w *workspace.Workspace) *Project {
 		standInNames: map[string]map[string]string{}}
 }
 
-func Load(w *workspace.Workspace) *Project {
-	p := NewProject(w)
-	p.ReadPackages(p.listPackages())
-	return p
-}
-
 func (p *Project) ReadPackages(all []*ListedPackage) {
 	root := all[len(all)-1]
 	rootText := ""
-	for _, f := range readFiles(root) {
+	for _, f := range root.readGoFiles() {
 		rootText += f.Text + "\n"
 	}
 	p.layOut(all)
@@ -130,6 +130,7 @@ func (p *Project) ReadPackages(all []*ListedPackage) {
 	}
 	p.Root = p.Packages[len(p.Packages)-1]
 	p.Needed = needed
+	p.dropUnusedHTTP()
 }
 
 // mustRewrite decides on a dependency that the adapter does not name. One that imports a rewritten
@@ -177,13 +178,13 @@ func (p *Project) layOut(all []*ListedPackage) {
 
 func (p *Project) add(one *ListedPackage, isRewritten bool) {
 	p.chooseLanguage(one)
-	p.Note(one.Path, fmt.Sprint(one.Version, isRewritten))
-	p.copyFiles(one, one.EmbedFiles, one.SFiles, one.HFiles)
+	one.Assets = readFiles(one.Dir, one.EmbedFiles, one.SFiles, one.HFiles)
 	one.IsRewritten = isRewritten
 	one.needsSource = isRewritten ||
 		p.importsAny(one, func(other *ListedPackage) bool { return other.needsSource })
 	if !isRewritten {
-		p.copyFiles(one, one.CFiles)
+		one.Assets = append(one.Assets, readFiles(one.Dir, one.CFiles)...)
+		p.HasCgo = p.HasCgo || len(one.CgoFiles) > 0
 		for _, f := range one.Sources {
 			one.StartsGoroutines = one.StartsGoroutines || startsGoroutine(f.Text)
 		}
@@ -204,7 +205,6 @@ func (p *Project) add(one *ListedPackage, isRewritten bool) {
 	}
 	for _, f := range one.Sources {
 		name, text := f.Origin, []byte(f.Text)
-		p.Note(name, workspace.Digest(text))
 		file, err := parser.ParseFile(p.Fset, name, text, parser.ParseComments)
 		if list, ok := err.(scanner.ErrorList); ok {
 			try.Fail("%s: %s", p.Place(list[0].Pos), list[0].Msg)
@@ -236,10 +236,20 @@ func (p *Project) Resolve(from *ListedPackage, importPath string) string {
 	return importPath // only a patch imports it
 }
 
-func (p *Project) copyFiles(one *ListedPackage, lists ...[]string) {
-	for _, list := range lists {
-		for _, name := range list {
-			p.Write(one.Path, name, try.Must(os.ReadFile(filepath.Join(one.Dir, name))))
+// Fingerprint returns a digest of everything that the program depends on. It leaves out the
+// rewriter and the runtime, since each version of them has its own workspaces.
+func (p *Project) Fingerprint() string {
+	all := p.listings
+	directives, hasNewTimers := p.DebugDirectives()
+	all.Add(p.Env.Digest, directives,
+		fmt.Sprint(hasNewTimers, p.HasOtherVersions, p.FindsImportPaths()))
+	for _, one := range p.Needed {
+		all.Add(one.Path, fmt.Sprint(one.Version, one.IsRewritten))
+		for _, files := range [][]patch.File{one.Sources, one.Assets} {
+			for _, f := range files {
+				all.Add(f.Origin, f.Text)
+			}
 		}
 	}
+	return string(all)
 }

@@ -147,14 +147,6 @@ func (d *definition) names(prefixes ...string) bool {
 	return false
 }
 
-func (d *definition) contains(isMeant func(ast.Node) bool) (does bool) {
-	ast.Inspect(d.Node, func(n ast.Node) bool {
-		does = does || isMeant(n)
-		return !does
-	})
-	return does
-}
-
 // leadingTo returns the definitions that are meant, and those that mention one, however indirectly.
 func (g *mentionGraph) leadingTo(isMeant func(*definition) bool) map[*definition]bool {
 	users := map[*definition][]*definition{}

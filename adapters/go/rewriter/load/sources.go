@@ -3,6 +3,7 @@
 package load
 
 import (
+	"fmt"
 	"go/parser"
 	"os"
 	"path/filepath"
@@ -20,23 +21,27 @@ import (
 
 var goStatement = regexp.MustCompile(`(^|[{;])\s*go [\w.]+\(`)
 
-func readFiles(one *ListedPackage) (all []patch.File) {
-	for _, name := range append(one.GoFiles[:len(one.GoFiles):len(one.GoFiles)], one.CgoFiles...) {
-		origin := filepath.Join(one.Dir, name)
-		text := string(try.Must(os.ReadFile(origin)))
-		all = append(all, patch.File{Name: name, Origin: origin, Text: text})
+func readFiles(folder string, lists ...[]string) (all []patch.File) {
+	for _, names := range lists {
+		for _, name := range names {
+			origin := filepath.Join(folder, name)
+			text := string(try.Must(os.ReadFile(origin)))
+			all = append(all, patch.File{Name: name, Origin: origin, Text: text})
+		}
 	}
 	return all
 }
 
+func (p *ListedPackage) readGoFiles() []patch.File { return readFiles(p.Dir, p.GoFiles, p.CgoFiles) }
+
 // read gives the package its texts, with the changes that the client asks for.
 func (p *Project) read(one *ListedPackage, staysWhole bool) {
 	isChanged := false
-	if one.Sources = readFiles(one); !staysWhole {
+	if one.Sources = one.readGoFiles(); !staysWhole {
 		isChanged = p.trim(one)
 	}
 	if folder := p.Client.Patches[one.Path]; folder != "" {
-		patches := readFiles(p.runtimeFolder(importpath.Clients + "/" + folder))
+		patches := p.runtimeFolder(importpath.Clients + "/" + folder).readGoFiles()
 		one.Sources, isChanged = p.Client.Patched(one.Sources, patches), true
 	}
 	if p.Client.RefuseDials(one.Path, one.Sources); isChanged {
@@ -54,17 +59,15 @@ func (p *Project) read(one *ListedPackage, staysWhole bool) {
 func (p *Project) trim(one *ListedPackage) (isChanged bool) {
 	c, all := p.Client, one.Sources
 	one.Sources = nil
-	isUnseen := c.IsRemovable != nil && !p.hasHandwrittenImporter(one)
+	isUnused := c.IsRemovable != nil && !p.hasHandwrittenImporter(one)
 	for _, f := range all {
 		if importpath.MatchesAny(one.Path+"/"+f.Name, c.Dropped) {
 			isChanged = true
 			continue
 		} else if c.StubReason != nil && c.StubReason(one.Path, f.Name) != "" {
-			why := c.StubReason(one.Path, f.Name)
-			if isUnseen && c.IsRemovable(one.Path, f.Name) {
-				why = patch.Unseen
-			}
-			f.Text, isChanged = p.stubbedText(one, f, why), true
+			stub := patch.Stub{Reason: c.StubReason(one.Path, f.Name),
+				KeepsOnlyTypes: isUnused && c.IsRemovable(one.Path, f.Name)}
+			f.Text, isChanged = p.stubbedText(one, f, stub), true
 		}
 		one.Sources = append(one.Sources, f)
 	}
@@ -132,14 +135,12 @@ func startsGoroutine(text string) bool {
 }
 
 // stubbedText keeps its results, since parsing would be most of the work after an edit.
-func (p *Project) stubbedText(one *ListedPackage, f patch.File, why string) string {
-	kept := filepath.Join(p.Dir, "copies", workspace.Digest([]byte(why+f.Text)))
-	if text, err := os.ReadFile(kept); err == nil {
-		return string(text)
+func (p *Project) stubbedText(one *ListedPackage, f patch.File, stub patch.Stub) string {
+	digest := workspace.Digest("stub", fmt.Sprint(stub), f.Text)
+	text, isStored := p.ReadShared(digest)
+	if !isStored {
+		text = stub.Apply(f, func(path string) string { return p.Listed[p.Resolve(one, path)].Name })
+		p.WriteShared(digest, text)
 	}
-	text := patch.Stubbed(f, why,
-		func(path string) string { return p.Listed[p.Resolve(one, path)].Name })
-	try.Check(os.MkdirAll(filepath.Dir(kept), 0o777))
-	p.WriteAtomically(kept, text)
 	return text
 }

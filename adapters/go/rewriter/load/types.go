@@ -36,13 +36,7 @@ func (p *Project) compiledPackages() types.Importer {
 			}
 		}
 	}
-	words := append([]string{"-export", "-f", "{{.ImportPath}} {{.Export}}"},
-		query.SortedKeys(wanted)...)
-	exports := map[string]string{}
-	for _, line := range strings.Split(string(try.Must(p.RunInside("list", words...))), "\n") {
-		importPath, file, _ := strings.Cut(line, " ")
-		exports[importPath] = file
-	}
+	exports := p.ExportFiles(query.SortedKeys(wanted))
 	return importer.ForCompiler(p.Fset, "gc", func(importPath string) (io.ReadCloser, error) {
 		return os.Open(exports[importPath])
 	})

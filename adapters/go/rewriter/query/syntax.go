@@ -48,3 +48,13 @@ func FunctionsIn(parsed *ast.File) (all []*ast.FuncDecl) {
 	}
 	return all
 }
+
+// Contains reports whether the code has a node of type N that satisfies the predicate.
+func Contains[N ast.Node](code ast.Node, satisfies func(N) bool) (isFound bool) {
+	ast.Inspect(code, func(n ast.Node) bool {
+		one, ok := n.(N)
+		isFound = isFound || ok && satisfies(one)
+		return !isFound
+	})
+	return isFound
+}

@@ -43,7 +43,14 @@ var (
 )
 
 func CopyDependencies(p *load.Project) {
+	p.Clear()
+	for _, f := range p.Overlays {
+		p.Overlay(f.Origin, f.Text)
+	}
 	for _, one := range p.Needed {
+		for _, f := range one.Assets {
+			p.Write(one.Path, f.Name, f.Text)
+		}
 		if !one.IsRewritten {
 			copyDependency(p, one)
 		}
@@ -56,7 +63,7 @@ func copyDependency(p *load.Project, one *load.ListedPackage) {
 		if strings.Contains(text, `// import "`) {
 			text = importComment.ReplaceAllString(text, "$1")
 		}
-		for written, meant := range one.ImportMap { // such as a path with /v2 in a GOPATH
+		for written, meant := range one.ImportMap { // for example, a GOPATH may drop a /v2
 			if other := p.Listed[meant]; other != nil && other.Path == importpath.WithoutVendor(meant) {
 				text = strings.ReplaceAll(text, strconv.Quote(written), strconv.Quote(other.Path))
 			}
@@ -64,7 +71,7 @@ func copyDependency(p *load.Project, one *load.ListedPackage) {
 		if importsSystem.MatchString(text) {
 			text = withoutSystem(text, importpath.WithoutVendor(one.Path))
 		}
-		p.Write(one.Path, f.Name, []byte(text))
+		p.Write(one.Path, f.Name, text)
 	}
 }
 

@@ -4,7 +4,6 @@
 package rewrite
 
 import (
-	"crypto/sha256"
 	"fmt"
 	"go/importer"
 	"go/token"
@@ -140,8 +139,7 @@ func (s *exampleFixture) rewritten(t *testing.T, one *example) string {
 
 // Project does the work of load, which would ask Go about each example.
 func (s *exampleFixture) project(folder string, setting options, code string) *load.Project {
-	p := load.NewProject(&workspace.Workspace{RuntimeGopath: s.sources, UserDir: folder, Dir: folder,
-		Inputs: sha256.New()})
+	p := load.NewProject(&workspace.Workspace{RuntimeGopath: s.sources, UserDir: folder, Dir: folder})
 	var all []*load.ListedPackage
 	for _, one := range append([]string{newRand}, importable...) {
 		all = append(all, &load.ListedPackage{ImportPath: one, Name: path.Base(one), Standard: true})

@@ -108,7 +108,7 @@ func (r *rewriter) fileText(parsed *ast.File, steps *initialisation) string {
 	}
 	text = strings.TrimLeft(text, "; \t") // what ended the imports, if they share its line
 	return fmt.Sprintf("%s\n//line %s:1:1\npackage %s; %s\n%s\n%svar _ = __s.Me\n", above,
-		source.Name(), r.packageName(), r.importsText(parsed), text, r.file.extra)
+		r.CompiledPath(source.Name()), r.packageName(), r.importsText(parsed), text, r.file.extra)
 }
 
 // Go would not let the adapter import a package main.
@@ -240,6 +240,6 @@ func (r *rewriter) writeMain() (mainPath string) {
 		strings.Join(r.SharedIDs, ", "), facts)
 	text += fmt.Sprintf("func main() { __s.SetBuild(__s.Facts{%s}); %s; %s }\n", facts,
 		r.coverage.registration(), entry)
-	r.Write(mainPath, "zz_scrutineer_main.go", []byte(directives+text))
+	r.Write(mainPath, "zz_scrutineer_main.go", directives+text)
 	return mainPath
 }

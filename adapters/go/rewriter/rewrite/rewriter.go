@@ -62,17 +62,17 @@ func (r *rewriter) splice(n ast.Node, child func(ast.Node) string) string {
 	return all.String() + r.raw(done, n.End())
 }
 
-// `isProgram`: the root is a package main, which runs alone.
+// `isStandalone`: the root is a package main, which runs alone.
 //
 //	func main() {}
 //	=> func ScrutineerMain() { __s.Run(__main) }
-func Program(p *load.Project, isProgram bool) (mainPath string) {
+func Program(p *load.Project, isStandalone bool) (mainPath string) {
 	r := &rewriter{Analysis: analyse.Project(p), usedStandIns: map[string]bool{},
 		sitesPerLine: map[string]int{}, kept: map[ast.Node]string{}}
 	r.hiddenMethods = r.refusedMethods()
 	r.sharing = analyse.NewSharing(r.Analysis)
 	entry := "__s.Run(__main)"
-	if !isProgram {
+	if !isStandalone {
 		r.Adapter = r.FindAdapter()
 		entry = r.functionName(r.Adapter, nil) + "()"
 	}
@@ -81,14 +81,14 @@ func Program(p *load.Project, isProgram bool) (mainPath string) {
 		r.source, r.sites = one, nil
 		steps := &initialisation{values: map[ast.Expr]string{}}
 		for i, parsed := range one.Files {
-			p.Write(one.Path, one.Sources[i].Name, []byte(r.fileText(parsed, steps)))
+			p.Write(one.Path, one.Sources[i].Name, r.fileText(parsed, steps))
 		}
-		p.Write(one.Path, "zz_scrutineer_methods.go", []byte(r.forwarders()))
+		p.Write(one.Path, "zz_scrutineer_methods.go", r.forwarders())
 		text := r.packageText(steps)
 		if one == p.Root {
 			text += "func ScrutineerMain() { " + entry + " }\n"
 		}
-		p.Write(one.Path, "zz_scrutineer_generated.go", []byte(text))
+		p.Write(one.Path, "zz_scrutineer_generated.go", text)
 	}
 	return r.writeMain()
 }

@@ -1,0 +1,141 @@
+// Most of a large client is generated code that no election runs, and it takes minutes to compile.
+// A hollow file keeps its types, so that the user's code compiles, but its functions only refuse.
+
+package patch
+
+import (
+	"go/ast"
+	"go/token"
+	"go/types"
+	"path"
+	"strconv"
+	"strings"
+
+	"scrutineer/rewriter/query"
+	"scrutineer/rewriter/try"
+)
+
+// A Stub says how to shrink a file.
+type Stub struct {
+	Reason         string // the message with which the file's functions refuse to run
+	KeepsOnlyTypes bool   // no code uses the file's functions and variables, so they are removed
+}
+
+type stubber struct {
+	functions map[string]*ast.FuncDecl // that the initialisation does not call
+	isUsed    map[string]bool          // names of imports
+	edits     map[ast.Node]string
+}
+
+// visit walks what stays.
+func (s *stubber) visit(n ast.Node) bool {
+	if _, isGone := s.edits[n]; isGone {
+		return false
+	} else if selector, ok := n.(*ast.SelectorExpr); ok {
+		if x, ok := selector.X.(*ast.Ident); ok {
+			s.isUsed[x.Name] = true
+		}
+	}
+	return true
+}
+
+// keepCalled walks code that runs at the initialisation.
+func (s *stubber) keepCalled(n ast.Node) bool {
+	if name, ok := n.(*ast.Ident); ok && s.functions[name.Name] != nil {
+		called := s.functions[name.Name]
+		delete(s.functions, name.Name)
+		ast.Inspect(called.Body, s.keepCalled)
+	}
+	return true
+}
+
+// Go compiles all methods of a generic type for each struct that embeds it.
+func embedsGeneric(spec *ast.TypeSpec) bool {
+	t, ok := spec.Type.(*ast.StructType)
+	if !ok || spec.Name.IsExported() || len(t.Fields.List) == 0 {
+		return false
+	}
+	first := t.Fields.List[0]
+	return first.Names == nil && strings.HasSuffix(types.ExprString(first.Type), "]")
+}
+
+// refuseCalls spares what the file's initialisation calls.
+func (s *stubber) refuseCalls(parsed *ast.File, why string) {
+	for _, one := range query.FunctionsIn(parsed) {
+		s.functions[query.DeclaredName(one)] = one
+	}
+	ast.Inspect(parsed, func(n ast.Node) bool {
+		function, isFunction := n.(*ast.FuncDecl)
+		if _, isValue := n.(*ast.ValueSpec); isValue || isFunction && function.Name.Name == "init" {
+			ast.Inspect(n, s.keepCalled)
+		} else if spec, ok := n.(*ast.TypeSpec); ok && embedsGeneric(spec) {
+			s.edits[spec.Type] = "struct{}"
+		}
+		return !isFunction
+	})
+	for _, one := range s.functions {
+		s.edits[one.Body] = "{ " + refusalStatement(why) + " }"
+	}
+}
+
+func (s *stubber) keepTypes(parsed *ast.File) {
+	for _, one := range parsed.Decls {
+		if group, ok := one.(*ast.GenDecl); !ok || group.Tok == token.VAR {
+			s.edits[one] = ""
+		}
+	}
+}
+
+func newStubber() *stubber {
+	return &stubber{functions: map[string]*ast.FuncDecl{}, edits: map[ast.Node]string{},
+		isUsed: map[string]bool{"_": true, ".": true}}
+}
+
+// Apply returns the shrunken text of the file.
+func (stub Stub) Apply(f File, nameOfPackage func(importPath string) string) string {
+	parsed, s := f.Parsed(0), newStubber()
+	if stub.KeepsOnlyTypes {
+		s.keepTypes(parsed)
+	} else {
+		s.refuseCalls(parsed, stub.Reason)
+	}
+	s.dropUnusedImports(parsed, nameOfPackage)
+	return edited(f.Text, s.edits)
+}
+
+// WithoutPackages returns the text of a file without its uses of the packages with these names. If
+// only the body of a function uses one, the function stays, but refuses to run for the given
+// reason. Any other declaration that uses one is removed.
+func WithoutPackages(f File, names, reason string) string {
+	parsed, s := f.Parsed(0), newStubber()
+	usesOne := func(code ast.Node) bool {
+		return query.Contains(code, func(selector *ast.SelectorExpr) bool {
+			name, ok := selector.X.(*ast.Ident)
+			return ok && query.HasName(names, name.Name)
+		})
+	}
+	for _, one := range parsed.Decls {
+		if !usesOne(one) {
+			continue
+		} else if function, ok := one.(*ast.FuncDecl); ok && !usesOne(function.Type) {
+			s.edits[function.Body] = "{ " + refusalStatement(reason) + " }"
+		} else {
+			s.edits[one] = ""
+		}
+	}
+	s.dropUnusedImports(parsed, path.Base)
+	return edited(f.Text, s.edits)
+}
+
+func (s *stubber) dropUnusedImports(parsed *ast.File, nameOfPackage func(string) string) {
+	ast.Inspect(parsed, s.visit)
+	for _, spec := range parsed.Imports {
+		name := nameOfPackage(try.Must(strconv.Unquote(spec.Path.Value)))
+		if spec.Name != nil {
+			name = spec.Name.Name
+		}
+		if !s.isUsed[name] {
+			s.edits[spec] = `_ "unsafe"`
+		}
+	}
+}
