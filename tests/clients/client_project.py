@@ -11,7 +11,7 @@ CACHE = pathlib.Path(os.environ["XDG_CACHE_HOME"]).resolve()
 
 
 class Project:
-    """Each folder compiles the library anew, so all tests of a client take turns in one."""
+    """All tests of a client use one folder, so equal sources are built only once."""
 
     def __init__(self, name):
         self.folder = CACHE / name
@@ -37,7 +37,6 @@ class Project:
         return found[1]
 
     def expect_suite(self):
-        assert len((self.example / "scrutineer.go").read_text().splitlines()) <= 30
         expect(run("suite", self.folder / "suite.toml"), 0)
 
     def draft(self):

@@ -1,6 +1,6 @@
 # shellcheck shell=sh disable=SC2154 # run.sh reads this file, and sets the variables
-# Compares programs that `go build` makes with those that the rewriter makes. A version is a minor
-# one: 19 for Go 1.19.
+# Builds each test program twice, with `go build` and with the rewriter, and compares the output.
+# VERSION is always a minor version, such as 19 for Go 1.19.
 
 minor_of() { "$1" env GOVERSION | sed 's/.*go1\.\([0-9]*\).*/\1/'; }
 
@@ -13,7 +13,8 @@ copy_module() {
   sed -i "s/^go 1.*/go 1.$2/; /^go 1.none/d" "$module/go.mod"
 }
 
-# build_both GO PACKAGE [VARIABLE=VALUE...]: of $module. The variables are for the plain build.
+# build_both GO PACKAGE [VARIABLE=VALUE...]: builds a package of $module in both ways. The
+# variables apply only to the plain build.
 build_both() {
   compiler=$1 package=$2
   shift 2
@@ -22,7 +23,7 @@ build_both() {
     -o "$work/plain" "./$package")
 }
 
-# same_output [ARGUMENT]: both programs print the same, and only the plain one has real files.
+# same_output [ARGUMENT]: both programs must print the same. Only the plain one may create files.
 same_output() {
   echo "$compiler, $(grep '^go ' "$module/go.mod" || echo no version): $package $*"
   (cd "$(mktemp -d -p "$work")" && timeout 60 "$work/plain" "$@" >"$work/expected")
@@ -33,9 +34,8 @@ same_output() {
   diff "$work/expected" "$work/found"
 }
 
-# compare_all GO LEAST_COUNT: the programs of $module. Linking takes most of the time, so most of
-# them become packages of one program. Those about initialisation or about names in package main
-# stay alone.
+# compare_all GO LEAST_COUNT: compares all programs of $module. Linking takes most of the time, so
+# they become packages of one program, unless they test initialisation or names in package main.
 compare_all() {
   count=0 joined='' imports='' cases=''
   for folder in "$module"/*/; do
@@ -59,7 +59,7 @@ compare_all() {
   echo "package main; import \"os\"; $imports func main() { switch os.Args[1] { $cases } }" \
     >"$module/all/main.go"
   build_both "$1" all
-  # Otherwise a program would pass by the output of another's initialisation.
+  # Initialisation must print nothing, or a program without any output of its own would pass.
   "$work/plain" none >"$work/expected"
   [ ! -s "$work/expected" ]
   for name in $joined; do same_output "$name"; done
@@ -102,7 +102,7 @@ variant() {
   same_output
 }
 
-# verdict GO VERSION STATUS TEXT: a check of the node in tests/go/versions ends so.
+# verdict GO VERSION STATUS TEXT: a check of tests/go/versions must exit with STATUS and print TEXT.
 verdict() {
   copy_module tests/go/versions "$2"
   node=$(rewritten "$1" build "$module/node")
@@ -113,7 +113,7 @@ verdict() {
   [ "$status" -eq "$3" ]
 }
 
-# compare_versions GO: all the ways in which a build chooses its language and its library's ways.
+# compare_versions GO: tries each way to choose the language version and the GODEBUG settings.
 compare_versions() {
   newest=$(minor_of "$1")
   verdict "$1" 19 1 'VIOLATED: election_safety'

@@ -1,20 +1,43 @@
 # shellcheck shell=sh disable=SC2154 # run.sh reads this file, and sets the variables
-# The rewriter keeps its last program. An old one would give a verdict on code that is gone.
+# Tests the caches of Go builds. A stale program, or another project's, would give a verdict on the
+# wrong code. The functions check_* run in the order of this file, and share $module.
 
-# prints TEXT: the rewritten program of $module prints this.
+# prints TEXT: the rewritten program of $module must print TEXT.
 prints() {
-  found=$("$(rewritten go program "$module")")
+  : >"$work/steps"
+  found=$("$(rewritten "$work/go" program "$module")")
   echo "$found"
   [ "$found" = "$1" ]
 }
 
+# This Go lists the steps of its builds in $work/steps. It hides its GOROOT, because the rewriter
+# would otherwise call the real Go directly.
+make_logging_go() {
+  cat >"$work/go" <<END
+#!/bin/sh
+case "\$*" in
+  'env GOROOT') echo /nowhere ;;
+  build* | list*-export*) verb=\$1 && shift && exec go "\$verb" -x "\$@" 2>>'$work/steps' ;;
+  *) exec go "\$@" ;;
+esac
+END
+  chmod +x "$work/go"
+}
+
+# compiled: lists the packages that the last call of `prints` has compiled.
+compiled() { sed -n 's|.*/compile .* -p \([^ ]*\) .*|\1|p' "$work/steps" | xargs; }
+
 check_reuse() {
-  module=$own/reused
+  make_logging_go
+  # These tests damage Scrutineer's cache, so they have their own.
+  export XDG_CACHE_HOME="$work/cache-home"
+  module=$work/reused
   mkdir -p "$module/library"
   printf 'module a.test/top\ngo 1.19\nrequire b.test/library v0.0.0\n%s\n' \
     'replace b.test/library => ./library' >"$module/go.mod"
   printf 'module b.test/library\ngo 1.19\n' >"$module/library/go.mod"
   printf 'package library\nconst Word = "old"\n' >"$module/library/library.go"
+  echo "// The path $work makes this package new to Go's cache." >>"$module/library/library.go"
   printf old >"$module/word.txt"
   cat >"$module/main.go" <<'END'
 package main
@@ -33,11 +56,12 @@ var added = "old"
 func main() { fmt.Println("old", library.Word, embedded, added) }
 END
   prints 'old old old old'
+  compiled | grep b.test/library
+  runtime=$(echo "$XDG_CACHE_HOME"/scrutineer/go/*)
 
   # Nothing has changed, so nothing is built.
-  rm "$own"/packages/*/last
   prints 'old old old old'
-  [ -z "$(find "$own/packages" -name last)" ]
+  [ ! -s "$work/steps" ]
 
   # Each of these edits keeps the size and the time of its file.
   edit() {
@@ -55,11 +79,69 @@ END
   prints 'new new new old'
   export GOFLAGS=-tags=more
   prints 'new new new new'
-  rm "$own"/packages/*/programs/*
+
+  # After an edit is undone, the earlier program serves again.
+  edit word.txt s/new/old/
+  prints 'new new old new'
+  edit word.txt s/old/new/
+  prints 'new new new new'
+  [ ! -s "$work/steps" ]
+
+  # The build recovers if its programs are gone, or the files of types that it remembers.
+  sed -i 's|":"/|":"/gone/|g' "$runtime"/shared/*
+  rm "$runtime"/packages/*/programs/*
   prints 'new new new new'
 }
 
-# ends STATUS TEXT COMMAND...: after this command, a build of $module ends so and prints the text.
+check_copies() (
+  for name in same left right; do cp -Rp "$module" "$work/$name"; done
+
+  # An equal copy compiles neither a dependency, the runtime nor the rewriter, even with an empty
+  # XDG_CACHE_HOME. It compiles its own package, since that contains the paths of its files.
+  export XDG_CACHE_HOME="$work/other-cache-home"
+  module=$work/same
+  prints 'new new new new'
+  [ "$(compiled)" = main ]
+
+  # Copies that differ only in a dependency get their own programs, even if they build at once.
+  module=$work/left
+  edit library/library.go 's/"new"/"one"/'
+  prints 'new one new new' &
+  first=$!
+  prints 'new one new new' &
+  module=$work/right
+  edit library/library.go 's/"new"/"two"/'
+  prints 'new two new new'
+  wait $first
+  wait $!
+
+  # The type check sees this copy's dependency, and an error names this copy's file.
+  edit library/library.go s/Word/Verb/
+  ends 1 "^$work/right/main.go:[0-9]*: .*Word" true
+)
+
+# links_http: the last call of `prints` has linked net/http.
+links_http() { grep -q '^packagefile net/http=' "$work/steps"; }
+
+check_rpc_without_http() (
+  cp -R "$module" "$work/rpc"
+  module=$work/rpc
+  printf 'package main\nimport "net/rpc"\nfunc init() { rpc.HandleHTTP(); %s }\n' \
+    'added = rpc.ServerError("rpc").Error()' >"$module/more.go"
+  prints 'new new new rpc'
+  if links_http; then exit 1; fi
+  edit more.go 's/rpc.HandleHTTP()/_ = rpc.DefaultServer.ServeHTTP/'
+  prints 'new new new rpc'
+  links_http
+
+  # A dependency that is not rewritten calls the real net/rpc.
+  rm "$module/more.go"
+  printf 'package library\nimport "net/rpc"\nfunc init() { rpc.HandleHTTP() }\n' \
+    >"$module/library/rpc.go"
+  prints 'new new new old'
+)
+
+# ends STATUS TEXT COMMAND...: after the command, a build must exit with STATUS and print TEXT.
 ends() {
   expected=$1 text=$2 status=0
   shift 2
@@ -71,20 +153,20 @@ ends() {
 
 use_small_cache() { export GOCACHE="$work/cache" && ulimit -f 1; }
 
-# It follows check_reuse. Not even root can write past a limit, or below a file.
+# Permissions would not stop root, so these cases limit file sizes, or put a folder below a file.
 check_unwritable_caches() {
   edit main.go 's/Println("new"/Println("big"/'
   ends 74 "^Go's cache cannot be written: .*word.txt: not a directory" \
     export GOCACHE="$module/word.txt/cache"
   ends 74 "^Go's cache.* cannot be written: .*ile too large; GOCACHE" use_small_cache
   ends 74 'cannot be written: .*file too large' ulimit -f 1000 # only the program is larger
-  mv "$own/packages" "$own/aside"
-  ends 74 "^$own cannot be written: .*packages: not a directory" touch "$own/packages"
-  rm "$own/packages"
-  mv "$own/aside" "$own/packages"
-  mv "$own"/rewriter-* "$work"
+  mv "$runtime/packages" "$runtime/aside"
+  ends 74 "^$runtime cannot be written: .*packages: not a directory" touch "$runtime/packages"
+  rm "$runtime/packages"
+  mv "$runtime/aside" "$runtime/packages"
+  mv "$runtime"/rewriter-* "$work"
   ends 74 'cannot be written: .*file too large' ulimit -f 0
-  mv "$work"/rewriter-* "$own"
+  mv "$work"/rewriter-* "$runtime"
   ends 0 /programs/ export TMPDIR="$module/word.txt" GOTMPDIR="$module/word.txt"
   echo 'var _ int = "build cache: no space left on device"' >>"$module/main.go"
   ends 1 'main.go:[0-9]*: cannot use' true
@@ -93,14 +175,14 @@ check_unwritable_caches() {
 
 check_killed_build() {
   edit main.go 's/Println("big"/Println("cut"/'
-  setsid sh "$own/src/scrutineer/rewriter/run" program "$module" >"$work/answer" &
-  until [ -s "$work/answer" ] || [ -n "$(find "$own"/packages/*/temporary -name b001 2>&-)" ]; do
+  setsid sh "$runtime/src/scrutineer/rewriter/run" program "$module" >"$work/answer" &
+  until [ -s "$work/answer" ] || [ -n "$(find "$runtime"/packages/*/temporary -name b001 2>&-)" ]; do
     kill -0 $!
     sleep 0.02
   done
   kill -s KILL -- -$! || [ -s "$work/answer" ]
-  mkdir "$own/building-1"
-  touch -t 200001010000 "$own/building-1"
-  prints 'cut new new new'
-  [ -z "$(find "$own"/packages/*/temporary "$own" -maxdepth 1 -name '*build*')" ]
+  mkdir "$runtime/building-1"
+  touch -t 200001010000 "$runtime/building-1"
+  [ "$("$(rewritten go program "$module")")" = 'cut new new new' ]
+  [ -z "$(find "$runtime"/packages/*/temporary "$runtime" -maxdepth 1 -name '*build*')" ]
 }

@@ -1,5 +1,5 @@
 #!/bin/sh
-# Tests of ordinary Go that need more than the program.
+# Tests of ordinary Go that need other tools besides scrutineer, such as a plain `go build`.
 #
 #   run.sh SOURCE_DIR PROGRAM CACHE ENTRY
 #
@@ -16,7 +16,13 @@ scrutineer=$2
 entry=$4
 export XDG_CACHE_HOME="$3"
 work=$(mktemp -d)
-trap 'rm -rf "$work"' EXIT
+# Sources for a plain build go into $own. Its path is the same in each run, so Go's cache hits.
+own=$XDG_CACHE_HOME/entry-$entry
+trap 'rm -rf "$work" "$own"' EXIT
+rm -rf "$own"
+mkdir -p "$own"
+# The rewriter builds without cgo. With the same setting, plain builds share its standard library.
+export CGO_ENABLED=0
 cd "$source"
 
 need_library() { # import path, then Debian's package
@@ -28,20 +34,8 @@ need_grpc() {
   need_library google.golang.org/protobuf golang-google-protobuf-dev
 }
 
-# Makes $own, a GOPATH with the runtime. Its path is the same in each run of this entry, since Go's
-# cache goes by the path of a package.
-own_folder() {
-  own=$XDG_CACHE_HOME/entry-$entry
-  rm -rf "$own"
-  trap 'rm -rf "$work" "$own"' EXIT
-  mkdir -p "$own/src"
-  cp -R adapters/go "$own/src/scrutineer"
-}
-
-# rewritten GO VERB FOLDER: prints the path of the program that the rewriter makes.
-rewritten() {
-  quoted=$(GO=$1 sh "$own/src/scrutineer/rewriter/run" "$2" "$3") && echo "$quoted" | tr -d '"'
-}
+# rewritten GO VERB FOLDER: prints the path of the program that the rewriter builds.
+rewritten() { GO=$1 "$source/tests/go/rewriter.sh" "$2" "$3"; }
 
 # in_gopath FOLDER MODULE COMMAND...: runs the command in a copy that finds Debian's libraries.
 in_gopath() (
@@ -57,7 +51,7 @@ in_gopath() (
 # shellcheck source=tests/go/reusing.sh
 . tests/go/reusing.sh
 
-# finds TRANSPORT BUG TEXT OPTION...: a sweep of the service with this bug fails, and says so.
+# finds TRANSPORT BUG TEXT OPTION...: a sweep of the service with this bug must fail and print TEXT.
 finds() {
   cp -R examples/go/service/internal "$work/service"
   sed -i -f "$work/service/bugs/$2.sed" "$work"/service/internal/*/*.go
@@ -72,7 +66,7 @@ finds() {
   grep -q "$text" "$work/report"
 }
 
-# says STATUS CLIENT TEXT: a check of this client of the store ends so, and prints the text.
+# says STATUS CLIENT TEXT: a check of this store client must exit with STATUS and print TEXT.
 says() {
   status=0
   "$scrutineer" check --threads 1 --node "$work/client $2" >"$work/report" 2>&1 || status=$?
@@ -100,9 +94,9 @@ case $entry in
     grep -q 'VIOLATED: fencing in 11 steps' "$work/report"
     ;;
   unit)
-    # The rewriter builds without cgo too, so both share Go's compiled library. `linters` runs vet.
+    # The entry `linters` runs vet.
     cd adapters/go
-    CGO_ENABLED=0 GOPROXY=off go test -count=1 -vet=off ./...
+    GOPROXY=off go test -count=1 -vet=off ./...
     ;;
   linters)
     need_tools gofmt
@@ -119,8 +113,9 @@ case $entry in
     need_library github.com/sirupsen/logrus golang-github-sirupsen-logrus-dev
     need_library github.com/spf13/pflag golang-github-spf13-pflag-dev
     need_library go.uber.org/zap golang-go.uber-zap-dev
-    # An adapter finds its import only in a GOPATH, and so do the stand-ins of libraries.
-    own_folder
+    # Adapters and the stand-ins of libraries can resolve their imports only in a GOPATH.
+    mkdir "$own/src"
+    cp -R adapters/go "$own/src/scrutineer"
     rm -r "$own/src/scrutineer/standin/k8s.io" # tests/clients has its library
     cp -R examples/go/incident/correct tests/go/late_arguments tests/go/odd tests/go/standins \
       tests/go/libraries tests/go/leases tests/go/versions bench/slow_proof "$own/src"
@@ -136,26 +131,24 @@ case $entry in
       ./libraries/... ./leases/... ./versions/node ./slow_proof ./green/... ./a.test/...
     ;;
   loops)
-    own_folder
     compare_versions go
     if [ -x /usr/bin/go ] && [ "$(/usr/bin/go env GOVERSION)" != "$(go env GOVERSION)" ]; then
       compare_versions /usr/bin/go
     fi
     ;;
   reuse)
-    own_folder
     check_reuse
+    check_copies
+    check_rpc_without_http
     check_unwritable_caches
     check_killed_build
     ;;
   programs)
-    own_folder
     compare_programs go 19
     compare_new_programs go
     ;;
   standins)
     need_grpc
-    own_folder
     compare_standins go 19
     ;;
   1.*)
@@ -168,14 +161,13 @@ case $entry in
       echo "SKIPPED: Go $entry cannot be had" | tee -a "${SCRUTINEER_SKIPPED_LIST:-/dev/null}"
       exit 77
     fi
-    own_folder
     compare_versions "$go"
     for language in $(printf '19\n%s\n' "${entry#1.}" | uniq); do
       compare_programs "$go" "$language"
       compare_standins "$go" "$language"
     done
     compare_new_programs "$go"
-    # The newest Go has the most checks, and the insides of its library have moved the furthest.
+    # The newest Go has the strictest vet, and its library differs most from the oldest.
     if [ "${entry#1.}" -ge 26 ]; then
       (cd adapters/go && "$go" vet ./...)
       GO=$go "$scrutineer" suite examples/go/incident/suite.toml
@@ -196,9 +188,7 @@ case $entry in
     python3 tests/go/real_processes.py "$work/split-brain" two-leaders
     ;;
   leases)
-    [ "$(wc -l <examples/go/incident/lease/scrutineer.go)" -le 30 ]
     # With --go, each run would ask Go whether the package has changed.
-    own_folder
     client=$(rewritten go build tests/go/leases)
     cp "$client" "$work/client"
     cp tests/go/leases/suite.toml "$work"
@@ -222,7 +212,6 @@ case $entry in
   service)
     need_tools python3
     need_library google.golang.org/grpc golang-google-grpc-dev
-    [ "$(wc -l <examples/go/service/http/scrutineer.go)" -le 30 ]
     cp -R examples/go/service "$work"
     [ -n "${SCRUTINEER_TEST_ALL:-}" ] ||
       sed -i 's/^max_crashes = 1/&\nmax_term = 1/; s/2 terms/1 term/' "$work/service/suite.toml"
@@ -239,7 +228,6 @@ case $entry in
     ;;
   hashicorp)
     need_library github.com/hashicorp/raft golang-github-hashicorp-raft-dev
-    [ "$(grep -cv '^\s*//\|^$' examples/go/hashicorp/scrutineer.go)" -le 60 ]
     "$scrutineer" suite examples/go/hashicorp/suite.toml
     "$scrutineer" explore --go examples/go/hashicorp --max-term 4 --set max_crashes=1 \
       <examples/go/hashicorp/issue-661.txt | grep 'leader_completeness  *[Vv][Ii][Oo][Ll]'

@@ -1,11 +1,11 @@
 #!/bin/sh
 # Prints the path of a `go` of this minor version, and fetches it if this machine has none. Fails if
-# it cannot be had.
+# that version is not available.
 #
 #   toolchain.sh MINOR FOLDER
 #
 # Go fetches its own releases from 1.21 on, into its module cache. micromamba puts the others into
-# FOLDER, and serves too where the installed Go is too old to fetch.
+# FOLDER, and is also the fallback if the installed Go is too old to fetch a release.
 set -eu
 
 if [ $# -ne 2 ]; then
