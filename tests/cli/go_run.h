@@ -31,15 +31,12 @@ inline const std::string never_bad = R"(--holds 'a.seen ~= "bad"' )";
 
 // With --go, each of a hundred checks would ask Go whether the package has changed.
 inline const std::string& odd_program() {
-  static const TemporaryFolder folder;
   static const std::string path = [] {
     const ProgramResult built = run_shell(fmt::format(
-        "cd '{0}' && mkdir '{1}/src' && cp -R adapters/go '{1}/src/scrutineer' && "
-        "built=$(XDG_CACHE_HOME='{2}/go-cache' sh '{1}/src/scrutineer/rewriter/run' build "
-        "tests/go/odd) && cp \"$(echo \"$built\" | tr -d '\"')\" '{1}/odd'",
-        SCRUTINEER_SOURCE_DIR, folder.path(), SCRUTINEER_ARTEFACTS));
+        "cd '{}' && XDG_CACHE_HOME='{}/go-cache' tests/go/rewriter.sh build tests/go/odd",
+        SCRUTINEER_SOURCE_DIR, SCRUTINEER_ARTEFACTS));
     REQUIRE_MESSAGE(built.exit_status == 0, built.err);
-    return folder.path() + "/odd";
+    return std::string(lines_of(built.out).at(0));
   }();
   return path;
 }
