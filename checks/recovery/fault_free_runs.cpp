@@ -19,6 +19,10 @@ namespace {
 constexpr int steady_rounds = 2;
 constexpr int ticks_max = 64;  // some code times out only after many ticks of one timer
 constexpr int writes_max = 3;
+// On average, a random run takes an arbitrary input once in this many rounds.
+constexpr std::uint64_t rounds_per_random_input = 4;
+// While a follower lags behind, a random run writes an entry about once in this many rounds.
+constexpr std::uint64_t rounds_per_write = 3;
 // A correct cluster may need eight elections. So a run is inconclusive if a bound stops it before
 // this many.
 constexpr int elections_min = 10;
@@ -51,7 +55,7 @@ class RoundRun {
   void take_round() {
     for (const ServerId i : cluster_.live) cluster_.take_urgent_steps(i);
     cluster_.end_calls();
-    if (cluster_.one_in(4)) take_any_input();
+    if (cluster_.one_in(rounds_per_random_input)) take_any_input();
     cluster_.heard.clear();
     for (const ServerId i : cluster_.live) {
       if (cluster_.status(i).leads()) lead(i);
@@ -119,7 +123,8 @@ class RoundRun {
     const NodeStatus leader = cluster_.status(i);
     const Goal goal = cluster_.goal(demand_.has_commits);
     const bool is_behind = goal == Goal::majority && round_ > 1;
-    if (std::exchange(owes_write_, false) || (is_behind && cluster_.one_in(3))) write(i);
+    if (std::exchange(owes_write_, false) || (is_behind && cluster_.one_in(rounds_per_write)))
+      write(i);
     std::vector<Action> all = helpful_inputs(i);
     const auto named = std::ranges::find_if(
         all, [&](const Action& one) { return stage_.name_contains(one, "heartbeat"); });

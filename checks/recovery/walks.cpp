@@ -34,11 +34,64 @@ std::tuple<unsigned, ServerId, ServerId> type_and_link_of(const kit::Machine& ma
   return {envelope.type, envelope.from, envelope.to};
 }
 
-// Chances are in percent.
+// All chances are in percent. Changing any number below changes the walks of every seed.
+
+// Each walk draws its own profile.
 struct FaultProfile {
-  std::uint64_t loss, crash, delivery, reordering, preemption, leader_isolation;
-  std::uint64_t length, terms;
+  std::uint64_t loss;              // the chance that a message is lost
+  std::uint64_t crash;             // the chance that a node crashes instead of taking an input
+  std::uint64_t delivery;          // the chance that a pending message goes before any input
+  std::uint64_t reordering;        // the chance that a random message goes before the oldest one
+  std::uint64_t preemption;        // the chance that a step preempts a thread
+  std::uint64_t leader_isolation;  // the chance that a new leader is isolated at once
+  std::uint64_t length;            // the number of steps
+  std::uint64_t terms;             // how far the highest term may rise
+
+  // Applies to each of a crash inside the step, a failed write and a failed dial.
+  [[nodiscard]] std::uint64_t failure_inside_step() const { return crash / 4; }
+  // The successor of an isolated leader usually stays connected, so that its log can diverge.
+  [[nodiscard]] std::uint64_t successor_isolation() const { return leader_isolation / 3; }
 };
+
+FaultProfile random_profile(RandomSource& rng) {
+  const auto one_of = [&](std::initializer_list<std::uint64_t> all) {
+    return all.begin()[rng.below(all.size())];
+  };
+  return {.loss = one_of({0, 10, 30}),
+          .crash = one_of({0, 0, 10, 30}),
+          .delivery = one_of({60, 90, 97}),
+          .reordering = one_of({0, 30, 100}),
+          .preemption = one_of({0, 0, 5, 20}),
+          .leader_isolation = one_of({0, 0, 50, 90}),
+          .length = one_of({8, 16, 32, 64, 128}),
+          .terms = one_of({1, 2, 3, 4, 5})};
+}
+
+// These chances are the same in all walks.
+namespace chance {
+constexpr std::uint64_t isolation_changes = 8;  // before a step, the isolated node is drawn again
+// An isolation lasts longer if a lease has to expire, or a leader has to be replaced.
+constexpr std::uint64_t long_isolation_changes = 3;
+constexpr std::uint64_t duplicate = 3;       // a message stays in flight, if the network duplicates
+constexpr std::uint64_t restart = 60;        // a down node restarts when it is drawn
+constexpr std::uint64_t crash_not_cut = 50;  // if links may fail, a fault still is a crash
+constexpr std::uint64_t thread_is_held = 75;    // a preempted thread waits for a new role or term
+constexpr std::uint64_t held_from_before = 50;  // a change in the preempting step already frees it
+}  // namespace chance
+
+// A node draws its next input with these relative weights.
+namespace input_weight {
+constexpr std::size_t urgent = 12;           // a due timer, a reply, or a preempted thread
+constexpr std::size_t tick = 6;              // a tick in which no clock is late
+constexpr std::size_t isolated_failure = 6;  // the calls of the isolated node fail
+constexpr std::size_t ordinary = 3;
+constexpr std::size_t fault = 1;
+constexpr std::size_t loss_per_failure = 10;  // each 10 % of loss adds 1 to a failed call's weight
+}  // namespace input_weight
+
+constexpr std::uint64_t tries_per_step = 3;  // many drawn steps turn out to be impossible
+constexpr int redraws_for_leader = 2;
+constexpr std::uint64_t inputs_after_isolation_max = 3;
 
 class Walker {
  public:
@@ -54,10 +107,11 @@ class Walker {
 
   Walk run(const Deadline& deadline) && {
     const std::uint64_t length = nodes_.goes_by_ticks() ? 2 * profile_.length : profile_.length;
-    for (std::uint64_t k = 0; k < 3 * length && walk_.steps.size() < length && !walk_.violated;
-         ++k) {
+    for (std::uint64_t k = 0;
+         k < tries_per_step * length && walk_.steps.size() < length && !walk_.violated; ++k) {
       deadline.heed();
-      if (has_chance(nodes_.goes_by_ticks() || is_leader_isolated_ ? 3 : 8)) {
+      const bool is_long = nodes_.goes_by_ticks() || is_leader_isolated_;
+      if (has_chance(is_long ? chance::long_isolation_changes : chance::isolation_changes)) {
         isolated_ = any_node(2);
         is_leader_isolated_ = false;
       }
@@ -76,9 +130,6 @@ class Walker {
   }
 
  private:
-  [[nodiscard]] std::uint64_t one_of(std::initializer_list<std::uint64_t> all) {
-    return all.begin()[rng_.below(all.size())];
-  }
   [[nodiscard]] bool has_chance(std::uint64_t percent) { return rng_.below(100) < percent; }
   // Returns a random node. With a `spread` of 2, half of the results are beyond the last node.
   [[nodiscard]] ServerId any_node(int spread = 1) {
@@ -102,7 +153,8 @@ class Walker {
     const std::size_t k = has_chance(profile_.reordering) ? rng_.below(pending_.size()) : 0;
     const kit::Value message = pending_[k];
     const kit::Envelope envelope = machine_.envelope_of(message);
-    const bool is_copied = machine_.bounds().network == kit::Network::duplicating && has_chance(3);
+    const bool is_copied =
+        machine_.bounds().network == kit::Network::duplicating && has_chance(chance::duplicate);
     if (!is_copied) pending_.erase(pending_.begin() + static_cast<std::ptrdiff_t>(k));
     if (envelope.from == isolated_ || envelope.to == isolated_ || has_chance(profile_.loss)) return;
     take_some_variant({machine_.kinds().delivery_of(envelope.type), no_server, message});
@@ -111,11 +163,12 @@ class Walker {
   void act() {
     const kit::ActionKinds& kinds = machine_.kinds();
     ServerId i = any_node();
-    for (int k = 0;
-         k < 2 && !nodes_.goes_by_ticks() && has_leader() && !status(walk_.end, i).leads(); ++k) {
+    for (int k = 0; k < redraws_for_leader && !nodes_.goes_by_ticks() && has_leader() &&
+                    !status(walk_.end, i).leads();
+         ++k) {
       i = any_node();  // favour the leader, which needs many steps to replicate its log
     }
-    if (!machine_.protocol().is_up(walk_.end.node[at(i)]) && has_chance(60)) {
+    if (!machine_.protocol().is_up(walk_.end.node[at(i)]) && has_chance(chance::restart)) {
       return take_some_variant({kinds.restart, i});
     }
     if (has_chance(profile_.crash) && (take_link_fault() || take({kinds.crash, i}))) return;
@@ -147,18 +200,21 @@ class Walker {
 
   [[nodiscard]] std::size_t weight_of(ServerId i, const Action& input) const {
     const kit::ActionKinds& kinds = machine_.kinds();
-    if (input.server == no_server) return input.chosen.is_empty() ? 6 : 1;
+    if (input.server == no_server)
+      return input.chosen.is_empty() ? input_weight::tick : input_weight::fault;
     const kit::Value node = walk_.end.node[at(i)];
     if (!nodes_.offers(node, input)) return 0;
     switch (nodes_.purpose(node, input)) {
-      case Purpose::due: return 12;
-      case Purpose::reply: return i == isolated_ ? 0 : 12;
-      case Purpose::resume: return is_held(i) ? 0 : 12;
-      case Purpose::expiry: return 1;
-      case Purpose::failure: return i == isolated_ ? 6 : 1 + profile_.loss / 10;
+      case Purpose::due: return input_weight::urgent;
+      case Purpose::reply: return i == isolated_ ? 0 : input_weight::urgent;
+      case Purpose::resume: return is_held(i) ? 0 : input_weight::urgent;
+      case Purpose::expiry: return input_weight::fault;
+      case Purpose::failure:
+        if (i == isolated_) return input_weight::isolated_failure;
+        return input_weight::fault + profile_.loss / input_weight::loss_per_failure;
       case Purpose::other: break;
     }
-    return kinds.is_fault(input.kind) ? 1 : 3;
+    return kinds.is_fault(input.kind) ? input_weight::fault : input_weight::ordinary;
   }
 
   // Returns whether the node's preempted thread must keep waiting. Most races do harm only if the
@@ -169,7 +225,7 @@ class Walker {
   }
 
   bool take_link_fault() {
-    if (machine_.bounds().max_cuts == 0 || has_chance(50)) return false;
+    if (machine_.bounds().max_cuts == 0 || has_chance(chance::crash_not_cut)) return false;
     std::vector<Action> all = machine_.actions_to_try(walk_.end);
     std::erase_if(all, [&](const Action& one) { return !machine_.kinds().is_of_links(one.kind); });
     return !all.empty() && take(all[rng_.below(all.size())]);
@@ -180,12 +236,13 @@ class Walker {
     const NodeStatus before = i == no_server ? NodeStatus() : status(walk_.end, i);
     if (has_chance(profile_.preemption) && take_variant(step, kit::StepVariant::delay)) {
       preempted_in_[at(i)].reset();
-      if (has_chance(75)) preempted_in_[at(i)] = has_chance(50) ? before : status(walk_.end, i);
+      if (has_chance(chance::thread_is_held))
+        preempted_in_[at(i)] = has_chance(chance::held_from_before) ? before : status(walk_.end, i);
       return;
     }
     for (const kit::StepVariant variant :
          {kit::StepVariant::none, kit::StepVariant::failed_write, kit::StepVariant::failed_dial}) {
-      if (has_chance(profile_.crash / 4) && take_variant(step, variant)) return;
+      if (has_chance(profile_.failure_inside_step()) && take_variant(step, variant)) return;
     }
     (void)take(step);
   }
@@ -221,11 +278,11 @@ class Walker {
     walk_.steps.push_back(step);
     walk_.end = *std::move(next);
     note_waypoint();
-    if (is_elected && has_chance(is_leader_isolated_ ? profile_.leader_isolation / 3
+    if (is_elected && has_chance(is_leader_isolated_ ? profile_.successor_isolation()
                                                      : profile_.leader_isolation)) {
       isolated_ = i;
       is_leader_isolated_ = true;
-      inputs_after_isolation_ = rng_.below(4);
+      inputs_after_isolation_ = rng_.below(inputs_after_isolation_max + 1);
     }
     return true;
   }
@@ -252,14 +309,7 @@ class Walker {
   const kit::Machine& machine_;
   const std::vector<Property<World>>& watched_;
   RandomSource rng_;
-  const FaultProfile profile_{.loss = one_of({0, 10, 30}),
-                              .crash = one_of({0, 0, 10, 30}),
-                              .delivery = one_of({60, 90, 97}),
-                              .reordering = one_of({0, 30, 100}),
-                              .preemption = one_of({0, 0, 5, 20}),
-                              .leader_isolation = one_of({0, 0, 50, 90}),
-                              .length = one_of({8, 16, 32, 64, 128}),
-                              .terms = one_of({1, 2, 3, 4, 5})};
+  const FaultProfile profile_ = random_profile(rng_);
   Walk walk_;
   std::vector<kit::Value> pending_;  // messages neither delivered nor lost, the oldest first
   const std::uint64_t last_term_;
