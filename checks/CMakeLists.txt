@@ -17,7 +17,7 @@ target_sources(scrutineer_analyses PRIVATE
   protocols/raft/search.cpp
   recovery/examiner.cpp recovery/fault_free_cluster.cpp recovery/fault_free_runs.cpp
   recovery/finding.cpp recovery/node_status.cpp recovery/nodes.cpp recovery/real_runs.cpp
-  recovery/sampling.cpp recovery/tick_runs.cpp recovery/walks.cpp
+  recovery/sample_answer.cpp recovery/sampling.cpp recovery/tick_runs.cpp recovery/walks.cpp
   safety/kit_check.cpp safety/learner.cpp safety/limited_work.cpp safety/outlook.cpp
   safety/tidiest_trace.cpp)
 

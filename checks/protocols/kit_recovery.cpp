@@ -7,6 +7,7 @@
 
 #include "checks/protocols/kit_subject.h"
 #include "checks/recovery/finding.h"
+#include "checks/recovery/sample_answer.h"
 #include "checks/recovery/sampling.h"
 #include "properties/cluster_view.h"
 
@@ -30,22 +31,23 @@ CheckOutcome KitSubject::sample_recovery(const Values& values, const PropertyCho
   std::erase_if(watched, [](const auto& one) { return one.kind == PropertyKind::reachable; });
   recovery::Sample sample =
       recovery::take_sample(*nodes_in(here), prefix, *choice.recovery(), watched, options, tally);
-  if (sample.path) {
+  LivenessResult answer = recovery::answer_of(sample, tally, *choice.recovery(), here.values);
+  if (sample.finding) {
     // The walks record history for the watched properties. A trace of `recovers` has no history, so
     // its steps are replayed under rules without it.
     const Model own(rulebook_.for_traces(values, no_property));
-    Trace trace = trace_of(here, *sample.path);
+    Trace trace = trace_of(here, sample.finding->path);
     if (own.settings().rules != here.rules)
       trace = trace_of(own.settings(), path_after(own, actions_of(trace)));
     confirm(own.settings(), trace);
-    sample.answer.trace = std::move(trace);
+    answer.trace = std::move(trace);
   }
   CheckOutcome outcome;
   outcome.properties = with_traces(here, prefix, std::move(sample.watched));
-  outcome.distinct = sample.answer.situations;
-  outcome.remarks = sample.answer.remarks;
-  outcome.stop = sample.path ? StopReason::violation : sample.answer.stop;
-  add_answer(outcome, std::make_shared<const LivenessResult>(std::move(sample.answer)));
+  outcome.distinct = answer.situations;
+  outcome.remarks = answer.remarks;
+  outcome.stop = sample.finding ? StopReason::violation : answer.stop;
+  add_answer(outcome, std::make_shared<const LivenessResult>(std::move(answer)));
   outcome.seconds = std::chrono::duration<double>(std::chrono::steady_clock::now() - begin).count();
   return outcome;
 }

@@ -7,13 +7,9 @@
 #include <unordered_set>
 #include <utility>
 
-#include <fmt/format.h>
-
-#include "checks/recovery/finding.h"
 #include "explorer/base/workers.h"
 #include "explorer/paths/shortening.h"
 #include "traces/judge.h"
-#include "traces/text/amounts.h"
 
 namespace scrutineer::recovery {
 namespace {
@@ -57,23 +53,32 @@ class Sampler {
   }
 
   Sample run() && {
-    LivenessResult& answer = sample_.answer;
     try {
       while (goes_on()) take_batch();
     } catch (const WorkStopped& stopped) {
-      answer.stop = stopped.reason;
+      sample_.limit = stopped.reason;
     } catch (const std::bad_alloc&) {
-      answer.stop = StopReason::memory_limit;
+      sample_.limit = StopReason::memory_limit;  // the machine has run out of memory
     }
-    conclude(answer);
+    sample_.result = early_result().value_or(tally_.is_inconclusive() ? SampleResult::inconclusive
+                                                                      : SampleResult::recovered);
     return std::move(sample_);
   }
 
  private:
+  // Returns the result if something ends the sample before it has all its situations.
+  [[nodiscard]] std::optional<SampleResult> early_result() const {
+    const auto has_trace = [](const auto& one) { return one.trace.has_value(); };
+    if (sample_.finding) return SampleResult::not_recovered;
+    if (sample_.limit) return SampleResult::stopped;
+    if (std::ranges::any_of(sample_.watched, has_trace)) return SampleResult::watched_violated;
+    if (tally_.is_vacuous()) return SampleResult::vacuous;
+    return std::nullopt;
+  }
+
   [[nodiscard]] bool goes_on() const {
-    return sample_.answer.stop == StopReason::exhausted && stale_walks_ < stale_walks_max &&
-           (tally_.situations < question_.situations) &&
-           !(tally_.demands && tally_.demands->is_empty());
+    return !early_result() && stale_walks_ < stale_walks_max &&
+           tally_.situations < question_.situations;
   }
 
   // Calls `work` for the trials in parallel. Drops all trials after the first one that ends the
@@ -120,15 +125,20 @@ class Sampler {
       count(trials[k]);
     }
     stale_.clear();
-    report_progress();
+    const std::uint64_t bytes = nodes_.settings.rules->bytes();
+    if (bytes > options_.limits.memory_bytes_max.value_or(UINT64_MAX) && goes_on()) {
+      sample_.limit = StopReason::memory_limit;
+    } else {
+      report_progress(bytes);
+    }
   }
 
   // Cuts the walk at its latest state with a new shape. Rare shapes seldom last until a walk ends.
   void end_at_new_shape(Walk& walk) {
-    for (Waypoint& stop : walk.waypoints) {
-      if (!shapes_.insert(stop.shape).second) continue;
-      walk.steps.resize(stop.steps);
-      walk.end = std::move(stop.state);
+    for (Waypoint& waypoint : walk.waypoints) {
+      if (!shapes_.insert(waypoint.shape).second) continue;
+      walk.steps.resize(waypoint.steps);
+      walk.end = std::move(waypoint.state);
       return;
     }
   }
@@ -145,11 +155,8 @@ class Sampler {
 
   void take_failure(const Trial& trial) {
     const Deadline later = deadline_.later_by(time_to_shrink);
-    Finding finding = finding_of(Examiner(nodes_, *tally_.demands, later), prefix_,
+    sample_.finding = finding_of(Examiner(nodes_, *tally_.demands, later), prefix_,
                                  trial.walk.steps, *trial.failure);
-    sample_.path = std::move(finding.path);
-    sample_.answer.sequel = std::move(finding.sequel);
-    sample_.answer.stop = StopReason::witnessed;
   }
 
   void take_violation(const Walk& walk) {
@@ -166,46 +173,14 @@ class Sampler {
         shorten(model, property, std::move(path), {deadline_.later_by(time_to_shrink)}).path;
     judge(model, property, *one.trace);
     one.verdict = PropertyVerdict::violated;
-    sample_.answer.stop = StopReason::violation;
   }
 
-  void report_progress() {
-    const std::uint64_t bytes = nodes_.settings.rules->bytes();
-    if (bytes > options_.limits.memory_bytes_max.value_or(UINT64_MAX) && goes_on())
-      throw std::bad_alloc();
+  void report_progress(std::uint64_t bytes) {
     std::optional<Progress> progress = due_progress(options_, begun_, last_progress_);
     if (!progress) return;
     progress->situations = tally_.situations;
     progress->memory_bytes = bytes;
     options_.on_progress(*progress);
-  }
-
-  void conclude(LivenessResult& answer) const {
-    answer.question = question_;
-    answer.settings = nodes_.settings.values;
-    answer.failing = sample_.path ? 1 : 0;
-    answer.situations = tally_.situations + answer.failing;
-    answer.at_bound = tally_.undecided;
-    answer.is_vacuous = tally_.demands && tally_.demands->is_empty();
-    answer.verdict = sample_.path ? Verdict::violated : Verdict::sampled;
-    if (sample_.path) answer.stop = StopReason::exhausted;
-    const std::string name(recovers_name);
-    if (answer.is_vacuous) {
-      answer.remarks.push_back(
-          {name, "recovers says nothing, since nobody leads even without faults"});
-      return;
-    }
-    for (const std::string& note : tally_.demands.value_or(Demands()).notes) {
-      answer.remarks.push_back(notice(name, note));
-    }
-    if (tally_.undecided == 0) return;
-    const std::string text = fmt::format(
-        "the cluster may not recover from {}, but that is not confirmed: {}",
-        count_text(tally_.undecided, "situation", "situations"), tally_.inconclusive_reason);
-    answer.remarks.push_back({name, text});
-    if (2 * tally_.undecided < tally_.situations || sample_.path || is_limit(answer.stop)) return;
-    if (answer.stop == StopReason::exhausted) answer.stop = StopReason::max_term;
-    answer.open_reason = text;
   }
 
   const Nodes& nodes_;
@@ -246,7 +221,8 @@ Sample take_sample(const Nodes& nodes, const Path<served::Model>& prefix,
       std::erase_if(open, [&](const Property<World>& other) { return other.name == one.name; });
       *std::ranges::find(all, one.name, &PropertySummary::name) = std::move(one);
     }
-    if (options.continue_after_violation && sample.answer.stop == StopReason::violation) continue;
+    if (options.continue_after_violation && sample.result == SampleResult::watched_violated)
+      continue;
     sample.watched = std::move(all);
     return sample;
   }

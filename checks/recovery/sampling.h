@@ -16,18 +16,31 @@
 // steps.
 #pragma once
 
+#include <cstdint>
 #include <optional>
 #include <vector>
 
-#include "checks/recovery/nodes.h"
-#include "checks/subject/liveness.h"
+#include "checks/recovery/finding.h"
+#include "checks/subject/outcome.h"
 #include "explorer/options.h"
+#include "properties/liveness.h"
 
 namespace scrutineer::recovery {
 
+enum class SampleResult : std::uint8_t {
+  recovered,         // the sample has ended without a finding
+  not_recovered,     // `recovers` is violated
+  watched_violated,  // a walk has violated a watched property
+  inconclusive,      // the sample has ended, but `Tally::is_inconclusive`
+  vacuous,           // no node leads even without faults
+  stopped,           // a limit or a signal has ended the sample early
+};
+
+/// How a sample has ended. Its counts are in the Tally.
 struct Sample {
-  LivenessResult answer;                    // without its trace
-  std::optional<Path<served::Model>> path;  // set if `recovers` is violated
+  SampleResult result = SampleResult::recovered;
+  std::optional<Finding> finding;   // set if the result is `not_recovered`
+  std::optional<StopReason> limit;  // set if the result is `stopped`
   /// One outcome for each watched property. Its trace begins at the end of the prefix.
   std::vector<PropertyOutcome<kit::ReadableModel>> watched;
 };

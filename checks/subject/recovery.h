@@ -57,6 +57,13 @@ struct Tally {
   std::uint64_t undecided = 0;           // how many of these situations were inconclusive
   std::string inconclusive_reason = {};  // why the first undecided situation was inconclusive
   std::optional<Demands> demands = {};
+
+  /// Returns whether no node leads even without faults, so that there is nothing to demand.
+  [[nodiscard]] bool is_vacuous() const { return demands && demands->is_empty(); }
+  /// Returns whether at least half of the situations are undecided.
+  [[nodiscard]] bool is_inconclusive() const {
+    return undecided > 0 && 2 * undecided >= situations;
+  }
 };
 
 }  // namespace scrutineer::recovery

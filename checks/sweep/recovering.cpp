@@ -7,6 +7,7 @@
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
 
+#include "checks/recovery/sample_answer.h"
 #include "checks/report/text.h"
 #include "checks/subject/recovery.h"
 #include "checks/sweep/report.h"
@@ -149,7 +150,7 @@ class Recovering final : public Strategy {
     sample.remarks = answer.remarks;
     sample.is_violated = answer.verdict == Verdict::violated;
     sample.is_over =
-        sample.is_violated || answer.is_vacuous || answer.stop == StopReason::max_term ||
+        sample.is_violated || answer.is_vacuous || recovery::is_inconclusive(answer) ||
         (answer.stop == StopReason::exhausted && answer.situations < sampling.situations);
     if (attempt->violated() == nullptr) {
       table.sample.reset();

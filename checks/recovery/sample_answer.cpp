@@ -1,0 +1,66 @@
+#include "checks/recovery/sample_answer.h"
+
+#include <string>
+
+#include <fmt/format.h>
+
+#include "traces/text/amounts.h"
+
+namespace scrutineer::recovery {
+namespace {
+
+// The JSON of a result has this one name for every answer about progress that a bound leaves open.
+constexpr StopReason left_open = StopReason::max_term;
+
+// In a LivenessResult, `violation` means that another property has ended the search.
+StopReason stop_reason_of(const Sample& sample) {
+  switch (sample.result) {
+    case SampleResult::stopped: return sample.limit.value();
+    case SampleResult::watched_violated: return StopReason::violation;
+    case SampleResult::inconclusive: return left_open;
+    case SampleResult::recovered:
+    case SampleResult::not_recovered:
+    case SampleResult::vacuous: break;
+  }
+  return StopReason::exhausted;
+}
+
+void add_remarks(const Sample& sample, const Tally& tally, LivenessResult& answer) {
+  const std::string name(recovers_name);
+  if (tally.is_vacuous()) {
+    answer.remarks.push_back(
+        {name, "recovers says nothing, since nobody leads even without faults"});
+    return;
+  }
+  for (const std::string& note : tally.demands.value_or(Demands()).notes) {
+    answer.remarks.push_back(notice(name, note));
+  }
+  if (tally.undecided == 0) return;
+  const std::string text = fmt::format(
+      "the cluster may not recover from {}, but that is not confirmed: {}",
+      count_text(tally.undecided, "situation", "situations"), tally.inconclusive_reason);
+  answer.remarks.push_back({name, text});
+  if (tally.is_inconclusive() && !sample.finding && !sample.limit) answer.open_reason = text;
+}
+
+}  // namespace
+
+LivenessResult answer_of(const Sample& sample, const Tally& tally, const LivenessQuestion& question,
+                         const Settings& settings) {
+  LivenessResult answer;
+  answer.question = question;
+  answer.settings = settings;
+  answer.verdict = sample.finding ? Verdict::violated : Verdict::sampled;
+  answer.stop = stop_reason_of(sample);
+  answer.failing = sample.finding ? 1 : 0;
+  answer.situations = tally.situations + answer.failing;
+  answer.at_bound = tally.undecided;
+  answer.is_vacuous = tally.is_vacuous();
+  if (sample.finding) answer.sequel = sample.finding->sequel;
+  add_remarks(sample, tally, answer);
+  return answer;
+}
+
+bool is_inconclusive(const LivenessResult& answer) { return answer.stop == left_open; }
+
+}  // namespace scrutineer::recovery
