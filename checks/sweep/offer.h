@@ -65,7 +65,7 @@ class Offer {
 
   struct Runs {
     int clean = 0;                // how many runs have ended without a violation
-    bool are_meaningful = false;  // the runs have put the properties to the test
+    bool are_conclusive = false;  // the runs have put the properties to the test
     std::string violated = {};    // the name of the violated property; empty if there is none
     LeastBounds least = {};       // the least bounds that allow the violating run
   };

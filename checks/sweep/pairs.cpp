@@ -8,6 +8,7 @@
 #include <nlohmann/json.hpp>
 
 #include "checks/sweep/report.h"
+#include "checks/sweep/time_budget.h"
 #include "traces/text/amounts.h"
 
 namespace scrutineer::sweep {
@@ -15,8 +16,6 @@ namespace scrutineer::sweep {
 void PairHunts::run(const Scheduler& scheduler, const BoundsPlan& plan, const Bounds& base,
                     std::span<const Axis* const> axes, const Deadline& end, Hunt hunt) {
   constexpr std::array<std::uint64_t, 2> states_of_rounds = {3000, 20'000};
-  // Most hunts reach their limit on states early, so each may take twice its even share.
-  constexpr double shares_of_hunt = 2;
   std::vector<std::pair<Bounds, Result*>> pairs;
   for (std::size_t k = 0; k < axes.size(); ++k) {
     const Bounds first = plan.with_one_more(base, *axes[k]);
@@ -30,7 +29,8 @@ void PairHunts::run(const Scheduler& scheduler, const BoundsPlan& plan, const Bo
   for (const std::uint64_t states : states_of_rounds) {
     auto left = static_cast<double>(pairs.size());
     for (const auto& [bounds, result] : pairs) {
-      const Seconds time_max = scheduler.left_until(end) * std::min(shares_of_hunt / left--, 1.0);
+      const Seconds time_max =
+          scheduler.left_until(end) * std::min(time_budget::pair_hunt_factor / left--, 1.0);
       if (time_max > Seconds()) *result = std::max(*result, hunt(bounds, time_max, states));
     }
   }

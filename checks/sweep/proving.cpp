@@ -5,21 +5,11 @@
 #include <utility>
 
 #include "checks/sweep/proof_evidence.h"
+#include "checks/sweep/time_budget.h"
 #include "checks/sweep/violations.h"
 
 namespace scrutineer::sweep {
 namespace {
-
-// Shares of the phase for one proof. Deep bugs need terms and entries. Hunts find the bugs that
-// need more servers or a failure, so the proofs of such side rungs get less.
-constexpr double usual_slice = 0.3;
-constexpr double side_slice = 0.1;
-constexpr double urgent_slice = 0.8;  // the verdict is waiting for it
-// A proof that has outlasted its slice gets so many times as much; with less it is not tried again.
-constexpr double retry_factor = 3;
-constexpr double retry_factor_min = 1.5;
-// The share of a slice that the exact search gets, if it may be smaller than the cover.
-constexpr double share_of_exact_search = 1.0 / 3;
 
 // Returns whether the result's proof includes `bounds`. A cover has no limit on messages, so it
 // proves every length of the queues.
@@ -93,7 +83,7 @@ class Prover {
     // In a network without duplicates, the exact search may have fewer states than a cover.
     const std::pair<std::string, std::string> duplicating("network", "duplicating");
     const bool tries_both = may_cover && std::ranges::count(table_.plan.fixed, duplicating) == 0;
-    const Seconds for_exact = tries_both ? time_max * share_of_exact_search : Seconds();
+    const Seconds for_exact = tries_both ? time_max * time_budget::exact_search : Seconds();
     auto attempt = search_bounds(scheduler_, table_, result,
                                  may_cover ? Method::cover : Method::check, time_max - for_exact);
     if (attempt && !attempt->is_exhaustive() && tries_both) {
@@ -115,10 +105,11 @@ class Prover {
   }
 
   [[nodiscard]] double share_of(const Bounds& bounds) const {
-    if (is_urgent(bounds)) return urgent_slice;
+    if (is_urgent(bounds)) return time_budget::urgent_proof;
     const BoundsPlan& plan = table_.plan;
     const bool is_larger = plan.servers_of(bounds) > plan.servers_of(table_.results.front().bounds);
-    return is_larger || plan.has_failure(bounds) ? side_slice : usual_slice;
+    return is_larger || plan.has_failure(bounds) ? time_budget::minor_proof
+                                                 : time_budget::usual_proof;
   }
 
   // Returns whether a search has run.
@@ -129,9 +120,9 @@ class Prover {
     const Seconds before = timed_out_slices_[result.bounds];
     const Seconds left = scheduler_.left_until(end_) -
                          validation_time_ * static_cast<double>(waiting_proofs().size());
-    const Seconds slice =
-        std::min(std::max(phase_ * share_of(result.bounds), retry_factor * before), left);
-    const bool is_worth_it = slice > retry_factor_min * before && slice > Seconds();
+    const Seconds slice = std::min(
+        std::max(phase_ * share_of(result.bounds), time_budget::retry_factor * before), left);
+    const bool is_worth_it = slice > time_budget::retry_factor_min * before && slice > Seconds();
     if (is_worth_it && prove(result, slice)) return true;
     too_large_.push_back(result.bounds);
     if (is_worth_it) timed_out_slices_[result.bounds] = slice;

@@ -6,18 +6,17 @@
 #include "checks/check.h"
 #include "checks/sweep/offer.h"
 #include "checks/sweep/refining.h"
+#include "checks/sweep/time_budget.h"
 #include "properties/ready_premises.h"
 
 namespace scrutineer::sweep {
 namespace {
 
-constexpr double share_of_plan = 0.2;  // of the time that is left, to find out its axes
-
 // Returns how much of a search's time may go into preparing the rules. A proof must know in advance
 // whether the states grow without limit, while a hunt learns the rules as it goes.
 double share_of_preparation(const SearchRequest& request) {
   if (request.sampling) return 0;
-  return request.method == Method::hunt ? 0.25 : 1;
+  return request.method == Method::hunt ? time_budget::hunt_preparation : 1;
 }
 
 CheckOutcome outcome_of(Check& check, const CheckOptions& options, const SearchRequest& request) {
@@ -44,7 +43,7 @@ RealSearches::RealSearches(const Target& its_target, CheckOptions options, Clock
 
 BoundsPlan RealSearches::plan(const Assignments& varied, const Assignments& raised) {
   for (const auto& [key, value] : varied) kept_.insert(key);
-  limit_preparation(time_left() * share_of_plan);
+  limit_preparation(time_left() * time_budget::planning);
   PlanBuilder builder(target, varied, raised);
   const Check usual = builder.check_with({});
   offer_ = &offer_of(usual);

@@ -11,16 +11,12 @@
 #include "checks/report/text.h"
 #include "checks/subject/recovery.h"
 #include "checks/sweep/report.h"
+#include "checks/sweep/time_budget.h"
 #include "checks/sweep/violations.h"
 #include "model/user_text.h"
 
 namespace scrutineer::sweep {
 namespace {
-
-// Shares of the whole time.
-constexpr double end_of_first_sample = 0.2;
-constexpr double end_of_second_sample = 0.9;
-constexpr double share_of_sample = 0.14;  // at most
 
 // The first sample is limited, so that a sweep which proves all its bounds ends early.
 constexpr std::uint64_t situations_of_first_sample = 4 * usual_situations;
@@ -96,7 +92,7 @@ class Recovering final : public Strategy {
 
   [[nodiscard]] std::vector<Phase> phases() override {
     const auto first = [this](Scheduler& scheduler, ResultTable& table, const Deadline& end) {
-      go_on(scheduler, table, scheduler.within_share(end, share_of_sample),
+      go_on(scheduler, table, scheduler.within_share(end, time_budget::recovery_sample),
             situations_of_first_sample);
     };
     const auto second = [this](Scheduler& scheduler, ResultTable& table, const Deadline& end) {
@@ -104,9 +100,10 @@ class Recovering final : public Strategy {
         return one.status == Status::hunted && !one.proof;
       };
       if (std::ranges::any_of(table.results, is_open))
-        go_on(scheduler, table, scheduler.within_share(end, share_of_sample), UINT64_MAX);
+        go_on(scheduler, table, scheduler.within_share(end, time_budget::recovery_sample),
+              UINT64_MAX);
     };
-    return {{end_of_first_sample, first}, {end_of_second_sample, second}};
+    return {{phase_end::first_recovery, first}, {phase_end::second_recovery, second}};
   }
 
   void look_further(Scheduler& scheduler, ResultTable& table, const Deadline& end) override {

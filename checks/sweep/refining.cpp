@@ -8,6 +8,7 @@
 #include <fmt/format.h>
 
 #include "checks/sweep/offer.h"
+#include "checks/sweep/time_budget.h"
 #include "model/contract.h"
 #include "traces/judge.h"
 #include "traces/kit/uses.h"
@@ -16,7 +17,6 @@ namespace scrutineer::sweep {
 namespace {
 
 constexpr int usual_servers = 3;
-constexpr double factor_of_shortest = 4;
 
 struct Uses : served::Uses {
   bool pause = false;
@@ -93,7 +93,8 @@ class Refiner {
     lower_bounds();
     drop_servers();
     drop_needs();
-    return seek(bounds_, Method::check, factor_of_shortest * time_per_search_) == Result::found &&
+    return seek(bounds_, Method::check, time_budget::shortest_run_factor * time_per_search_) ==
+               Result::found &&
            best_.outcome.stop == StopReason::violation;
   } catch (const WorkStopped&) {
     return false;
@@ -207,7 +208,7 @@ class Refiner {
   // networks, so this needs a hunt or an exact search.
   bool is_absent_in(std::string network) {
     std::swap(network, network_);
-    Result result = seek(bounds_, Method::hunt, time_per_search_ / 2);
+    Result result = seek(bounds_, Method::hunt, time_per_search_ * time_budget::network_hunt);
     if (result == Result::open) result = seek(bounds_, Method::check, time_per_search_);
     if (result != Result::found) network_ = std::move(network);
     return result == Result::absent;

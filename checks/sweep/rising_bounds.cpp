@@ -5,25 +5,13 @@
 #include "checks/sweep/pairs.h"
 #include "checks/sweep/proof_evidence.h"
 #include "checks/sweep/proving.h"
+#include "checks/sweep/time_budget.h"
 #include "checks/sweep/violations.h"
 
 namespace scrutineer::sweep {
 namespace {
 
-// Shares of the whole time.
-constexpr double end_of_first_hunts = 0.07;
-constexpr double end_of_short_hunts = 0.29;
-constexpr double share_of_short_hunts = 0.1;
-constexpr double end_of_likely_hunts = 0.4;
-constexpr double share_of_likely_hunts = 0.12;
-constexpr double end_of_proofs = 0.85;
-constexpr double end_of_pairs = 0.96;
-constexpr double end_of_hunts = 0.99;
-constexpr double share_of_late_hunt = 0.03;
-
 constexpr std::uint64_t states_of_short_hunt = 3000;
-// Most short hunts end with their states, so each may take so many times its even share.
-constexpr double shares_of_short_hunt = 4;
 constexpr std::uint64_t growth_of_round = 4;
 // A hunt that has kept fewer states has spent its time on starting the nodes.
 constexpr std::uint64_t states_min = 10;
@@ -48,7 +36,7 @@ void hunt_each(Scheduler& scheduler, ResultTable& table, const std::vector<Bound
     const bool is_short = states_max == states_of_short_hunt;
     if (is_short && is_too_slow(table, *results[k])) continue;
     const double share =
-        (is_short ? shares_of_short_hunt : 1.0) / static_cast<double>(results.size() - k);
+        (is_short ? time_budget::short_hunt_factor : 1.0) / static_cast<double>(results.size() - k);
     (void)search_bounds(scheduler, table, *results[k], Method::hunt,
                         scheduler.left_until(end) * std::min(share, 1.0), states_max);
   }
@@ -76,7 +64,7 @@ void hunt_briefly(Scheduler& scheduler, ResultTable& table, const Deadline& end)
     all.push_back(&one);
     if (one.status == Status::not_tried) untried.push_back(&one);
   }
-  hunt_each(scheduler, table, untried, scheduler.within_share(end, share_of_short_hunts),
+  hunt_each(scheduler, table, untried, scheduler.within_share(end, time_budget::short_hunts),
             states_of_short_hunt);
   // However slow the rules are, each kind of failure gets a try.
   for (const Axis& axis : table.plan.other_axes()) {
@@ -84,8 +72,8 @@ void hunt_briefly(Scheduler& scheduler, ResultTable& table, const Deadline& end)
         std::ranges::find_if(all, [&](BoundsResult* one) { return one->bounds.raises(axis); });
     const bool is_left_out = first != all.end() && (*first)->status == Status::not_tried;
     if (!is_left_out || !axis.bounds_failures()) continue;
-    hunt_each(scheduler, table, {*first}, scheduler.within_share({}, share_of_late_hunt),
-              states_of_short_hunt);
+    hunt_each(scheduler, table, {*first},
+              scheduler.within_share({}, time_budget::missed_fault_hunt), states_of_short_hunt);
   }
 }
 
@@ -120,7 +108,8 @@ void hunt_elections(Scheduler& scheduler, ResultTable& table, const Deadline& en
   for (std::size_t k = 0; k < results.size() && scheduler.left_until(end) > Seconds(); ++k) {
     if (!scheduler.has_open_invariant || !is_open_to_search(table, *results[k])) continue;
     BoundsResult narrowed{results[k]->bounds};
-    const double share = std::min(2.0 / static_cast<double>(results.size() - k), 1.0);
+    const double share =
+        std::min(time_budget::election_hunt_factor / static_cast<double>(results.size() - k), 1.0);
     (void)search_bounds(scheduler, table, narrowed, Method::hunt, scheduler.left_until(end) * share,
                         states_of_short_hunt, table.plan.elections_only);
     if (narrowed.status == Status::violated) results[k]->status = Status::violated;
@@ -128,8 +117,8 @@ void hunt_elections(Scheduler& scheduler, ResultTable& table, const Deadline& en
 }
 
 void hunt_likely(Scheduler& scheduler, ResultTable& table, const Deadline& end) {
-  const Deadline own_end = scheduler.within_share(end, share_of_likely_hunts);
-  hunt_elections(scheduler, table, scheduler.within_share(end, share_of_likely_hunts / 2));
+  const Deadline own_end = scheduler.within_share(end, time_budget::likely_hunts);
+  hunt_elections(scheduler, table, scheduler.within_share(end, time_budget::election_hunts));
   hunt_in_rounds(scheduler, table, likely_results(table), own_end);
 }
 
@@ -182,9 +171,9 @@ class RisingBounds final : public Strategy {
     const auto prove = [this](Scheduler& scheduler, ResultTable& table, const Deadline& end) {
       prove_bounds(scheduler, table, end, validation_time_);
     };
-    return {{end_of_first_hunts, hunt_first},   {end_of_short_hunts, hunt_briefly},
-            {end_of_likely_hunts, hunt_likely}, {end_of_proofs, prove},
-            {end_of_pairs, hunt_pairs},         {end_of_hunts, hunt_longer}};
+    return {{phase_end::first_hunts, hunt_first},   {phase_end::short_hunts, hunt_briefly},
+            {phase_end::likely_hunts, hunt_likely}, {phase_end::proofs, prove},
+            {phase_end::pair_hunts, hunt_pairs},    {phase_end::long_hunts, hunt_longer}};
   }
 
   void look_further(Scheduler& scheduler, ResultTable& table, const Deadline& end) override {

@@ -6,17 +6,14 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "checks/sweep/time_budget.h"
 #include "model/contract.h"
 
 namespace scrutineer::sweep {
 namespace {
 
-constexpr double share_of_postponed = 0.15;  // kept back to refine a finding that is waiting
 // Restarts are limited, because code that never resets a clock asks for a higher setting each time.
 constexpr int restarts_max = 6;
-// After a finding. Small searches end long before that.
-constexpr double share_of_further_look = 0.1;
-constexpr Seconds further_look_max{12};
 
 // Returns the remarks that no larger search could resolve; empty if there are none.
 std::string final_remarks_text(const CheckOutcome& outcome) {
@@ -72,7 +69,8 @@ void Scheduler::run_phases(const std::vector<Assignments>& variations,
   }
   const auto is_waiting = [](const ResultTable& one) { return !one.postponed.empty(); };
   for (const Phase& phase : phases) {
-    const double kept = std::ranges::any_of(result_.tables, is_waiting) ? share_of_postponed : 0;
+    const double kept =
+        std::ranges::any_of(result_.tables, is_waiting) ? time_budget::postponed_reserve : 0;
     const Clock::time_point end = Deadline(begin_).later_by(whole_ * (phase.end - kept)).end();
     // Each table gets an even share of the phase's remaining time.
     auto waiting = std::ssize(result_.tables);
@@ -99,8 +97,8 @@ bool Scheduler::takes_guesses_back() {
 
 // Errors here only end the search for further violations, so that the finding is still reported.
 void Scheduler::look_further(const Strategies& strategies) try {
-  const Deadline end =
-      within_share(Deadline(searches.now()).later_by(further_look_max), share_of_further_look);
+  const Deadline end = within_share(
+      Deadline(searches.now()).later_by(time_budget::further_look_max), time_budget::further_look);
   looks_further_ = true;
   state_ = State::running;
   auto waiting = std::ssize(strategies);

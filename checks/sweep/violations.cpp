@@ -5,12 +5,10 @@
 
 #include <fmt/format.h>
 
+#include "checks/sweep/time_budget.h"
+
 namespace scrutineer::sweep {
 namespace {
-
-// Shares of the whole time for one search.
-constexpr double share_of_refining = 0.03;
-constexpr double share_of_harm = 0.1;
 
 bool is_panic(const Attempt& attempt, const CheckedProperty& one) {
   return one.name == attempt.check.protocol->ending_property;
@@ -61,10 +59,11 @@ Attempt with_worst_violation(Scheduler& scheduler, Attempt found) try {
     const bool is_worse = other.stops_search && other.kind == PropertyKind::invariant &&
                           !is_panic(found, other) && !searches.closed.contains(other.name);
     if (!is_worse) continue;
-    Attempt worse = searches.run({.settings = found.settings,
-                                  .method = Method::cover,
-                                  .time_max = scheduler.share_of_whole(share_of_harm),
-                                  .only = other.name});
+    Attempt worse =
+        searches.run({.settings = found.settings,
+                      .method = Method::cover,
+                      .time_max = scheduler.share_of_whole(time_budget::worse_violation),
+                      .only = other.name});
     if (worse.violated() != nullptr) return worse;
   }
   return found;
@@ -86,7 +85,7 @@ void take_finding(Scheduler& scheduler, const ResultTable& table, const Bounds& 
   if (scheduler.looks_further())
     return scheduler.add_finding(Finding::of(std::move(attempt), false));
   scheduler.add_finding(searches.refined(std::move(attempt), table.plan, bounds,
-                                         scheduler.share_of_whole(share_of_refining)));
+                                         scheduler.share_of_whole(time_budget::refining_search)));
   if (!scheduler.options.continues || !scheduler.has_open_invariant) scheduler.stop();
 }
 

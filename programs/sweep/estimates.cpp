@@ -4,6 +4,7 @@
 #include <array>
 #include <utility>
 
+#include "checks/sweep/time_budget.h"
 #include "model/contract.h"
 #include "programs/checked_program.h"
 
@@ -11,8 +12,6 @@ namespace scrutineer::node {
 namespace {
 
 constexpr std::array runs_of_passes = {16, 100, 500, 2000};
-// The runs on a rung may take so many times its even share of the time, since most need far less.
-constexpr double shares_of_probe = 2;
 
 }  // namespace
 
@@ -36,7 +35,7 @@ void Estimates::simulate(const Check& check, const sweep::Bounds& bounds, const 
   if (!tried.violated.empty()) tried.least = plan_.lowered(bounds, runs.least);
   if (runs.clean > tried.clean_runs) tried.clean_check = check;
   tried.clean_runs = std::max(tried.clean_runs, runs.clean);
-  tried.is_meaningful |= runs.are_meaningful;
+  tried.is_conclusive |= runs.are_conclusive;
 }
 
 // Raises the settings that the program asks for, and returns whether there were any. Only directed
@@ -128,7 +127,9 @@ void Estimates::seek(const sweep::Bounds& base, std::span<const sweep::Bounds> o
   const Deadline end = within(time_max);
   for (const int runs : runs_of_passes) {
     auto left = static_cast<double>(1 + axes.size() + others.size());
-    const auto share = [&] { return within(end.left() * std::min(shares_of_probe / left--, 1.0)); };
+    const auto share = [&] {
+      return within(end.left() * std::min(sweep::time_budget::directed_runs_factor / left--, 1.0));
+    };
     // A bug that needs no delay shows in many runs, so fewer are enough than at the edge of a
     // margin.
     const int fewer = std::max(runs / 4, runs_of_passes[0]);
@@ -184,7 +185,7 @@ int Estimates::clean_runs(const sweep::Bounds& bounds) const {
   const auto one = tried_.find(bounds);
   if (one == tried_.end() || is_violated_within(bounds)) return 0;
   const Tried& tried = one->second;
-  const bool counts = tried.is_meaningful && !tried.is_refused;
+  const bool counts = tried.is_conclusive && !tried.is_refused;
   return counts && tried.clean_runs >= runs_of_passes[0] ? tried.clean_runs : 0;
 }
 

@@ -47,7 +47,7 @@ class Estimates {
  private:
   struct Tried {
     int clean_runs = 0;
-    bool is_meaningful = false;  // see `sweep::Offer::Runs`
+    bool is_conclusive = false;  // see `sweep::Offer::Runs`
     bool is_refused = false;
     std::string violated = {};                // the name of the violated property, if any
     std::optional<sweep::Bounds> least = {};  // the lowest bounds that allow the violating run

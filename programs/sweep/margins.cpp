@@ -9,6 +9,7 @@
 
 #include "checks/sweep/pairs.h"
 #include "checks/sweep/scheduler.h"
+#include "checks/sweep/time_budget.h"
 #include "programs/sweep/estimates.h"
 #include "programs/sweep/margin_section.h"
 #include "programs/sweep/time_axes.h"
@@ -28,21 +29,8 @@ using sweep::ResultTable;
 using sweep::Scheduler;
 using sweep::Seconds;
 using sweep::Status;
+namespace lease_budget = sweep::time_budget::lease;
 
-constexpr double end_of_margins = 0.99;  // of the whole time
-
-// Shares of the time that is left, for one search.
-constexpr double share_of_first = 0.8;
-constexpr double share_of_usual = 0.5;
-constexpr double share_of_event = 0.1;
-constexpr double share_of_bounded_side = 0.2;  // the margins of time are still to come
-constexpr double share_of_patience = 0.05;     // a search that takes longer calls for estimates
-constexpr double share_of_together = 0.4;      // for all searches under several conditions
-constexpr double share_of_estimates = 0.3;
-constexpr double share_of_last_estimates = 0.6;  // no proof is to come
-constexpr double share_of_shortest = 0.1;        // where a directed run has fallen already
-// One bound on time may take so many times its even share.
-constexpr double shares_of_bound = 1.5;
 // Fewer runs often miss a violation that lies far below their bound.
 constexpr int runs_of_estimate = 100;
 constexpr std::uint64_t states_of_long_lease = 100'000;
@@ -84,7 +72,7 @@ class MarginSearch {
   void run() {
     const Bounds asked = users_bounds();
     base_ = asked;
-    if (search(asked, share_of_first) == Result::violated) {
+    if (search(asked, lease_budget::base_proof) == Result::violated) {
       count(finding_at(asked));
       base_ = lowest_;
     }
@@ -135,13 +123,13 @@ class MarginSearch {
     };
     if (result.status == Status::not_tried && is_open()) {
       if (lasting_.estimates && estimated_from_ != base_) {
-        search_bounds(result, std::min(share, share_of_patience));
+        search_bounds(result, std::min(share, lease_budget::before_estimates));
         if (is_open()) estimate_before(bounds);
       }
       const KnownViolation* const fallen = violations_.within(bounds);
       if (is_open() && fallen == nullptr) search_bounds(result, share);
       if (is_open() && fallen != nullptr && (fallen->searched == bounds || fallen->least == bounds))
-        search_bounds(result, std::min(share, share_of_shortest));
+        search_bounds(result, std::min(share, lease_budget::shortest_run));
     }
     if (falls(bounds)) return Result::violated;
     return result.proof ? Result::ended : Result::open;
@@ -179,11 +167,11 @@ class MarginSearch {
 
   // New processes have confirmed each directed violation, so it outlasts a refusal of the proof.
   bool settles_base() try {
-    return search(base_, share_of_first) == Result::ended && validate(base_);
+    return search(base_, lease_budget::base_proof) == Result::ended && validate(base_);
   } catch (const kit::Refusal& refusal) {
     const bool is_long = estimated_from_ || table_.result_at(base_).states > states_of_long_lease;
     if (!lasting_.estimates || !is_long || is_bounded_ || !table_.plan.guessed.empty()) throw;
-    if (!estimated_from_) estimate(share_of_estimates);
+    if (!estimated_from_) estimate(lease_budget::estimates);
     if (violations_.first() == nullptr) throw;
     section_->is_proof_refused = true;
     table_.result_at(base_).refuse({"the lowest bounds", refusal.what()});
@@ -203,8 +191,8 @@ class MarginSearch {
 
   // Only a proof of the user's own bounds can make the sweep green, so it keeps most of the time.
   void estimate_before(const Bounds& bounds) {
-    if (!is_bounded_ || has_finding_ || bounds != base_) return estimate(share_of_estimates);
-    lasting_.estimates->seek(base_, {}, {}, time_left() * share_of_patience);
+    if (!is_bounded_ || has_finding_ || bounds != base_) return estimate(lease_budget::estimates);
+    lasting_.estimates->seek(base_, {}, {}, time_left() * lease_budget::base_estimate);
   }
 
   [[nodiscard]] std::vector<const Axis*> without_margin(std::vector<const Axis*> axes) const {
@@ -236,8 +224,8 @@ class MarginSearch {
   // The base has no proof, so no larger rung would get one.
   void only_estimate() {
     if (!lasting_.estimates) return;
-    if (!falls(base_) && time_left() > Seconds()) estimate(share_of_last_estimates);
-    if (!falls(base_)) try_together(share_of_together);
+    if (!falls(base_) && time_left() > Seconds()) estimate(lease_budget::final_estimates);
+    if (!falls(base_)) try_together(lease_budget::joint_conditions);
     if (falls(base_)) return count(finding_at(base_));
     count_plain_bugs();
     for (const Axis* axis : time_axes_) add_margin(*axis, std::nullopt, std::nullopt);
@@ -275,7 +263,9 @@ class MarginSearch {
   // the margin is known.
   bool raise_time(const Axis& axis, double even_share, Bounds& held) {
     const std::size_t any = axis.last_position();
-    const Seconds kept = time_left() * (1 - std::min(shares_of_bound * even_share, share_of_first));
+    const Seconds kept =
+        time_left() * (1 - std::min(sweep::time_budget::time_margin_factor * even_share,
+                                    lease_budget::time_margin_max));
     std::size_t ends = base_.position_on(axis);
     std::optional<std::size_t> fails;
     const auto ends_at = [&](std::size_t position, double part) {
@@ -286,7 +276,8 @@ class MarginSearch {
       if (result == Result::ended) ends = position;
       return result == Result::ended;
     };
-    if (ends < any && ends_at(ends + 1, 1) && ends < any && !ends_at(any, share_of_usual)) {
+    if (ends < any && ends_at(ends + 1, 1) && ends < any &&
+        !ends_at(any, lease_budget::usual_search)) {
       while (ends + 1 < any && ends_at(ends + 1, 1)) {
       }
     }
@@ -339,7 +330,7 @@ class MarginSearch {
     Bounds passing = base_;
     for (const Axis* axis : time_axes_) {
       Bounds more = passing.with(*axis, held.position_on(*axis));
-      const Result result = search(more, share_of_usual);
+      const Result result = search(more, lease_budget::usual_search);
       if (result == Result::violated) count(finding_at(more));
       if (result == Result::ended && validate(more)) passing = std::move(more);
       is_open |= result == Result::open;
@@ -358,10 +349,11 @@ class MarginSearch {
       const bool is_event = std::ranges::count(sweep::faults::events, axis->fault) > 0;
       if (!is_event && !axis->is_switch()) continue;
       const Bounds bounds = with_side(base_, *axis);
-      if (search(bounds, share_of_event) == Result::violated) count(finding_at(bounds, axis));
+      if (search(bounds, lease_budget::quick_search) == Result::violated)
+        count(finding_at(bounds, axis));
     }
     count_plain_bugs();
-    try_together(share_of_event);
+    try_together(lease_budget::quick_search);
     count_plain_bugs();
   }
 
@@ -378,11 +370,12 @@ class MarginSearch {
   void raise_sides() {
     for (const Axis* axis : sides()) {
       const Bounds bounds = with_side(base_, *axis);
-      const Result result = search(bounds, is_bounded_ ? share_of_bounded_side : share_of_usual);
+      const Result result =
+          search(bounds, is_bounded_ ? lease_budget::early_condition : lease_budget::usual_search);
       if (result == Result::violated) count(finding_at(bounds, axis));
       if (result == Result::ended) (void)validate(bounds);
     }
-    try_together(share_of_together);
+    try_together(lease_budget::joint_conditions);
     add_sides();
   }
 
@@ -461,7 +454,8 @@ class MarginSearch {
     const std::vector<const Axis*> all = open_sides();
     for (auto axis = all.rbegin(); axis != all.rend(); ++axis) {
       const Bounds fewer = bounds.with(**axis, 0);
-      if (!falls(fewer)) lasting_.estimates->sample(fewer, time_left() * share_of_event);
+      if (!falls(fewer))
+        lasting_.estimates->sample(fewer, time_left() * lease_budget::quick_search);
       if (falls(fewer)) bounds = fewer;
     }
     return bounds;
@@ -493,7 +487,7 @@ class MarginSearch {
     std::erase_if(needed, [&](const Axis* one) { return !least.raises(*one); });
     std::vector<std::string> texts;
     for (const Axis* axis : needed) {
-      if (search(with_side(base_, *axis), share_of_event) == Result::violated) return;
+      if (search(with_side(base_, *axis), lease_budget::quick_search) == Result::violated) return;
       texts.emplace_back(condition_text(*axis));
     }
     if (needed.empty()) return;
@@ -570,7 +564,7 @@ class Margins final : public sweep::Strategy {
       has_sought_ = true;
       run(scheduler, table, end);
     };
-    return {{end_of_margins, seek}};
+    return {{sweep::phase_end::margins, seek}};
   }
 
   // A finding of recovery comes before the margins.
