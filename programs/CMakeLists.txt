@@ -16,6 +16,7 @@ target_sources(scrutineer_nodes PRIVATE
 
 target_sources(scrutineer_words PRIVATE
   subject/basis.cpp subject/first_exchanges.cpp subject/program_subject.cpp subject/remarks.cpp
-  sweep/estimates.cpp sweep/margin_section.cpp sweep/margins.cpp sweep/program_offer.cpp
-  sweep/known_violations.cpp sweep/time_axes.cpp
+  sweep/condition_margins.cpp sweep/estimates.cpp sweep/known_violations.cpp
+  sweep/lease_searches.cpp sweep/lease_sweep.cpp sweep/margin_estimator.cpp sweep/margin_section.cpp
+  sweep/margins.cpp sweep/program_offer.cpp sweep/time_axes.cpp
   traces/departure.cpp traces/phrases.cpp)

@@ -2,11 +2,8 @@
 
 #include <tuple>
 
-#include <fmt/format.h>
-
 #include "checks/sweep/proving.h"
 #include "programs/sweep/time_axes.h"
-#include "traces/text/amounts.h"
 
 namespace scrutineer::node {
 
@@ -15,12 +12,6 @@ using sweep::Finding;
 
 std::string_view condition_text(const Axis& axis) {
   return axis.fault == nullptr ? "three servers" : axis.fault->need;
-}
-
-std::string violation_text(const Finding& finding) {
-  return fmt::format("{} is violated in {}{}", finding.property().name,
-                     steps_text(finding.property().length()),
-                     finding.is_shortest ? "" : " or fewer");
 }
 
 Finding KnownViolation::finding(const sweep::ResultTable& table, const Environment& environment,

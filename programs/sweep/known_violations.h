@@ -28,8 +28,6 @@ struct KnownViolation {
 
 /// Returns "a crash" or "three servers". REQUIRES: !is_time_axis(axis).
 [[nodiscard]] std::string_view condition_text(const sweep::Axis& axis);
-/// Returns "single_leader is violated in 9 steps".
-[[nodiscard]] std::string violation_text(const sweep::Finding& finding);
 
 class KnownViolations {
  public:

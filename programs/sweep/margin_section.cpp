@@ -1,12 +1,102 @@
 #include "programs/sweep/margin_section.h"
 
+#include <utility>
+
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 #include <nlohmann/json.hpp>
 
 #include "checks/sweep/report.h"
+#include "programs/sweep/known_violations.h"
+#include "programs/sweep/time_axes.h"
+#include "traces/explain/wording.h"
 #include "traces/json/fields.h"
+#include "traces/text/amounts.h"
 
 namespace scrutineer::node {
+namespace {
+
+using sweep::Axis;
+using sweep::Bounds;
+using sweep::Finding;
+
+std::string estimate_text(int runs) {
+  return fmt::format("estimate: no violation in {} runs", count_text(at(runs)));
+}
+
+std::string violation_text(const Finding& finding) {
+  return fmt::format("{} is violated in {}{}", finding.property().name,
+                     steps_text(finding.property().length()),
+                     finding.is_shortest ? "" : " or fewer");
+}
+
+}  // namespace
+
+// ---- single margins
+
+Margin time_margin(const Axis& axis, TimeResults known, const Environment& environment) {
+  const auto texts = [&](std::size_t position) { return time_texts(axis, position, environment); };
+  Margin margin{.key = axis.key(), .finding = std::move(known.finding)};
+  std::vector<std::string> parts;
+  if (known.finished) {
+    if (known.holds) margin.held = axis.values[*known.finished];
+    parts.push_back(fmt::format("{} while {}", known.holds ? "holds" : "is not put to the test",
+                                texts(*known.finished).limit));
+  }
+  if (known.clean) {
+    margin.estimate = axis.values[*known.clean];
+    parts.push_back(
+        fmt::format("{} while {}", estimate_text(known.clean_runs), texts(*known.clean).limit));
+  }
+  const std::size_t next = known.clean ? *known.clean + 1 : known.first_open;
+  if (next < known.violated.value_or(axis.values.size())) {
+    parts.push_back(parts.empty() ? "is undecided while " + texts(next).limit
+                                  : texts(next).amount + " is undecided");
+  }
+  if (known.violated) {
+    parts.push_back(
+        fmt::format("at {}, {}", texts(*known.violated).amount, violation_text(*margin.finding)));
+  }
+  margin.text = fmt::format("{}", fmt::join(parts, "; "));
+  return margin;
+}
+
+Margin proved_margin(const Axis& condition, const Bounds& bounds) {
+  return {.key = condition.key(),
+          .held = bounds.value_on(condition),
+          .text = fmt::format("holds with {}", condition_text(condition))};
+}
+
+Margin violated_margin(const Axis& condition, const Finding& finding) {
+  return {.key = condition.key(),
+          .finding = finding,
+          .text = fmt::format("with {}, {}", condition_text(condition), violation_text(finding))};
+}
+
+Margin undecided_margin(const Axis& condition) {
+  return {.key = condition.key(),
+          .text = fmt::format("is undecided with {}", condition_text(condition))};
+}
+
+Margin estimated_margin(const Axis& condition, const Bounds& bounds, int runs,
+                        bool is_from_lowest) {
+  Margin margin = undecided_margin(condition);
+  margin.estimate = bounds.value_on(condition);
+  margin.text += "; " + estimate_text(runs);
+  if (is_from_lowest) margin.text += " without delay, pause or drift";
+  return margin;
+}
+
+Margin joint_margin(std::span<const Axis* const> conditions, const Finding& finding) {
+  std::vector<std::string> names;
+  for (const Axis* axis : conditions) names.emplace_back(condition_text(*axis));
+  return {.key = conditions.front()->key(),
+          .finding = finding,
+          .text = fmt::format("with {}, {}", listed(names), violation_text(finding)),
+          .is_joint = true};
+}
+
+// ---- the section
 
 std::string MarginSection::text() const {
   std::string text;

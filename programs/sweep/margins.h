@@ -10,9 +10,12 @@
 // none, any violation does. *Holds* needs a proof with two servers, unless the user fixes
 // `servers`.
 //
-// `margins.cpp` orders the work and raises the bounds on time. `condition_margins.h` tries the
-// other conditions. `lease_searches.h` decides single bounds, with `estimates.h` if searches are
-// too slow. `margin_section.h` writes the sentences.
+// The parts of this strategy share a `LeaseSweep` (`lease_sweep.h`):
+//   margins.cpp          orders the work, and raises the bounds on time
+//   condition_margins.h  tries the other faults and a third server
+//   lease_searches.h     runs single exhaustive searches
+//   margin_estimator.h   takes directed runs when these searches are too slow
+//   margin_section.h     writes the sentences of the report
 #pragma once
 
 #include <memory>
