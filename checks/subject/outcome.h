@@ -117,6 +117,8 @@ struct Remark {
   /// It is decisive, and no longer search could change that. So it outranks a limit.
   bool is_final = false;
   Kind kind = Kind::of_bounds;
+  /// Identifies a caveat across searches, whose texts may differ in their counts and examples.
+  std::string topic = {};
 
   [[nodiscard]] bool fails_strict_suite() const { return !is_allowed && !is_notice; }
 };

@@ -127,14 +127,12 @@ std::vector<std::string> notes_on_plan(const ResultTable& table) {
 // Returns all notes that the full report prints below the table.
 std::vector<std::string> notes_of(const ResultTable& table) {
   std::vector<std::string> notes = notes_on_plan(table);
-  // The proofs repeat each caveat with other counts at its end, so only the beginnings are
-  // compared.
-  constexpr std::size_t beginning = 40;
+  // Several proofs may have the same caveat, so each topic is listed once.
   std::set<std::string> noted;
   for (const BoundsResult* one : table.validated_results()) {
     for (const Remark& remark : one->proof->attempt.outcome.remarks) {
       if (remark.kind != Remark::Kind::caveat) continue;
-      if (noted.insert(remark.text.substr(0, beginning)).second) notes.push_back(remark.text);
+      if (noted.insert(remark.topic).second) notes.push_back(remark.text);
     }
   }
   std::ranges::move(urgent_remarks_in(table.validated_results()), std::back_inserter(notes));

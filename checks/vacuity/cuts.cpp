@@ -191,7 +191,9 @@ class CutSearch {
     Remark& one = remarks.emplace_back(notice(subject, fmt::format("{} {}", name, text)));
     one.is_decisive = cut.kind == Cut::Kind::burst;
     one.is_notice = !one.is_decisive;
-    if (cut.is_declared()) one.kind = Remark::Kind::caveat;
+    if (!cut.is_declared()) return;
+    one.kind = Remark::Kind::caveat;
+    one.topic = name;
   }
 
   const kit::Machine& machine_;

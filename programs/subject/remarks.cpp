@@ -17,13 +17,15 @@ namespace {
 
 enum class Weight : std::uint8_t { notice, warning, decisive, final };
 
-Remark caveat(std::string subject, std::string text, Weight weight) {
+Remark caveat(std::string subject, std::string text, Weight weight, std::string topic = "") {
+  if (topic.empty()) topic = text;
   return {.subject = std::move(subject),
           .text = std::move(text),
           .is_decisive = weight >= Weight::decisive,
           .is_notice = weight == Weight::notice,
           .is_final = weight == Weight::final,
-          .kind = Remark::Kind::caveat};
+          .kind = Remark::Kind::caveat,
+          .topic = std::move(topic)};
 }
 
 // The view decides which properties are checked, so a mistake in it must not yield "holds". Without
@@ -87,7 +89,7 @@ void remark_on_roles(const Vocabulary& words, CheckOutcome& outcome) {
   if (decisive != outcome.remarks.end()) {
     decisive->text += "; " + text;
   } else {
-    outcome.remarks.push_back(caveat("view", std::move(text), Weight::notice));
+    outcome.remarks.push_back(caveat("view", std::move(text), Weight::notice, "roles"));
     outcome.remarks.back().is_decisive = is_unmet;
   }
 }
@@ -195,7 +197,7 @@ void remark_on_settings(const Rules& rules, const Check& check, const SpotCheckC
                  fmt::format("{}: if this member matters, the verdict may be wrong; {} spot "
                              "checks were aimed at what is left out",
                              key, count_text(tests.aimed)),
-                 Weight::notice));
+                 Weight::notice, key));
     }
   }
 }

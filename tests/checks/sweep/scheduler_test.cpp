@@ -310,6 +310,25 @@ TEST_CASE("scheduler: the phase of another strategy runs between the default one
   CHECK(FakeSearches(target, 100).sweep({}, {{}}, {other}).verdict == Verdict::incomplete);
 }
 
+TEST_CASE("scheduler: its table lists one caveat for each topic, whatever their words") {
+  const sweep::Target target = fake_target();
+  FakeSearches fake(target, 100);
+  fake.remarks = [](const Settings& one) {
+    std::vector<Remark> all;
+    for (const char* topic : {"first", "second"}) {
+      all.push_back({.subject = "bound",
+                     .text = "cuts with " + std::to_string(one["servers"]),
+                     .kind = Remark::Kind::caveat,
+                     .topic = topic});
+    }
+    return all;
+  };
+  const std::string text = table_text(fake.sweep(), {});
+  const std::size_t second = text.find("cuts with", text.find("cuts with") + 1);
+  CHECK(second != std::string::npos);
+  CHECK(second == text.rfind("cuts with"));
+}
+
 TEST_CASE("scheduler: its table gets short headings if it would be too wide") {
   const sweep::Target target = fake_target();
   sweep::SweepResult result = FakeSearches(target, 100).sweep();
