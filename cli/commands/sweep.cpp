@@ -48,8 +48,8 @@ replay take its last finding by default.)",
   {0} sweep --time-limit 10s --write-suite proved.toml)",
     .ending = R"(
 Exit status:
-  0 at least 3 servers are proved, with two elections if the nodes show any, and each property
-    was put to the test
+  0 at least 3 servers are proved, with two elections if the nodes show any (for a lease, 2 servers
+    are enough), and each property was put to the test
   1 a property is violated   2 the time was too short   3 the bounds cannot test a property
   others: {0} help)"};
 
