@@ -9,7 +9,8 @@ set(first_tier
   properties/raft_properties
   explorer/checkpoint explorer/store
   traces/formats/golden traces/judge traces/trace_file
-  checks/counts checks/sweep/scheduler oracle/specification_slow
+  checks/counts checks/recovery/examiner checks/recovery/sampling
+  checks/sweep/scheduler oracle/specification_slow
   audit/formats audit/runs
   cli/audit cli/bad_input cli/completion cli/cover cli/explore cli/green cli/grow cli/hunt cli/init
   cli/json cli/leases cli/list cli/node_programs cli/protocol_file cli/protocol_progress cli/recovery

@@ -34,7 +34,7 @@ std::tuple<unsigned, ServerId, ServerId> type_and_link_of(const kit::Machine& ma
   return {envelope.type, envelope.from, envelope.to};
 }
 
-// All chances are in percent. Changing any number below changes the walks of every seed.
+// All chances are in percent. Changing any number below changes which walks a seed gives.
 
 // Each walk draws its own profile.
 struct FaultProfile {
@@ -76,7 +76,7 @@ constexpr std::uint64_t duplicate = 3;       // a message stays in flight, if th
 constexpr std::uint64_t restart = 60;        // a down node restarts when it is drawn
 constexpr std::uint64_t crash_not_cut = 50;  // if links may fail, a fault still is a crash
 constexpr std::uint64_t thread_is_held = 75;    // a preempted thread waits for a new role or term
-constexpr std::uint64_t held_from_before = 50;  // a change in the preempting step already frees it
+constexpr std::uint64_t held_from_before = 50;  // "new" counts from before the preempted step
 }  // namespace chance
 
 // A node draws its next input with these relative weights.

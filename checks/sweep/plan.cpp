@@ -33,7 +33,7 @@ const Axis* BoundsPlan::axis_of(const Fault& fault) const {
 
 bool BoundsPlan::has_failure(const Bounds& bounds) const {
   return std::ranges::any_of(
-      axes, [&](const Axis& axis) { return axis.bounds_failures() && bounds.raises(axis); });
+      axes, [&](const Axis& axis) { return axis.is_failure_axis() && bounds.raises(axis); });
 }
 
 // Only a restart reads the disk, so a disk fault also needs a crash.

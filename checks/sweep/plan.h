@@ -32,7 +32,7 @@ struct Axis {
     return values.at(position) == no_bound ? "any" : std::to_string(values[position]);
   }
   /// A preemption is not a failure: it only reorders a node's own steps.
-  [[nodiscard]] bool bounds_failures() const {
+  [[nodiscard]] bool is_failure_axis() const {
     return fault != nullptr && fault != &faults::preemption;
   }
 };

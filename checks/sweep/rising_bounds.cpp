@@ -71,7 +71,7 @@ void hunt_briefly(Scheduler& scheduler, ResultTable& table, const Deadline& end)
     const auto first =
         std::ranges::find_if(all, [&](BoundsResult* one) { return one->bounds.raises(axis); });
     const bool is_left_out = first != all.end() && (*first)->status == Status::not_tried;
-    if (!is_left_out || !axis.bounds_failures()) continue;
+    if (!is_left_out || !axis.is_failure_axis()) continue;
     hunt_each(scheduler, table, {*first},
               scheduler.within_share({}, time_budget::missed_fault_hunt), states_of_short_hunt);
   }

@@ -19,7 +19,7 @@ struct ResultTable;
 struct Phase {
   /// The phase ends at this share of the whole time. The next phase gets any time that it leaves.
   double end;
-  /// Works on one table. It must return when `Scheduler::left_until` the deadline is zero.
+  /// Works on one table. It must return once `Scheduler::left_until` gives no more time.
   std::function<void(Scheduler&, ResultTable&, const Deadline&)> run;
 };
 

@@ -52,7 +52,7 @@ class ProgramOffer : public sweep::Offer {
   [[nodiscard]] bool can_happen(const Fault& fault, const Check& check) const override {
     if (!Offer::can_happen(fault, check)) return false;
     if (&fault == &faults::power_loss) return can_happen(faults::failed_write, check);
-    if (fault.event != nullptr) return rows_of(check).has_event(fault.event->budget);
+    if (fault.event != nullptr) return program_of(check).has_event(fault.event->budget);
     return &fault == &faults::crash || program_->environment() != Environment{};
   }
 
@@ -63,16 +63,16 @@ class ProgramOffer : public sweep::Offer {
   }
 
   [[nodiscard]] std::uint64_t calls(const Check& check) const override {
-    return rows_of(check).counts().calls;
+    return program_of(check).counts().calls;
   }
   void limit_preparation(const Deadline& end) const override { program_->pool().walks_end = end; }
 
   [[nodiscard]] Assignments asked_settings(const Check& check) const override {
     Assignments asked;
-    for (const auto& [key, least] : rows_of(check).asked_values()) {
-      const Setting* const row = find_setting(own_settings(), key);
-      if (row == nullptr || row->type != SettingType::integer) continue;
-      const int value = std::min(least, row->max);
+    for (const auto& [key, least] : program_of(check).asked_values()) {
+      const Setting* const setting = find_setting(own_settings(), key);
+      if (setting == nullptr || setting->type != SettingType::integer) continue;
+      const int value = std::min(least, setting->max);
       if (value > check.settings[key]) asked.emplace_back(key, std::to_string(value));
     }
     return asked;
@@ -80,11 +80,11 @@ class ProgramOffer : public sweep::Offer {
 
   [[nodiscard]] SettingTable own_settings() const override { return program_->own_settings(); }
   [[nodiscard]] std::vector<std::string> assumptions(const Check& check) const override {
-    return rows_of(check).caveats().assumptions;
+    return program_of(check).caveats().assumptions;
   }
 
   [[nodiscard]] bool lacks_disk(const Check& check) const override {
-    return !rows_of(check).has_disk();
+    return !program_of(check).has_disk();
   }
   [[nodiscard]] bool needs_pause(const served::Settings& settings,
                                  const Path<served::Model>& path) const override {
@@ -115,7 +115,7 @@ class ProgramOffer : public sweep::Offer {
   }
 
  private:
-  [[nodiscard]] const Program& rows_of(const Check& check) const {
+  [[nodiscard]] const Program& program_of(const Check& check) const {
     return *program_->program_for(check.settings);
   }
 
