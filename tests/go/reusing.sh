@@ -93,13 +93,12 @@ END
   prints 'new new new new'
 }
 
-check_copies() (
+check_copies() {
   for name in same left right; do cp -Rp "$module" "$work/$name"; done
 
   # An equal copy compiles neither a dependency, the runtime nor the rewriter, even with an empty
   # XDG_CACHE_HOME. It compiles its own package, since that contains the paths of its files.
-  export XDG_CACHE_HOME="$work/other-cache-home"
-  module=$work/same
+  module=$work/same XDG_CACHE_HOME=$work/other-cache-home
   prints 'new new new new'
   [ "$(compiled)" = main ]
 
@@ -118,12 +117,13 @@ check_copies() (
   # The type check sees this copy's dependency, and an error names this copy's file.
   edit library/library.go s/Word/Verb/
   ends 1 "^$work/right/main.go:[0-9]*: .*Word" true
-)
+  module=$work/reused XDG_CACHE_HOME=$work/cache-home
+}
 
 # links_http: the last call of `prints` has linked net/http.
 links_http() { grep -q '^packagefile net/http=' "$work/steps"; }
 
-check_rpc_without_http() (
+check_rpc_without_http() {
   cp -R "$module" "$work/rpc"
   module=$work/rpc
   printf 'package main\nimport "net/rpc"\nfunc init() { rpc.HandleHTTP(); %s }\n' \
@@ -139,7 +139,8 @@ check_rpc_without_http() (
   printf 'package library\nimport "net/rpc"\nfunc init() { rpc.HandleHTTP() }\n' \
     >"$module/library/rpc.go"
   prints 'new new new old'
-)
+  module=$work/reused
+}
 
 # ends STATUS TEXT COMMAND...: after the command, a build must exit with STATUS and print TEXT.
 ends() {
