@@ -32,7 +32,9 @@ func readFiles(folder string, lists ...[]string) (all []patch.File) {
 	return all
 }
 
-func (p *ListedPackage) readGoFiles() []patch.File { return readFiles(p.Dir, p.GoFiles, p.CgoFiles) }
+func (p *ListedPackage) readGoFiles() []patch.File {
+	return readFiles(p.Dir, p.GoFiles, p.CgoFiles)
+}
 
 // read gives the package its texts, with the changes that the client asks for.
 func (p *Project) read(one *ListedPackage, staysWhole bool) {
@@ -40,9 +42,9 @@ func (p *Project) read(one *ListedPackage, staysWhole bool) {
 	if one.Sources = one.readGoFiles(); !staysWhole {
 		isChanged = p.trim(one)
 	}
-	if folder := p.Client.Patches[one.Path]; folder != "" {
-		patches := p.runtimeFolder(importpath.Clients + "/" + folder).readGoFiles()
-		one.Sources, isChanged = p.Client.Patched(one.Sources, patches), true
+	if p.Client.Patches[one.Path] != nil {
+		library := patch.Package{ImportPath: one.Path, Module: one.Module, Files: one.Sources}
+		one.Sources, isChanged = p.Client.Apply(library, p.readPatch), true
 	}
 	if p.Client.RefuseDials(one.Path, one.Sources); isChanged {
 		imports := map[string]bool{}
@@ -143,4 +145,8 @@ func (p *Project) stubbedText(one *ListedPackage, f patch.File, stub patch.Stub)
 		p.WriteShared(digest, text)
 	}
 	return text
+}
+
+func (p *Project) readPatch(name string) patch.File {
+	return readFiles(filepath.Join(p.RuntimeGopath, "src", importpath.Clients), []string{name})[0]
 }

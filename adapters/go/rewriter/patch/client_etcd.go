@@ -3,14 +3,24 @@
 
 package patch
 
-func init() {
+func etcdClient() *Client {
 	const library = "go.etcd.io/etcd/client/v3"
-	Clients = append(Clients, &Client{
+	return &Client{
 		Name:            "Etcd",
 		ElectionPackage: library + "/concurrency",
 		Tested: []testedRange{{library, "3.5", "3.7"},
 			{"go.etcd.io/etcd/api/v3", "3.5", "3.7"}},
 		Rewritten: []string{library, library + "/concurrency"},
-		Patches:   map[string]string{library: "etcd/patches"},
-	})
+		Patches: map[string][]Patch{library: {
+			{File: "etcd/patches/store_client.go",
+				Replaces: `newClient RetryKVClient RetryLeaseClient (*Client).Dial (*Client).getToken
+					(*Client).SetEndpoints (*Client).Endpoints (*Client).Close`},
+			{File: "etcd/patches/store_keys.go"},
+			{File: "etcd/patches/store_leases.go",
+				Replaces: `(*lessor).KeepAlive (*lessor).recvKeepAlive (*lessor).sendKeepAliveLoop
+					(*lessor).deadlineLoop`},
+			{File: "etcd/patches/store_watches.go", Replaces: "NewWatcher"},
+			{File: "etcd/patches/store_watches_37.go", AppliesIf: lacks("opWatch")},
+		}},
+	}
 }

@@ -17,10 +17,10 @@ const (
 	resourceLock = clientGo + "tools/leaderelection/resourcelock"
 )
 
-func init() {
-	const madeUp = "the store keeps neither the times of a Lease nor its count of transitions; " +
+func kubernetesClient() *Client {
+	const notStored = "the store keeps neither the times of a Lease nor its count of transitions; " +
 		"elect with package leaderelection, or replace this function with sim.Replace"
-	Clients = append(Clients, &Client{
+	return &Client{
 		Name:            "Kubernetes",
 		ElectionPackage: clientGo + "tools/leaderelection",
 		LeaderTest:      "sim.Leads()",
@@ -28,7 +28,7 @@ func init() {
 		NotRewritten: []string{"k8s.io/...", "sigs.k8s.io/...", "golang.org/x/net/...",
 			"golang.org/x/text/...", "google.golang.org/protobuf/...", "go.yaml.in/...",
 			"github.com/google/gnostic-models/..."},
-		StubReason: beyondLeases,
+		StubReason: kubernetesStubReason,
 		Generated:  append([]string{"k8s.io/api/...", clientGo + "kubernetes/scheme"}, otherClients...),
 		IsRemovable: func(importPath, file string) bool {
 			return isEncoder(file) || importpath.IsBelow(importPath, clientGo+"applyconfigurations") &&
@@ -39,25 +39,46 @@ func init() {
 		Rewritten: []string{clientGo + "tools/leaderelection/...", clientGo + "util/retry",
 			machinery + "util/wait", "k8s.io/utils/clock", clientGo + "util/workqueue",
 			"sigs.k8s.io/controller-runtime/pkg/manager/signals"},
-		Patches: map[string]string{
-			clientGo + "kubernetes":               "kubernetes/patches/clientset",
-			clientGo + "kubernetes/typed/core/v1": "kubernetes/patches/core",
-			clientGo + "rest":                     "kubernetes/patches/rest",
-			clientGo + "tools/clientcmd":          "kubernetes/patches/clientcmd",
-			clientGo + "tools/leaderelection":     "kubernetes/patches/leaderelection",
-			clientGo + "tools/record":             "kubernetes/patches/record",
-			leaseClient:                           "kubernetes/patches/coordination",
-			machinery + "util/runtime":            "kubernetes/patches/runtime",
-			machinery + "util/wait":               "kubernetes/patches/wait",
-		},
+		Patches: kubernetesPatches,
 		Refused: map[string]string{
-			leaseTypes + ".AcquireTime": madeUp, resourceLock + ".AcquireTime": madeUp,
-			leaseTypes + ".RenewTime": madeUp, resourceLock + ".RenewTime": madeUp,
-			leaseTypes + ".LeaseTransitions": madeUp, resourceLock + ".LeaderTransitions": madeUp,
+			leaseTypes + ".AcquireTime": notStored, resourceLock + ".AcquireTime": notStored,
+			leaseTypes + ".RenewTime": notStored, resourceLock + ".RenewTime": notStored,
+			leaseTypes + ".LeaseTransitions": notStored, resourceLock + ".LeaderTransitions": notStored,
 		},
-	})
+	}
 }
 
+var kubernetesPatches = map[string][]Patch{
+	clientGo + "kubernetes": {{File: "kubernetes/patches/clientset/patch.go",
+		Replaces:          "NewForConfig NewForConfigOrDie",
+		ReplacesIfPresent: "NewForConfigAndClient", RequiredFrom: "0.26"}},
+	clientGo + "kubernetes/typed/core/v1": {{File: "kubernetes/patches/core/patch.go",
+		Replaces: `New NewForConfig NewForConfigOrDie (*CoreV1Client).RESTClient
+			(*CoreV1Client).Events`}},
+	clientGo + "rest": {{File: "kubernetes/patches/rest/patch.go", Replaces: "InClusterConfig"}},
+	clientGo + "tools/clientcmd": {{File: "kubernetes/patches/clientcmd/patch.go",
+		Replaces: `(*ClientConfigLoadingRules).Load (*DeferredLoadingClientConfig).ClientConfig
+			(*DeferredLoadingClientConfig).Namespace`}},
+	clientGo + "tools/leaderelection": {
+		{File: "kubernetes/patches/leaderelection/patch.go", Replaces: "NewLeaderElector"},
+		{File: "kubernetes/patches/leaderelection/recovery.go",
+			Replaces:  "(*LeaderElector).recordAttempt",
+			AppliesIf: declares("(*LeaderElector).recordAttempt"), RequiredFrom: "0.38"}},
+	clientGo + "tools/record": {{File: "kubernetes/patches/record/patch.go",
+		Replaces: `NewBroadcaster (*recorderImpl).generateEvent (*eventBroadcasterImpl).Shutdown
+			(*eventBroadcasterImpl).StartRecordingToSink (*eventBroadcasterImpl).StartEventWatcher
+			(*eventBroadcasterImpl).StartStructuredLogging`}},
+	leaseClient: {{File: "kubernetes/patches/coordination/patch.go",
+		Replaces:          "NewForConfig (*CoordinationV1Client).Leases",
+		ReplacesIfPresent: "NewForConfigAndClient", RequiredFrom: "0.26"}},
+	machinery + "util/runtime": {{File: "kubernetes/patches/runtime/patch.go",
+		Replaces:          "HandleCrash",
+		ReplacesIfPresent: "HandleCrashWithContext HandleCrashWithLogger", RequiredFrom: "0.37"}},
+	machinery + "util/wait": {{File: "kubernetes/patches/wait/patch.go",
+		Replaces: "Jitter JitterUntil JitterUntilWithContext"}},
+}
+
+// otherClients lists the generated packages that serve resources other than Leases.
 var otherClients = []string{clientGo + "kubernetes/typed/...", clientGo + "informers/...",
 	clientGo + "listers/...", clientGo + "applyconfigurations/...", clientGo + "discovery/...",
 	clientGo + "openapi/...", clientGo + "dynamic/...", "github.com/google/gnostic-models/...",
@@ -68,13 +89,13 @@ func isEncoder(file string) bool {
 		"zz_generated.prerelease-lifecycle.go", file)
 }
 
-func beyondLeases(importPath, file string) string {
-	isHollow := importpath.MatchesAny(importPath, otherClients) && !strings.HasSuffix(file, ".pb.go")
+func kubernetesStubReason(importPath, file string) string {
+	isStubbed := importpath.MatchesAny(importPath, otherClients) && !strings.HasSuffix(file, ".pb.go")
 	if importpath.IsBelow(importPath, "k8s.io/api") {
-		isHollow = isEncoder(file) ||
+		isStubbed = isEncoder(file) ||
 			file == "zz_generated.deepcopy.go" && importPath != "k8s.io/api/core/v1"
 	}
-	if !isHollow || importPath == leaseClient || importPath == leaseTypes {
+	if !isStubbed || importPath == leaseClient || importPath == leaseTypes {
 		return ""
 	}
 	return "sim.UseKubernetes plays only Leases, and this needs " + importPath +

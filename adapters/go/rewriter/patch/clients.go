@@ -1,36 +1,44 @@
-// The client libraries of stores. Each file client_NAME.go says how one of them is built.
-
 package patch
 
-// A Client describes a library. An import path stands for that package alone, and with /... for the
-// ones below it too.
+// Clients lists the supported client libraries. Each is described in a file client_NAME.go.
+var Clients = []*Client{etcdClient(), kubernetesClient(), redisClient()}
+
+// A Client describes how to build the client library of a store. In its lists, an import path
+// matches one package, and a path that ends in /... also matches the packages below it.
 type Client struct {
 	Name string // as in sim.UseNAME
-	// sign is a package that only an election imports. It chooses the client if the adapter has no
-	// store, so that the refusal does not come after minutes of building.
+	// ElectionPackage is imported only by code that elects a leader. If the adapter names no store,
+	// that import selects this client, so the user gets the refusal without minutes of compiling.
 	ElectionPackage string
-	// leads is the role in a draft; "" if only the user's code knows who leads.
+	// LeaderTest is the expression by which a drafted adapter asks whether the node leads. It is ""
+	// if only the user's code knows.
 	LeaderTest string
+	Tested     []testedRange
 
-	Tested []testedRange
-	moves  []string // pairs of a tested module's path and of the one in use
+	// Rewritten lists the packages whose goroutines and timers must run on our scheduler.
+	Rewritten []string
+	// RewritesImporters lists packages whose importers are rewritten, since a lock library that is
+	// built on them has timers.
+	RewritesImporters []string
+	// Patches maps an import path to its patches. Stored traces depend on their order.
+	Patches map[string][]Patch
+	// Refused maps "import/path.Name" to the reason why only the library itself may use that name.
+	Refused map[string]string
+	// NeedsMiniredis is set if the simulated store runs on that library.
+	NeedsMiniredis bool
 
-	// These keep the build small. The adapter's //scrutineer:rewrite overrules them.
-	NotRewritten []string // even if it imports a rewritten package
-	// hollow says why the functions of a file are refused; "" if they are not. See hollow.go.
+	// The next fields keep the build small. The adapter's //scrutineer:rewrite overrules them.
+
+	// NotRewritten lists packages that stay unchanged even if they import a rewritten package.
+	NotRewritten []string
+	// StubReason returns the Stub.Reason for a file, or "" if the file keeps its function bodies.
 	StubReason func(importPath, file string) string
-	// A spare file loses its functions altogether if only `generated` packages import its package.
-	Generated   []string
+	// IsRemovable reports whether a stubbed file may lose its functions altogether. It loses them
+	// only if all importers of its package are in Generated.
 	IsRemovable func(importPath, file string) bool
-	// dropped has files that only cost time, as "import/path/file.go".
+	Generated   []string
+	// Dropped lists files that the build leaves out, as "import/path/file.go".
 	Dropped []string
 
-	Rewritten         []string
-	RewritesImporters []string          // whoever imports one of these is rewritten: locks have timers
-	Patches           map[string]string // by import path: a folder below clientsPath; see patches.go
-	// refused has the reason for each "import/path.Name" that only the library itself may use.
-	Refused        map[string]string
-	NeedsMiniredis bool // the simulated store runs on that library
+	moves []string // pairs of a tested module's path and the path in use; see Move
 }
-
-var Clients []*Client

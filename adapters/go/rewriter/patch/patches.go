@@ -1,56 +1,147 @@
-// A patch is a file of ours that joins a package of a client library. Each function or method that
-// it declares takes the place of the library's, which stays callable as real_NAME. So the user's
-// own call of a constructor reaches our store, and so does a call from any dependency.
-
+// Package patch changes the source text of a store's client library, so that the library talks to
+// the simulated store and compiles quickly. It runs before type checking, and works on syntax only.
 package patch
 
 import (
 	"go/ast"
-	"regexp"
+	"path"
 	"strings"
 
 	"scrutineer/rewriter/query"
+	"scrutineer/rewriter/try"
 )
 
-// With `//scrutineer:if TEXT`, a patch applies only to versions whose package has that text. With
-// `unless`, it applies to the others.
-var patchCondition = regexp.MustCompile(`(?m)^//scrutineer:(if|unless) (.+)$`)
+// A Patch is one of our files that joins a package of a client library. Its functions replace the
+// library's functions of the same name, so every caller reaches the simulated store, even a
+// dependency. The library's own function stays callable as real_NAME.
+//
+// If the package is also rewritten, stored states name the lines at which the patch waits. Moving
+// such a line makes old checkpoints search again.
+type Patch struct {
+	File string // relative to the folder of importpath.Clients
 
-func (f File) fits(library []File) bool {
-	for _, match := range patchCondition.FindAllStringSubmatch(f.Text, -1) {
-		isThere := false
-		for _, one := range library {
-			isThere = isThere || strings.Contains(one.Text, match[2])
-		}
-		if isThere != (match[1] == "if") {
-			return false
-		}
-	}
-	return true
+	// Replaces lists the replaced functions, as in "NewClient (*Client).Close". The build fails if
+	// the library lacks one of them, or if the file collides with a function that is not listed.
+	Replaces string
+	// ReplacesIfPresent lists more such functions, which old versions of the library lack.
+	ReplacesIfPresent string
+	// AppliesIf limits the patch to some versions of the library. If it is nil, the patch always
+	// applies.
+	AppliesIf func(Declarations) bool
+	// RequiredFrom is a version such as "0.37", or "". From this version on, AppliesIf must hold and
+	// all of ReplacesIfPresent must exist, so a later renaming cannot silently disable the patch.
+	RequiredFrom string
 }
 
-// Patched returns the library's files and the patches of this folder.
-func (c *Client) Patched(library, candidates []File) []File {
-	var patches []File
-	isReplaced := map[string]bool{}
-	for _, patch := range candidates {
-		if patch.Text = c.Moved(patch.Text); !patch.fits(library) {
-			continue
+// Declarations maps the names of a package's functions, methods and struct fields to their syntax.
+// The names have the forms "New", "(*Client).Close" and "Client.timeout".
+type Declarations map[string]ast.Node
+
+func declarationsIn(files ...*ast.File) Declarations {
+	all := Declarations{}
+	for _, file := range files {
+		for _, f := range query.FunctionsIn(file) {
+			all[query.DeclaredName(f)] = f
 		}
-		for _, f := range query.FunctionsIn(patch.Parsed(0)) {
-			isReplaced[query.DeclaredName(f)] = true
-		}
-		patch.Name = "zz_scrutineer_" + patch.Name
-		patches = append(patches, patch)
+		ast.Inspect(file, func(n ast.Node) bool {
+			if spec, ok := n.(*ast.TypeSpec); ok {
+				all.addFields(spec)
+			}
+			_, isFunction := n.(*ast.FuncDecl)
+			return !isFunction
+		})
 	}
-	for i, one := range library {
-		names := map[ast.Node]string{}
-		for _, f := range query.FunctionsIn(one.Parsed(0)) {
-			if isReplaced[query.DeclaredName(f)] {
-				names[f.Name] = "real_" + f.Name.Name
+	return all
+}
+
+func (d Declarations) addFields(spec *ast.TypeSpec) {
+	if structure, ok := spec.Type.(*ast.StructType); ok {
+		for _, field := range structure.Fields.List {
+			for _, name := range field.Names {
+				d[spec.Name.Name+"."+name.Name] = field
 			}
 		}
-		library[i].Text = edited(one.Text, names)
 	}
-	return append(library, patches...)
+}
+
+func declares(name string) func(Declarations) bool {
+	return func(d Declarations) bool { return d[name] != nil }
+}
+
+func lacks(name string) func(Declarations) bool {
+	return func(d Declarations) bool { return d[name] == nil }
+}
+
+// A Package is one package of a client library.
+type Package struct {
+	ImportPath string
+	Module     *Module // nil in a GOPATH
+	Files      []File
+}
+
+// Apply returns the package's files with the replaced functions renamed, followed by the patches
+// that fit this version. It calls read with the File of each such patch.
+func (c *Client) Apply(library Package, read func(name string) File) (all []File) {
+	var parsed []*ast.File
+	for _, f := range library.Files {
+		parsed = append(parsed, f.Parsed(0))
+	}
+	declared, isReplaced := declarationsIn(parsed...), map[string]bool{}
+	var added []File
+	for _, one := range c.Patches[library.ImportPath] {
+		if one.AppliesIf != nil && !one.AppliesIf(declared) {
+			if one.isRequiredBy(library) {
+				one.fail(library, "the library lacks a declaration that the patch needs")
+			}
+			continue
+		}
+		f := read(one.File)
+		f.Name, f.Text = "zz_scrutineer_"+path.Base(one.File), c.Moved(f.Text)
+		for name := range one.checkTargets(library, declared, declarationsIn(f.Parsed(0))) {
+			isReplaced[name] = true
+		}
+		added = append(added, f)
+	}
+	for i, f := range library.Files {
+		newNames := map[ast.Node]string{}
+		for _, function := range query.FunctionsIn(parsed[i]) {
+			if isReplaced[query.DeclaredName(function)] {
+				newNames[function.Name] = "real_" + function.Name.Name
+			}
+		}
+		f.Text = edited(f.Text, newNames)
+		all = append(all, f)
+	}
+	return append(all, added...)
+}
+
+// checkTargets returns the functions that the patch lists. It fails unless the patch's file
+// replaces exactly those.
+func (p Patch) checkTargets(library Package, inLibrary, inPatch Declarations) map[string]bool {
+	isTarget := map[string]bool{}
+	for _, name := range strings.Fields(p.Replaces + " " + p.ReplacesIfPresent) {
+		isTarget[name] = true
+		isOptional := query.HasName(p.ReplacesIfPresent, name) && !p.isRequiredBy(library)
+		if inPatch[name] == nil {
+			p.fail(library, "the patch lists "+name+", but does not define it")
+		} else if inLibrary[name] == nil && !isOptional {
+			p.fail(library, "the library has no function "+name+" to replace")
+		}
+	}
+	for _, name := range query.SortedKeys(inPatch) {
+		if inLibrary[name] != nil && !isTarget[name] {
+			p.fail(library, "the library already declares "+name+", which the patch means to add")
+		}
+	}
+	return isTarget
+}
+
+func (p Patch) isRequiredBy(library Package) bool {
+	version := library.Module.release()
+	return p.RequiredFrom != "" && version != "" && compareVersions(version, p.RequiredFrom) >= 0
+}
+
+func (p Patch) fail(library Package, cause string) {
+	try.Fail("Scrutineer's patch %s does not fit %s: %s; docs/leases.md lists the tested versions",
+		p.File, strings.TrimSpace(library.ImportPath+" "+library.Module.release()), cause)
 }

@@ -26,24 +26,45 @@ type testedRange struct {
 
 var majorSuffix, digits = regexp.MustCompile(`/v\d+$`), regexp.MustCompile(`\d+`)
 
-// Newer returns the module's version if it is a later release of the tested one; else "".
+// release returns the version of the module's code. It returns "" if the version is unknown, or
+// cannot be compared with the library's usual version numbers.
+func (m *Module) release() string {
+	switch {
+	case m == nil:
+		return ""
+	case m.Replace != nil && m.Replace.Path == m.Path:
+		return m.Replace.release()
+	case m.Replace != nil: // a fork or a local folder
+		return ""
+	case strings.HasSuffix(m.Version, "+incompatible"): // client-go 12 came before 0.17
+		return ""
+	}
+	return m.Version
+}
+
+// compareVersions returns a positive number if the version is above the limit, and a negative one
+// if it is below. It compares only as many parts as the limit has, so "v3.7.5" equals "3.7".
+func compareVersions(version, limit string) int {
+	parts := append(digits.FindAllString(version, 2), "0", "0")
+	for i, part := range strings.Split(limit, ".") {
+		if parts[i] != part {
+			return try.Must(strconv.Atoi(parts[i])) - try.Must(strconv.Atoi(part))
+		}
+	}
+	return 0
+}
+
+// Newer returns the module's version if it is a later release of the tested module, and otherwise
+// "". A fork counts as the version that it replaces.
 func (t testedRange) Newer(m *Module) string {
 	if m == nil ||
 		majorSuffix.ReplaceAllString(m.Path, "") != majorSuffix.ReplaceAllString(t.Module, "") {
 		return ""
-	} else if m.Replace != nil && m.Replace.Path == m.Path { // a fork has numbers of its own
-		m = m.Replace
+	} else if m.Replace != nil && m.Replace.Path != m.Path {
+		m = &Module{Version: m.Version}
 	}
-	if strings.HasSuffix(m.Version, "+incompatible") { // client-go 12 came before 0.17
-		return ""
-	}
-	parts := append(digits.FindAllString(m.Version, 2), "0", "0")
-	for i, limit := range strings.Split(t.Newest, ".") {
-		if try.Must(strconv.Atoi(parts[i])) > try.Must(strconv.Atoi(limit)) {
-			return m.Version
-		} else if parts[i] != limit {
-			break
-		}
+	if compareVersions(m.release(), t.Newest) > 0 {
+		return m.release()
 	}
 	return ""
 }
@@ -56,10 +77,11 @@ func (c *Client) Move(from, to string) {
 			patterns[i] = c.Moved(patterns[i])
 		}
 	}
-	for _, byPath := range []map[string]string{c.Patches, c.Refused} {
-		for _, key := range query.SortedKeys(byPath) {
-			byPath[c.Moved(key)] = byPath[key]
-		}
+	for _, key := range query.SortedKeys(c.Patches) {
+		c.Patches[c.Moved(key)] = c.Patches[key]
+	}
+	for _, key := range query.SortedKeys(c.Refused) {
+		c.Refused[c.Moved(key)] = c.Refused[key]
 	}
 }
 

@@ -118,7 +118,7 @@ func (r *rewriter) refusal(f *types.Func) string {
 	}
 	if has[*types.Chan](signature.Params()) || has[*types.Chan](signature.Results()) ||
 		has[*types.Signature](signature.Params()) && r.Listed[path].StartsGoroutines &&
-			r.Client.Patches[path] == "" {
+			r.Client.Patches[path] == nil {
 		return fmt.Sprintf("%s.%s is not supported: its package has channels or goroutines of its "+
 			"own; add %s %s to the adapter", f.Pkg().Name(), name, load.RewriteDirective,
 			importpath.WithoutVendor(path))

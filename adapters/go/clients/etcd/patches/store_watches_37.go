@@ -1,6 +1,6 @@
 //go:build scrutineer
 
-//scrutineer:unless func opWatch(
+// Version 3.7 renames opWatch to OpWatch.
 
 package clientv3
 

@@ -1,6 +1,6 @@
 //go:build scrutineer
 
-//scrutineer:if statusCmd.readReply(rd); err != nil && !isRedisError(err)
+// This patch applies to the versions of go-redis that discard the errors of queued commands.
 
 package redis
 

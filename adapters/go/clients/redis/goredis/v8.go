@@ -1,6 +1,6 @@
 //go:build scrutineer
 
-//scrutineer:if "github.com/go-redis/redis/v8/internal
+// This file holds the parts of the patch that are specific to go-redis 8.
 
 package redis
 

@@ -1,6 +1,6 @@
 //go:build scrutineer
 
-//scrutineer:if "github.com/redis/go-redis/v9/internal
+// This file holds the parts of the patch that are specific to go-redis 9.
 
 package redis
 

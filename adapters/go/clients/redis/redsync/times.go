@@ -1,9 +1,9 @@
 //go:build scrutineer
 
-//scrutineer:if timeoutFactor
-
-// A patch for redsync, whose usual times are small fractions of the expiry. No Tick that a search
-// can afford divides them.
+// This patch rounds redsync's durations up to whole ticks. By default they are small fractions of
+// the lock's expiry, and a tick that divides them would make the search far too large.
+//
+// Old versions of redsync have no timeoutFactor, and run without this patch.
 
 package redsync
 

@@ -1,6 +1,6 @@
 //go:build scrutineer
 
-//scrutineer:if func (le *LeaderElector) recordAttempt()
+// This patch applies to the versions of client-go whose elector has the option Recovery.
 
 package leaderelection
 
