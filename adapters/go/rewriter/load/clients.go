@@ -2,7 +2,6 @@ package load
 
 import (
 	"fmt"
-	"regexp"
 	"strings"
 
 	"scrutineer/rewriter/patch"
@@ -11,13 +10,10 @@ import (
 )
 
 // chooseClient reads the adapter as a text, since the choice decides what gets type-checked.
-func (p *Project) chooseClient(adapters string) {
-	uses := func(name string) bool {
-		return regexp.MustCompile(`(?m)^[^/\n]*\bsim\.Use` + name + `\(`).MatchString(adapters)
-	}
+func (p *Project) chooseClient(stores map[string]bool) {
 	for _, c := range patch.Clients {
-		isImplied := p.Listed[c.ElectionPackage] != nil && p.Client.Name == "" && !uses(`\w+`)
-		if !uses(c.Name) && !isImplied {
+		isImplied := p.Listed[c.ElectionPackage] != nil && p.Client.Name == "" && len(stores) == 0
+		if !stores[c.Name] && !isImplied {
 			continue
 		}
 		p.noteVersions(c)
@@ -30,8 +26,7 @@ func (p *Project) chooseClient(adapters string) {
 				p.TypedDir, p.Client.Name, c.Name)
 		} else if !isImported {
 			try.Fail("%s: the adapter calls sim.Use%s, but the code imports none of %s", p.TypedDir,
-				c.Name,
-				strings.Join(query.SortedKeys(c.Patches), ", "))
+				c.Name, strings.Join(query.SortedKeys(c.Patches), ", "))
 		}
 		p.Client = *c
 	}

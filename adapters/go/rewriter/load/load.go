@@ -11,7 +11,6 @@ import (
 	"go/types"
 	"path"
 	"path/filepath"
-	"regexp"
 	"strings"
 
 	"scrutineer/loggers"
@@ -19,11 +18,6 @@ import (
 	"scrutineer/rewriter/patch"
 	"scrutineer/rewriter/try"
 	"scrutineer/rewriter/workspace"
-)
-
-const (
-	RewriteDirective = "//scrutineer:rewrite"
-	loggerDirective  = "//scrutineer:logger"
 )
 
 // A SourcePackage is one that we rewrite.
@@ -67,23 +61,6 @@ type Project struct {
 // These start goroutines or wait, on behalf of their callers.
 var alwaysRewritten = []string{"golang.org/x/sync", "golang.org/x/time"}
 
-// namedPackages returns the import paths that the adapter gives with this directive.
-func (p *Project) namedPackages(directive, rootText string) (named []string) {
-	line := regexp.MustCompile(`(?m)^` + directive + ` +(\S+)`)
-	for _, match := range line.FindAllStringSubmatch(rootText, -1) {
-		isImported := false
-		for _, one := range p.Listed {
-			isImported = isImported || !one.Standard && importpath.IsBelow(one.ImportPath, match[1])
-		}
-		if !isImported {
-			try.Fail("%s: %s names %s, which the package does not import", p.TypedDir, directive,
-				match[1])
-		}
-		named = append(named, match[1])
-	}
-	return named
-}
-
 func isLocal(p *ListedPackage) bool { return strings.HasPrefix(p.ImportPath, "_/") }
 
 // In a GOPATH, the user's own code has no host in its path, or lies in the root's repository.
@@ -108,14 +85,11 @@ func NewProject(w *workspace.Workspace) *Project {
 
 func (p *Project) ReadPackages(all []*ListedPackage) {
 	root := all[len(all)-1]
-	rootText := ""
-	for _, f := range root.readGoFiles() {
-		rootText += f.Text + "\n"
-	}
+	requests := readAdapter(root.readGoFiles())
 	p.layOut(all)
-	named := p.namedPackages(RewriteDirective, rootText)
-	loggers.Declared = p.namedPackages(loggerDirective, rootText)
-	p.chooseClient(rootText)
+	named := p.namedPackages(RewriteDirective, requests)
+	loggers.Declared = p.namedPackages(loggerDirective, requests)
+	p.chooseClient(requests.stores)
 	needed := p.readNeeded(root, named)
 	for _, one := range needed {
 		one.IsRewritten = isOwn(one, root) || importpath.IsBelowAny(one.ImportPath, named) ||
