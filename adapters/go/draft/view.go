@@ -76,9 +76,10 @@ func (d *drafter) fieldOrGetter(t types.Type, pattern string, fits func(types.Ty
 	return nil
 }
 
-func (d *drafter) memberText(m *member) string {
+// selectorOf returns a text such as "state.term", and whether the adapter may name those fields.
+func (d *drafter) selectorOf(m *member) (selector string, isVisible bool) {
 	var names []string
-	isVisible := true
+	isVisible = true
 	for i, f := range m.path {
 		v, isField := f.(*types.Var)
 		if isField && v.Embedded() && i+1 < len(m.path) && len(names) == 0 {
@@ -90,16 +91,21 @@ func (d *drafter) memberText(m *member) string {
 		}
 		names, isVisible = append(names, f.Name()), isVisible && d.isVisible(f)
 	}
+	return strings.Join(names, "."), isVisible
+}
+
+func (d *drafter) memberText(m *member) string {
+	selector, isVisible := d.selectorOf(m)
 	if !isVisible {
-		return fmt.Sprintf("sim.Field($node, %q)", strings.Join(names, "."))
+		return fmt.Sprintf("sim.Field($node, %q)", selector)
 	}
-	return "$node." + strings.Join(names, ".") + m.suffix
+	return "$node." + selector + m.suffix
 }
 
 // typedText is memberText for a value with which the view computes.
 func (d *drafter) typedText(m *member) string {
-	if text := d.memberText(m); strings.HasPrefix(text, "sim.Field") {
-		return text + ".(" + d.typeText(m.kind) + ")"
+	if _, isVisible := d.selectorOf(m); !isVisible {
+		return d.memberText(m) + ".(" + d.typeText(m.kind) + ")"
 	}
 	return d.memberText(m)
 }
@@ -191,6 +197,7 @@ func (d *drafter) roleIn(m *member) string {
 	return ""
 }
 
+// role returns the expression for the role in the view, or "" if there is no guess.
 func (d *drafter) role() string {
 	if m := d.field(d.node, leadsNames, ofKind(types.IsBoolean)); m != nil {
 		return d.memberText(m)
@@ -203,7 +210,7 @@ func (d *drafter) role() string {
 	if m := d.fieldOrGetter(d.node, leadsNames, ofKind(types.IsBoolean)); m != nil {
 		return d.memberText(m)
 	}
-	return "sim.Role(" + d.fillIn(types.Typ[types.Bool], "whether the node leads") + ")"
+	return ""
 }
 
 func isLog(t types.Type) bool {
@@ -286,12 +293,18 @@ func (d *drafter) clientWrite() string {
 
 func (d *drafter) viewAndWrite() string {
 	first, log := d.logAndCommit()
-	role, term := d.role(), d.fillIn(types.Typ[types.Int], "the node's term")
+	role, term := d.role(), ""
 	if m := d.fieldOrGetter(d.node, termNames, ofKind(types.IsInteger)); m != nil {
 		term = d.memberText(m)
 	}
-	if m := d.stateMethod(d.node); m != nil && strings.Contains(role+term, "FillIn") {
+	if m := d.stateMethod(d.node); m != nil && (role == "" || term == "") {
 		first, role, term = first+"$term, $leads := $node."+m.Name()+"()\n", "sim.Role($leads)", "$term"
+	}
+	if role == "" {
+		role = "sim.Role(" + d.fillIn(types.Typ[types.Bool], "whether the node leads") + ")"
+	}
+	if term == "" {
+		term = d.fillIn(types.Typ[types.Int], "the node's term")
 	}
 	members := []string{`"role": ` + role, `"term": ` + term}
 	if m := d.vote(d.node); m != nil && d.firstID == 1 && query.IsBasic(m.kind, types.IsInteger) {

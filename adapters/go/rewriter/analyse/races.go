@@ -11,9 +11,15 @@ import (
 	"scrutineer/rewriter/query"
 )
 
+// An Operation is a call before which the scheduler may preempt a goroutine.
+type Operation struct {
+	Name      string // as a trace shows it
+	IsCleanup bool   // the call cancels a context, or stops a timer or a ticker
+}
+
 type races struct {
-	Operations map[*ast.CallExpr]string // with the name that a trace gives each
-	mayRace    map[types.Object]bool    // the functions that lead to one
+	Operations map[*ast.CallExpr]*Operation
+	mayRace    map[types.Object]bool // the functions that lead to one
 	TriesLocks bool
 }
 
@@ -45,10 +51,10 @@ func (a *Analysis) findRaces() {
 			})
 		}
 	}
-	a.Operations, a.mayRace = map[*ast.CallExpr]string{}, map[types.Object]bool{}
+	a.Operations, a.mayRace = map[*ast.CallExpr]*Operation{}, map[types.Object]bool{}
 	for _, call := range calls {
-		if name := a.operationOf(call); name != "" {
-			a.Operations[call] = name
+		if operation := a.operationOf(call); operation != nil {
+			a.Operations[call] = operation
 		}
 	}
 	a.spread(a.mayRace)
@@ -60,31 +66,31 @@ func (a *Analysis) callsOneOf(call *ast.CallExpr, path, names string) bool {
 }
 
 // Only TryLock can tell that an Unlock comes late.
-func (a *Analysis) operationOf(call *ast.CallExpr) string {
+func (a *Analysis) operationOf(call *ast.CallExpr) *Operation {
 	switch f := a.Named(call.Fun).(type) {
 	case *types.Builtin:
 		if query.HasName("close len", f.Name()) && query.Is[*types.Chan](a.Info.TypeOf(call.Args[0])) {
-			return f.Name()
+			return &Operation{Name: f.Name()}
 		}
 	case *types.Func:
 		if f.Pkg() == nil {
-			return ""
+			return nil
 		} else if path := f.Pkg().Path(); path == "sync/atomic" {
-			return "atomic " + f.Name()
+			return &Operation{Name: "atomic " + f.Name()}
 		} else if query.HasName(racingNames[path], query.NameOf(f)) ||
 			a.TriesLocks && a.callsOneOf(call, "sync", unlockNames) {
-			return f.Name()
+			return &Operation{Name: f.Name(), IsCleanup: f.Name() == "Stop"}
 		}
 	case *types.Var:
 		if query.HasName("context.CancelFunc context.CancelCauseFunc", f.Type().String()) {
-			return "cancel"
+			return &Operation{Name: "cancel", IsCleanup: true}
 		}
 	}
-	return ""
+	return nil
 }
 
 // CallStops says whether a goroutine may wait or be preempted in this call, or just before it.
 func (a *Analysis) CallStops(call *ast.CallExpr) bool {
 	f, ok := a.Named(call.Fun).(*types.Func)
-	return a.callWaits(call) || a.Operations[call] != "" || ok && a.mayRace[f.Origin()]
+	return a.callWaits(call) || a.Operations[call] != nil || ok && a.mayRace[f.Origin()]
 }

@@ -38,7 +38,7 @@ func (r *rewriter) text(n ast.Node) string {
 		text := r.selector(n)
 		if s := r.Info.Selections[n]; s != nil && s.Kind() == types.MethodVal {
 			if bound := r.boundReceiver(n); bound != "" {
-				site := r.site(n.Pos(), nil, "", "*__s.Held("+bound+")")
+				site := r.site(n.Pos(), nil, "", hiddenVariable{"receiver", "*__s.Held(" + bound + ")"})
 				return fmt.Sprintf("__s.Closure(%s, %s)", text, site)
 			}
 			return r.closure(text, n)

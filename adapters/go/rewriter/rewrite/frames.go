@@ -12,12 +12,18 @@ import (
 	"scrutineer/rewriter/analyse"
 )
 
+// A hiddenVariable is a variable that the rewriter adds, and that belongs to the state.
+type hiddenVariable struct {
+	label string // its name in a dump of the state
+	text  string // an addressable expression
+}
+
 type function struct {
 	kind      *ast.FuncType
 	body      *ast.BlockStmt
 	loops     []analyse.Loop
-	positions []string // for each loop, the variable that has its position; "" if it needs none
-	ranges    int      // how many hidden variables it declares
+	positions []hiddenVariable // the positions of the enclosing range loops
+	ranges    int              // how many hidden variables it declares
 	hasFrame  bool
 }
 
@@ -43,7 +49,7 @@ func (r *rewriter) nameAt(name string, declared token.Pos) string {
 //	=> &__sites[0], &*__s.Held(n)
 //	=> Names: []__s.Name{"(receiver)"}
 func (r *rewriter) site(at token.Pos, variables []types.Object, more string,
-	hidden ...string) string {
+	hidden ...hiddenVariable) string {
 	sort.Slice(variables, func(i, j int) bool { return variables[i].Pos() < variables[j].Pos() })
 	arguments := []string{fmt.Sprintf("&__sites[%d]", len(r.sites))}
 	var names []string
@@ -62,9 +68,8 @@ func (r *rewriter) site(at token.Pos, variables []types.Object, more string,
 			add(v.Name(), r.nameAt(v.Name(), v.Pos()), r.Changes[v])
 		}
 	}
-	for _, text := range hidden {
-		name, _, _ := strings.Cut(strings.Replace(text, "__s.Held(", "receiver.", 1), ".")
-		add("("+strings.Trim(name, "*_0123456789")+")", text, false)
+	for _, one := range hidden {
+		add("("+one.label+")", one.text, false)
 	}
 	position := r.Fset.PositionFor(at, false)
 	where := fmt.Sprint(r.source.ShortFolder, filepath.Base(position.Filename), ":", position.Line)
@@ -86,15 +91,10 @@ func (r *rewriter) site(at token.Pos, variables []types.Object, more string,
 //	=> __f.At(&__sites[0], &*__range0.Cleared()); work(__s.Keep(&__range0, ask()) + ask())
 func (r *rewriter) frameUpdate(place token.Pos, code ast.Node) string {
 	r.function.hasFrame = true
-	var hidden []string
-	for _, one := range r.function.positions {
-		if one != "" {
-			hidden = append(hidden, one)
-		}
-	}
+	hidden := append([]hiddenVariable(nil), r.function.positions...)
 	for _, e := range r.Temporaries(code) {
 		r.kept[e] = r.newRange()
-		hidden = append(hidden, "*"+r.kept[e]+".Cleared()")
+		hidden = append(hidden, hiddenVariable{"range", "*" + r.kept[e] + ".Cleared()"})
 	}
 	more := r.touchesLaterField(place)
 	live := r.Live(r.function.kind, r.function.body, r.function.loops, place)

@@ -22,11 +22,15 @@ import (
 	"scrutineer/rewriter/workspace"
 )
 
-func (r *rewriter) enter(one analyse.Loop, position string) (leave func()) {
+// enter records a loop while its body is rewritten. The position is empty if the state needs none.
+func (r *rewriter) enter(one analyse.Loop, position hiddenVariable) (leave func()) {
 	f := r.function
-	depth := len(f.loops)
-	f.loops, f.positions = append(f.loops, one), append(f.positions, position)
-	return func() { f.loops, f.positions = f.loops[:depth], f.positions[:depth] }
+	loops, positions := f.loops, f.positions
+	f.loops = append(loops, one)
+	if position.text != "" {
+		f.positions = append(positions, position)
+	}
+	return func() { f.loops, f.positions = loops, positions }
 }
 
 // mustShare says whether we have to declare the variables outside of the loop. Behind a line
@@ -66,7 +70,7 @@ func (r *rewriter) forLoop(n *ast.ForStmt, label string) string {
 	if n.Init != nil {
 		repeated = n.Init.End()
 	}
-	defer r.enter(analyse.Loop{Repeated: repeated, Renewed: n.Body.Pos()}, "")()
+	defer r.enter(analyse.Loop{Repeated: repeated, Renewed: n.Body.Pos()}, hiddenVariable{})()
 	post, rest := "", ""
 	if r.Waits(n.Post) {
 		post = fmt.Sprintf("func() { %s; %s }()", r.frameUpdate(n.Post.Pos(), n.Post), r.text(n.Post))
@@ -172,7 +176,8 @@ func (r *rewriter) rangeLoop(n *ast.RangeStmt, label string) string {
 	if isMap || r.Waits(n.Body) && !query.Is[*types.Signature](kind.Type) {
 		hidden = r.newRange()
 	}
-	defer r.enter(analyse.Loop{Repeated: n.Body.Pos(), Renewed: n.Pos()}, hidden)()
+	defer r.enter(analyse.Loop{Repeated: n.Body.Pos(), Renewed: n.Pos()},
+		hiddenVariable{"range", hidden})()
 	variables := ""
 	if n.Key != nil {
 		variables = r.text(n.Key)
@@ -237,7 +242,8 @@ func (r *rewriter) mapVariables(n *ast.RangeStmt, hidden, declared string) (stri
 //	   v = __channel0.Value; { work(v) } } }
 func (r *rewriter) channelLoop(n *ast.RangeStmt, label string) string {
 	over, hidden := r.moved(n.X), fmt.Sprint("__channel", len(r.function.loops))
-	defer r.enter(analyse.Loop{Repeated: n.Body.Pos(), Renewed: n.Pos()}, hidden)()
+	defer r.enter(analyse.Loop{Repeated: n.Body.Pos(), Renewed: n.Pos()},
+		hiddenVariable{"channel", hidden})()
 	declared, again, first := "_", "", ""
 	if !isBlank(n.Key) {
 		first = fmt.Sprintf("%s = %s.Value; ", r.text(n.Key), hidden)

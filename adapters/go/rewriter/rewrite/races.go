@@ -26,7 +26,7 @@ func (r *rewriter) racing(at string, place token.Pos, code ast.Node) string {
 		case *ast.DeferStmt:
 			later = n.Call
 		case *ast.CallExpr:
-			if n != later && r.Operations[n] != "" {
+			if n != later && r.Operations[n] != nil {
 				all = append(all, n)
 			}
 		}
@@ -44,7 +44,7 @@ func (r *rewriter) racing(at string, place token.Pos, code ast.Node) string {
 //	=> __s.Races(__f.At(...), "len at node.go:4", 2)
 func (r *rewriter) racesCall(at string, call *ast.CallExpr, count int) string {
 	position := r.Fset.PositionFor(call.Pos(), false)
-	what := fmt.Sprintf("%s at %s%s:%d", r.Operations[call], r.source.ShortFolder,
+	what := fmt.Sprintf("%s at %s%s:%d", r.Operations[call].Name, r.source.ShortFolder,
 		filepath.Base(position.Filename), position.Line)
 	return fmt.Sprintf("%s__s.Races(%s, %q, %d)", r.line(call.Pos()), at, what, count)
 }
@@ -54,13 +54,16 @@ func (r *rewriter) racesCall(at string, call *ast.CallExpr, count int) string {
 //	defer close(c)
 //	=> defer __s.Close(c); defer __s.Races(__s.Yes, "close at node.go:4", 1)
 //
+//	func tidy(t *time.Timer) { defer t.Stop() }
+//	=> defer t.Stop() }
+//
 //	func last() int { defer ask(); return 1 }
 //	=> defer __s.Deferring(-1); defer ask(); defer __s.Deferring(1)
 func (r *rewriter) deferred(n *ast.DeferStmt) string {
-	text, name := r.splice(n, r.text), r.Operations[n.Call]
-	if name == "cancel" || name == "Stop" || !r.CallStops(n.Call) {
+	text, operation := r.splice(n, r.text), r.Operations[n.Call]
+	if operation != nil && operation.IsCleanup || !r.CallStops(n.Call) {
 		return text
-	} else if name != "" {
+	} else if operation != nil {
 		text += "; defer " + r.racesCall(boolText(true), n.Call, 1)
 	}
 	if results := r.function.kind.Results; results.NumFields() > 0 && results.List[0].Names == nil {

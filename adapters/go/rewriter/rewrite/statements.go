@@ -270,12 +270,12 @@ func (r *rewriter) selection(n *ast.SelectStmt) string {
 //	=> Starts: "mutex.Unlock", Unlocks: __s.Yes
 func (r *rewriter) goStatement(n *ast.GoStmt) string {
 	first := ""
-	var hidden []string
+	var hidden []hiddenVariable
 	keep := func(e ast.Expr, count int) string {
 		names := make([]string, count)
 		for i := range names {
 			names[i] = fmt.Sprint("__argument", len(hidden))
-			hidden = append(hidden, names[i])
+			hidden = append(hidden, hiddenVariable{"argument", names[i]})
 		}
 		list := strings.Join(names, ", ")
 		first += fmt.Sprintf("var %s %s = %s; ", list, r.typeFromUse(e), r.moved(e))
@@ -289,7 +289,7 @@ func (r *rewriter) goStatement(n *ast.GoStmt) string {
 	variables := r.Captured(call.Fun)
 	if bound := r.boundReceiver(call.Fun); bound != "" {
 		first += "__receiver := " + bound + "; "
-		variables, hidden = nil, []string{"__receiver"}
+		variables, hidden = nil, []hiddenVariable{{"receiver", "__receiver"}}
 	}
 	argument := func(c ast.Node) string {
 		kind := r.Info.Types[c.(ast.Expr)]

@@ -29,7 +29,9 @@ func Digest(texts ...string) string {
 type Fingerprint string
 
 // Add makes the fingerprint depend on more texts.
-func (f *Fingerprint) Add(texts ...string) { *f = Fingerprint(Digest(string(*f), Digest(texts...))) }
+func (f *Fingerprint) Add(texts ...string) {
+	*f = Fingerprint(Digest(string(*f), Digest(texts...)))
+}
 
 // ReadShared returns the text that any workspace has stored under this digest. The digest must
 // cover everything that the text depends on, except for the version of the runtime.
