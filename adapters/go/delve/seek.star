@@ -1,9 +1,9 @@
-# Delve runs this for `replay --debug`. It takes the node to the step, and on to the user's line.
-# Scrutineer puts FILE and LINE (the place, if any) and FOLDER (of the session) above this text.
+# Delve runs this script for `replay --debug`. It runs the node to the chosen step, and then to the
+# user's line. Scrutineer prepends FILE and LINE, which may be empty, and the session's FOLDER.
 #
 # A step enters the user's code by a call, or by the end of a wait in the middle of a line. A
 # breakpoint on the line would miss the latter. So we stop in the runtime, and break where the
-# user's frame goes on.
+# user's function resumes.
 
 SCHED = "scrutineer/sched"
 IN_STEP = '"%s".isDebugged && "%s".me != "%s".outside' % (SCHED, SCHED, SCHED)
@@ -17,24 +17,24 @@ def clear_all():
         if one.ID > 0:
             clear_breakpoint(one.ID)
 
-def go_on():
+def run_to_next_stop():
     """Returns the frames at the next stop."""
     raw_command("continue")
     return stacktrace(-1, 100).Locations
 
 def begin_step():
     create_breakpoint({"FunctionName": SCHED + ".stepBegins"})
-    go_on()
+    run_to_next_stop()
     clear_all()
 
 def seek(files, line):
-    """Stops at the first of these files' lines that runs, or with `line` only at that one."""
+    """Runs to `line` in these files, or to any line if it is 0. Returns whether it got there."""
     create_breakpoint({"FunctionName": SCHED + ".stepEnds"})
     for name in ["waitEnds", "Admit"]:
         create_breakpoint({"FunctionName": SCHED + "." + name, "Cond": IN_STEP})
     seen, addresses = {}, {}
     while True:
-        frames = go_on()
+        frames = run_to_next_stop()
         top = frames[0].Location
         if top.File in files or top.Function.Name_ == SCHED + ".stepEnds":
             clear_all()
@@ -56,8 +56,8 @@ def seek(files, line):
                     create_breakpoint({"Addr": address, "Cond": IN_STEP})
 
 def addresses_of(place, line):
-    """Returns where a line begins, if it is in the function around a place. Asked for a line that
-    has lost its code, Delve would end this script."""
+    """Returns the addresses of a line if the function at `place` has code for it. We look first,
+    because find_location would abort this script on a line without code."""
     for one in disassemble(None, place.PC, 0, 0).Disassemble:
         if one.Loc.Line == line and one.Loc.File == place.File:
             return find_location(None, "%s:%d" % (place.File, line)).Locations[0].PCs
@@ -67,9 +67,9 @@ def find():
     begin_step()
     own = [one.Value for one in read("ownFiles").Children]
     links = [own[k] for k, one in enumerate(read("realFiles").Children) if one.Value == FILE]
-    aims = [([FILE] + links, LINE)] if FILE else []
-    aims += [(own, 0), ([read("AdapterFile").Value], 0)]
-    for files, line in aims:
+    targets = [([FILE] + links, LINE)] if FILE else []
+    targets += [(own, 0), ([read("AdapterFile").Value], 0)]
+    for files, line in targets:
         if seek(files, line):
             if FILE and not line:
                 print("The step no longer reaches line %d, so this is its first line." % LINE)
@@ -80,6 +80,6 @@ def find():
 
 def main():
     has_stopped = find()
-    write_file(FOLDER + "/outcome", 1 if has_stopped else 0)  # some versions would quote a text
+    write_file(FOLDER + "/outcome", 1 if has_stopped else 0)  # some versions quote a string
     # A script cannot leave Delve, but the command after it can.
     dlv_command("config alias %s after-seek" % ("list" if has_stopped else "exit"))

@@ -1,4 +1,4 @@
-// Drafts the other end of each channel that a node gets or hands out.
+// This file drafts the other end of each channel that a node receives or hands out.
 
 package draft
 
@@ -18,13 +18,15 @@ const (
 	messageNames = ".*(request|response|reply|args|req|resp|msg|message|vote|heartbeat|rpc|envelope)"
 )
 
-// makeQueue gives the channel room, since the node may drop what it cannot send at once.
+// makeQueue returns the expression for a buffered channel. Without a buffer, the node might drop
+// messages that it cannot send at once.
 func (d *drafter) makeQueue(element types.Type) string {
 	return "make(chan " + d.typeText(element) + ", 16)"
 }
 
-// addQueue returns the field of a channel from which the node reads its messages. It has no room,
-// or else copies of a message would pile up there; max_handlers bounds those that wait.
+// addQueue adds a channel to the inbox from which the node reads its messages, and returns the
+// field's name. The channel has no buffer, because duplicates of a message would pile up there. The
+// setting max_handlers bounds the waiting senders instead.
 func (d *drafter) addQueue(name string, element types.Type) string {
 	t := types.NewChan(types.SendRecv, element)
 	return d.addReceiver("queue", name, t, "make("+d.typeText(t)+")")
@@ -56,7 +58,7 @@ func (d *drafter) channel(name string, t *types.Chan, who string) string {
 	return events
 }
 
-// forward sends each message that the node puts into a channel.
+// forward drafts a goroutine that sends each message which the node puts into the channel.
 func (d *drafter) forward(channel string, element types.Type, who string) {
 	kind, value := d.newTransport(types.NewChan(types.SendRecv, element), who)
 	message := types.NewTuple(types.NewVar(0, nil, "message", element))
@@ -67,7 +69,8 @@ func (d *drafter) forward(channel string, element types.Type, who string) {
 		guess("the node sends through this channel"), channel, value)
 }
 
-// ownChannelAmong is for a node that gets the channels of all, and may read its own.
+// ownChannelAmong handles a node that receives one channel per node, including its own. It connects
+// that own channel to the inbox.
 func (d *drafter) ownChannelAmong(place string, t types.Type) {
 	if t.Underlying().(*types.Chan).Dir() != types.SendRecv || firstOf(d.recipients(),
 		func(r *recipient) bool {
@@ -78,10 +81,11 @@ func (d *drafter) ownChannelAmong(place string, t types.Type) {
 	}
 	d.addLine("%s = $inbox.%s %s", place, d.addQueue("its own channel", elementOf(t)),
 		guess("the node reads this one"))
-	d.inbox.receivers[len(d.inbox.receivers)-1].rank = lastResort // it may have made another
+	// The node may read another channel that it has made itself.
+	d.inbox.receivers[len(d.inbox.receivers)-1].rank = lastResort
 }
 
-// forwardOwnOutbox is for a node that makes the channel itself.
+// forwardOwnOutbox forwards the messages of a node that makes its outgoing channel itself.
 func (d *drafter) forwardOwnOutbox() {
 	outbox := d.fieldOrGetter(d.node, outboxNames, func(t types.Type) bool {
 		c, ok := t.Underlying().(*types.Chan)
@@ -92,7 +96,7 @@ func (d *drafter) forwardOwnOutbox() {
 	}
 }
 
-// replyChannel returns the field through which a request is answered; nil if it has none.
+// replyChannel returns the field of a request that holds the channel for its reply, or nil.
 func (d *drafter) replyChannel(t types.Type) *types.Var {
 	return firstOf(fieldsIn(t), func(f *types.Var) bool {
 		return d.isVisible(f) && query.Is[*types.Chan](f.Type())
@@ -106,8 +110,8 @@ func (d *drafter) fieldFor(envelope, content types.Type) *types.Var {
 	})
 }
 
-// enqueueing returns the body that puts a request into a channel, perhaps in an envelope, and waits
-// for its reply; "" if the types do not fit.
+// enqueueing returns a function body that puts a request into a channel, perhaps inside an envelope
+// struct, and waits for the reply. It returns "" if the types do not fit.
 func (d *drafter) enqueueing(v *delivery, r *recipient) string {
 	element, given := elementOf(r.kind), v.payload[0].Type()
 	back, first, last := d.replyChannel(element), "", ""
@@ -144,7 +148,8 @@ func (d *drafter) enqueueing(v *delivery, r *recipient) string {
 	return statements(first, r.text+" <- "+message, last, "return nil")
 }
 
-// awaiting takes the reply from the channel $answer, where it may have an envelope too.
+// awaiting returns the statements that read the reply from the channel $answer, and unwrap it if it
+// has an envelope.
 func (d *drafter) awaiting(v *delivery, t types.Type) string {
 	wanted, text, lines := v.replies[0].Type(), "$result", []string{"$result := <-$answer"}
 	if !fitsInto(wanted, t) {

@@ -1,9 +1,8 @@
-// Drafts an adapter from the types of a package. It goes by names and shapes. A comment marks each
-// guess, and a sim.FillIn stands wherever there is no good one.
+// Package draft guesses an adapter from the names and types in the user's package. In the draft, a
+// comment marks each guess, and a call of sim.FillIn marks each value that the user must supply.
 //
-// This file puts the text together. The drafter writes its own names with a dollar sign, as in
-// $node, and gives them their final spelling last, so that none hides a name of the package.
-
+// The drafter writes its own identifiers with a dollar sign, as in $node. It chooses their final
+// spelling last, so that none of them hides a name of the user's package.
 package draft
 
 import (
@@ -30,14 +29,14 @@ const adapterFile = "scrutineer.go"
 type drafter struct {
 	*outline
 	node           *types.Named
-	skipsArguments bool // it guesses no arguments
+	skipsArguments bool // every argument becomes a sim.FillIn
 	firstID        int  // the id of n1, if ids are numbers
 	knowsSelf      bool // an argument has given the node its id
 
-	imports      map[string]string // names by path; the text may not use them all
-	taken        map[string]bool   // our own names
-	making       map[string]bool   // the types whose values are under way
-	lines        []string          // of the start function
+	imports      map[string]string // maps import paths to names; some may end up unused
+	taken        map[string]bool   // the identifiers that the draft has declared
+	making       map[string]bool   // the types whose values are being drafted, to stop recursion
+	lines        []string          // the body of the function that starts a node
 	declarations []string
 	disks        []draftedDisk
 	inbox        inbox
@@ -123,7 +122,7 @@ func (d *drafter) fillIn(t types.Type, what string) string {
 	return fmt.Sprintf("sim.FillIn[%s](%q)", d.typeText(t), what)
 }
 
-// unwritten is the body of a function for which there is no guess.
+// unwritten returns the body for a function that the user has to write.
 func unwritten(what string) string { return fmt.Sprintf("panic(sim.FillIn[string](%q))", what) }
 
 var (
@@ -193,7 +192,7 @@ func draftText(o *outline, isModest bool) string {
 		d.importClause(body), body)
 }
 
-// problemIn type-checks a copy of the project with the draft in it. It returns "" if all is well.
+// typeCheckWithDraft adds the draft to a copy of the project, and fails if that has type errors.
 func typeCheckWithDraft(p *load.Project, draft string) {
 	defer func(imports []string) { p.Root.Imports = imports }(p.Root.Imports)
 	trial := *p
@@ -210,8 +209,8 @@ func typeCheckWithDraft(p *load.Project, draft string) {
 	trial.TypeCheck()
 }
 
-// adapterText returns a draft that compiles. No list of shapes is complete, so the type checker has
-// the last word.
+// adapterText returns a draft that compiles. If the first draft has a type error, it tries again
+// without guessing any arguments.
 func adapterText(p *load.Project) string {
 	o := newOutline(p)
 	text := draftText(o, false)
@@ -228,8 +227,8 @@ func adapterText(p *load.Project) string {
 	return string(try.Must(format.Source([]byte(text))))
 }
 
-// Adapter returns the adapter, a form feed, and the settings for an editor. The first part is empty
-// if the package has its adapter.
+// Adapter returns the drafted adapter, a form feed, and the settings for an editor. The first part
+// is empty if the package already has an adapter. The project must be type-checked.
 func Adapter(p *load.Project) string {
 	text := ""
 	if _, err := os.Lstat(filepath.Join(p.UserDir, adapterFile)); err != nil {

@@ -1,8 +1,8 @@
-// Lets gopls resolve the adapter's import, through a go.work in our cache that only gopls reads.
+// This file lets gopls resolve the adapter's import, through a go.work file in our cache.
 //
-// Rejected: a go.work in the user's tree, or a `replace` in go.mod. Both change the user's own
-// builds, and break them on a machine without that path. And gopls needs a setting anyway, for the
-// build tag.
+// A go.work in the user's tree, or a `replace` in go.mod, would change the user's own builds, and
+// break them on other machines. It would not even save the setting, since gopls needs the build
+// tag.
 
 package draft
 
@@ -20,7 +20,8 @@ import (
 	"scrutineer/rewriter/workspace"
 )
 
-// copyRuntime makes a module of the runtime. Its path stays the same with each version of ours.
+// copyRuntime copies the runtime into a module whose path stays the same when Scrutineer is
+// updated.
 func copyRuntime(w *workspace.Workspace, to string) {
 	from := try.Must(filepath.EvalSymlinks(filepath.Join(w.RuntimeGopath, "src", "scrutineer")))
 	fresh := filepath.Join(w.TempDir, "runtime")
@@ -33,15 +34,16 @@ func copyRuntime(w *workspace.Workspace, to string) {
 			return os.WriteFile(copied, try.Must(os.ReadFile(name)), 0o666)
 		case query.HasName("rewriter draft", entry.Name()),
 			name != from && strings.Contains(entry.Name(), "."):
-			return filepath.SkipDir // the stand-ins of libraries import what the user may not have
+			// An adapter needs neither the tools nor the stand-ins of libraries that the user may lack.
+			return filepath.SkipDir
 		}
 		return os.Mkdir(copied, 0o777)
 	}))
 	try.Check(os.WriteFile(filepath.Join(fresh, "go.mod"),
 		[]byte("module scrutineer\n\ngo 1.19\n"), 0o666))
 	try.Check(os.MkdirAll(filepath.Dir(to), 0o777))
-	_ = os.Rename(to, fresh+"-old")                    // there may be none
-	if err := os.Rename(fresh, to); !os.IsExist(err) { // or else another command was faster
+	_ = os.Rename(to, fresh+"-old")                    // the first run has no old copy
+	if err := os.Rename(fresh, to); !os.IsExist(err) { // a parallel command may have been faster
 		try.Check(err)
 	}
 }

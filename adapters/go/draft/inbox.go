@@ -1,5 +1,5 @@
-// Drafts the receiving end of a transport. The inbox is a service with a method for each kind of
-// message, which passes it to the handler or the channel whose types fit.
+// This file drafts the receiving end of a transport. The inbox is a service with one method for
+// each kind of message. That method passes the message to the handler or channel whose types fit.
 
 package draft
 
@@ -14,15 +14,15 @@ import (
 
 type inbox struct {
 	isUsed      bool
-	callsByName bool // the code names the node's methods itself
+	callsByName bool // the code calls its peers' methods by name, as net/rpc does
 	knowsPeers  bool // an argument has given the node its peers
 
 	fields, initial []string
-	taken           map[string]bool // by fields and methods
+	taken           map[string]bool // the names of the inbox's fields and methods
 	receivers       []*recipient
 	pending         []func() // see declareSender
 	methods         []string
-	whole           map[string]bool // the types whose private fields have to travel
+	whole           map[string]bool // the message types whose private fields must be sent too
 }
 
 // A recipient is a function or a channel that may take messages.
@@ -32,13 +32,13 @@ type recipient struct {
 	rank       int
 }
 
-// The ranks of recipients. A private method comes after the channels, since the loop that reads one
-// mostly calls it.
+// The drafter prefers recipients of a higher rank. A private method ranks below the channels, since
+// its usual caller is the loop that reads one of them.
 const (
 	lastResort = iota + 1
 	channelOfNode
 	methodOfNode
-	namedByNode // the node has handed it to its transport, or has got it as its inbox
+	namedByNode // the node registered it with its transport, or received it as its inbox
 )
 
 // An exchange is a kind of message, and its reply.
@@ -77,7 +77,8 @@ func (in *inbox) constant(name, kind, value string) string {
 	return name
 }
 
-// addReceiver returns a new field for what the node itself has named as its way in.
+// addReceiver adds a field to the inbox for a handler or channel that the node provides for
+// incoming messages. It returns the field's name.
 func (d *drafter) addReceiver(field, name string, t types.Type, value string) string {
 	field = d.inbox.add(field, d.typeText(t), value)
 	d.inbox.receivers = append(d.inbox.receivers, &recipient{"$in." + field, name, t, namedByNode})
@@ -117,7 +118,7 @@ func (r *recipient) score(x exchange) int {
 		shared += pointsIf(matches(".*"+one+".*", r.name), 1)
 	}
 	handles := matches("(handle|on|receive|recv|deliver|step|process).*", r.name)
-	// Plain numbers fit too many methods.
+	// A payload of basic types fits too many methods, so the name has to fit too.
 	isPlain := x.payload == nil || query.Is[*types.Basic](x.payload[0].Type())
 	if isPlain && shared == 0 && !handles && r.rank < namedByNode {
 		return 0
@@ -125,14 +126,15 @@ func (r *recipient) score(x exchange) int {
 	return 100*r.rank + 10*shared + pointsIf(handles, 5) - len(wordsOf(r.name))
 }
 
-// A delivery has the texts that a method of the inbox reads and writes.
+// A delivery holds the expressions from which a method of the inbox reads the request, and the
+// places into which it writes the reply.
 type delivery struct {
 	exchange
 	values, places []string
 	needsOrigin    bool
 }
 
-// keeping puts one result into the reply.
+// keeping returns the statements that copy the result with index k into the reply.
 func (v *delivery) keeping(k int, given types.Type, text string) string {
 	if query.Is[*types.Pointer](given) {
 		return fmt.Sprintf("if %s == nil {\nreturn sim.ErrLost\n}\n%s = *%[1]s", text, v.places[k])
@@ -144,7 +146,7 @@ func fitsInto(given, wanted types.Type) bool {
 	return isAlike(given, wanted) || types.AssignableTo(given, wanted)
 }
 
-// handlerCall returns the body that calls a handler; "" if its types do not fit.
+// handlerCall returns a function body that calls the handler, or "" if its types do not fit.
 func (d *drafter) handlerCall(v *delivery, r *recipient) string {
 	s, next, replies := r.kind.Underlying().(*types.Signature), 0, v.replies
 	var arguments, results, keeps []string
@@ -198,7 +200,7 @@ func (d *drafter) delivering(v *delivery, r *recipient) string {
 	return ""
 }
 
-// bundle declares a struct for several values, and returns its name and those of its fields.
+// bundle declares a struct for several values, and returns the names of the struct and its fields.
 func (d *drafter) bundle(name string, parts []*types.Var, kindOf func(types.Type) types.Type,
 ) (kind string, names []string) {
 	var fields []string
@@ -212,12 +214,12 @@ func (d *drafter) bundle(name string, parts []*types.Var, kindOf func(types.Type
 	return kind, names
 }
 
-// packRequest returns the type of the request, and the sender's text for it.
+// packRequest returns the type of the request, and the expression with which the sender builds it.
 func (d *drafter) packRequest(v *delivery, name string, values []string) (kind, text string) {
 	parts := v.payload
 	if len(parts) == 1 && !v.needsOrigin {
 		if v.values[0], text = "$request", values[0]; types.IsInterface(parts[0].Type()) {
-			text = "&" + text // so the message says which type it holds
+			text = "&" + text // a pointer to the interface keeps the dynamic type in the message
 		}
 		return d.typeText(parts[0].Type()), text
 	} else if v.needsOrigin {
@@ -249,14 +251,15 @@ func (d *drafter) packReply(v *delivery, name string) (r route) {
 	return r
 }
 
-// route drafts the inbox's method for an exchange. `values` are the sender's texts of the payload.
+// route drafts the inbox's method for an exchange. The values are the sender's expressions for the
+// payload.
 func (d *drafter) route(x exchange, values []string) route {
 	v := &delivery{exchange: x, values: make([]string, len(x.payload)),
 		places: make([]string, len(x.replies))}
 	taker := best(d.recipients(), func(r *recipient) int {
 		return pointsIf(d.delivering(v, r) != "", r.score(x))
 	})
-	// Only the recipient tells whether the request has to name its origin.
+	// Whether the request must name its sender depends on the chosen recipient.
 	v.needsOrigin = taker != nil && d.delivering(v, taker) != "" && v.needsOrigin
 	name := strings.TrimPrefix(capital(x.name), "Send")
 	if name == "" || name != capital(name) || name == "OneWay" {
@@ -281,8 +284,9 @@ func (d *drafter) route(x exchange, values []string) route {
 	return r
 }
 
-// notePrivateFields keeps a message from arriving empty: code that has only ever run in one process
-// need not export anything. It returns a mark for each private field that stays behind.
+// notePrivateFields finds the message types whose private fields must be sent. Code that has only
+// run in one process may export no fields, and its messages would arrive empty. The result has a
+// comment for each private field that is not sent.
 func (d *drafter) notePrivateFields(t types.Type, seen map[types.Type]bool) (marks string) {
 	if t = query.Pointee(t); seen[t] || !d.isOurs(t) || d.methodsNamed(t, "ProtoMessage") != nil {
 		return ""

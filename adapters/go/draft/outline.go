@@ -1,4 +1,4 @@
-// What the drafter asks about the user's types and functions.
+// This file answers the drafter's questions about the user's types and functions.
 
 package draft
 
@@ -24,7 +24,7 @@ func isAny(t types.Type) bool {
 	return ok && methods.Empty()
 }
 
-// isAlike ignores whether the types are pointers.
+// isAlike reports whether two types are identical, treating T and *T as the same.
 func isAlike(a, b types.Type) bool { return types.Identical(query.Pointee(a), query.Pointee(b)) }
 
 func typeNameOf(t types.Type) string {
@@ -49,7 +49,7 @@ func listOf(tuple *types.Tuple) (all []*types.Var) {
 	return all
 }
 
-// neededParameters leaves out a variadic one.
+// neededParameters returns a function's parameters, except for a variadic one.
 func neededParameters(f types.Object) []*types.Var {
 	all := listOf(signatureOf(f).Params())
 	if signatureOf(f).Variadic() {
@@ -58,7 +58,7 @@ func neededParameters(f types.Object) []*types.Var {
 	return all
 }
 
-// valueResults leaves out a last error.
+// valueResults returns a function's results, except for a final error.
 func valueResults(s *types.Signature) []*types.Var {
 	all := listOf(s.Results())
 	if len(all) > 0 && isError(all[len(all)-1].Type()) {
@@ -86,7 +86,7 @@ func methodsIn(t types.Type) (all []*types.Func) {
 	return all
 }
 
-// firstOf returns nil if nothing fits.
+// firstOf returns the first element that fits, or nil.
 func firstOf[T any](all []*T, fits func(*T) bool) *T {
 	for _, one := range all {
 		if fits(one) {
@@ -96,12 +96,12 @@ func firstOf[T any](all []*T, fits func(*T) bool) *T {
 	return nil
 }
 
-// An outline has the declarations of the packages that we rewrite.
+// An outline indexes the declarations of the rewritten packages.
 type outline struct {
 	*load.Project
-	visible  []types.Object // at the top level; the adapter's package comes first
+	visible  []types.Object // top-level names that the adapter may use, its own package first
 	bodies   map[types.Object]*ast.BlockStmt
-	assigned map[types.Object][]ast.Expr // to each field
+	assigned map[types.Object][]ast.Expr // the values that the code assigns to each field
 	isSource map[*types.Package]bool
 }
 
@@ -157,7 +157,7 @@ func (o *outline) objectOf(e ast.Expr) types.Object {
 
 func (o *outline) isVisible(x types.Object) bool { return x.Exported() || x.Pkg() == o.Root.Types }
 
-// isOurs says whether the user's code declares this type, or it has no name.
+// isOurs reports whether the type is unnamed, or is declared in a rewritten package.
 func (o *outline) isOurs(t types.Type) bool {
 	named, ok := query.Pointee(t).(*types.Named)
 	return !ok || o.isSource[named.Obj().Pkg()]
@@ -212,7 +212,7 @@ func (o *outline) methodsNamed(t types.Type, pattern string) (all []*types.Func)
 	return all
 }
 
-// A reach has all that some functions name, directly or through others.
+// A reach is the set of objects that some functions mention, directly or through their callees.
 type reach map[types.Object]bool
 
 func (o *outline) reachOf(functions ...*types.Func) reach {
@@ -228,7 +228,7 @@ func (o *outline) reachOf(functions ...*types.Func) reach {
 	for _, f := range functions {
 		visit(f)
 	}
-	// A call through an interface leads to the types that the functions have made.
+	// A call through an interface may reach that method in any type that the functions mention.
 	for size := 0; size != len(r); {
 		size = len(r)
 		for x := range r {
@@ -246,7 +246,8 @@ func (o *outline) reachOf(functions ...*types.Func) reach {
 	return r
 }
 
-// calls takes a pattern for texts such as "net/http.Serve".
+// calls reports whether a function in the set matches the pattern. Functions are spelled as in
+// "net/http.Serve".
 func (r reach) calls(pattern string) bool {
 	for x := range r {
 		if f, ok := x.(*types.Func); ok && f.Pkg() != nil &&
@@ -276,7 +277,7 @@ func (o *outline) constructors(t *types.Named) (all []*types.Func) {
 	return all
 }
 
-// best returns the first with the highest score; nil if no score is positive.
+// best returns the first element with the highest score, or nil if no score is positive.
 func best[T any](all []*T, score func(*T) int) (winner *T) {
 	most := 0
 	for _, one := range all {

@@ -1,5 +1,5 @@
-// Drafts the parts that a node gets from its owner: stores, which become the Disk, and state
-// machines or listeners, which do nothing.
+// This file drafts the components that a node's constructor takes. Stores become the adapter's
+// Disk. State machines and listeners get implementations that do nothing.
 
 package draft
 
@@ -20,12 +20,13 @@ const (
 )
 
 type draftedDisk struct {
-	variable string // a pointer
+	variable string // holds a pointer to the store
 	kind     string
-	saved    types.Type // if the constructor takes the state, and a function that saves it
+	saved    types.Type // the type of the state, if findSavedState has found this disk
 }
 
-// header returns parameters and results. A parameter without an entry in `names` is blank.
+// header returns the text of a function's parameters and results. A parameter without an entry in
+// names is blank.
 func (d *drafter) header(s *types.Signature, names map[*types.Var]string) string {
 	var parameters, results []string
 	for i, p := range listOf(s.Params()) {
@@ -58,7 +59,7 @@ func (d *drafter) zero(t types.Type) string {
 	return "nil"
 }
 
-// returning returns these values, and zeros for the other results.
+// returning drafts a return statement with these values, and with zeros for the remaining results.
 func (d *drafter) returning(s *types.Signature, values ...string) string {
 	for _, r := range listOf(s.Results())[len(values):] {
 		values = append(values, d.zero(r.Type()))
@@ -125,7 +126,8 @@ func (d *drafter) implementation(name string, t types.Type) string {
 	return ""
 }
 
-// A store on files is the one in production, so it wins if a path is all that it needs.
+// fitnessAsPart scores a struct as the implementation of an interface. A store on files is probably
+// the one used in production, so it wins if its constructor needs at most a path.
 func (d *drafter) fitnessAsPart(t *types.Named) int {
 	makers, name := d.constructors(t), typeNameOf(t)
 	isSimple := firstOf(makers, func(f *types.Func) bool { return len(neededParameters(f)) < 2 })
@@ -139,7 +141,8 @@ func (d *drafter) usesFiles(t *types.Named) bool {
 		`(os|io/ioutil)\.(Create.*|OpenFile|WriteFile|TempFile)`)
 }
 
-// constructed makes one of the user's structs by its simplest constructor, and returns a pointer.
+// constructed drafts a call of the struct's simplest constructor. It returns the variable that
+// points to the result, or "" if it finds no way to make one.
 func (d *drafter) constructed(name string, t *types.Named, who string) string {
 	f := best(d.constructors(t), func(f *types.Func) int {
 		return pointsIf(matches("(new|make|open|create).*", f.Name()), 99-len(neededParameters(f)))
@@ -190,7 +193,8 @@ func saves(t, state types.Type) bool {
 	return ok && s.Params().Len() == 1 && types.Identical(s.Params().At(0).Type(), state)
 }
 
-// copied keeps later changes in memory from reaching the disk through a shared slice or pointer.
+// copied wraps an expression in sim.Copy unless its type is flat. Otherwise a shared slice or
+// pointer would let later changes in memory reach the disk.
 func (d *drafter) copied(t types.Type, text string) string {
 	isFlat := query.Is[*types.Basic](t) || query.Is[*types.Struct](t) &&
 		firstOf(fieldsIn(t), func(f *types.Var) bool {
@@ -216,10 +220,10 @@ func (d *drafter) savedState(t types.Type) string {
 	return ""
 }
 
-// A draftedStore implements an interface of pairs such as Save and Load, or Set and Get.
+// A draftedStore implements an interface whose methods come in pairs, such as Save and Load.
 type draftedStore struct {
 	fields, initial []string
-	methods         map[*types.Func]string // from the parameters on
+	methods         map[*types.Func]string // the text that follows each method's name
 	taken           map[string]bool
 }
 
@@ -303,7 +307,8 @@ func (d *drafter) ownStore(t types.Type) string {
 	return variable
 }
 
-// unwrittenMethod keeps the names of the parameters, for the user who writes the body.
+// unwrittenMethod drafts a method whose body the user must write, so it keeps the parameters'
+// names.
 func (d *drafter) unwrittenMethod(m *types.Func) string {
 	names, taken := map[*types.Var]string{}, map[string]bool{"t": true, "sim": true}
 	for _, p := range listOf(signatureOf(m).Params()) {
@@ -312,7 +317,8 @@ func (d *drafter) unwrittenMethod(m *types.Func) string {
 	return d.header(signatureOf(m), names) + " {\n" + unwritten("the body of "+m.Name()) + "\n}"
 }
 
-// loadDisks joins several stores into one disk.
+// loadDisks drafts the call of h.Load. If there are several stores, it first joins them in a
+// struct.
 func (d *drafter) loadDisks() {
 	if len(d.disks) > 1 {
 		var fields, variables []string

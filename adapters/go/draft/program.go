@@ -1,4 +1,4 @@
-// Drafts the start of a program that wires its own server in main.
+// This file drafts the start of a program that sets up its own server in main.
 
 package draft
 
@@ -13,7 +13,8 @@ import (
 	"scrutineer/rewriter/query"
 )
 
-// hasServer says whether the nodes talk HTTP or gRPC. HTTP beside net/rpc mostly carries that.
+// hasServer reports whether the nodes talk HTTP or gRPC. If the code also imports net/rpc, HTTP
+// usually just carries those calls, and does not count.
 func (d *drafter) hasServer() bool {
 	imported := map[string]bool{}
 	for _, one := range d.Packages {
@@ -32,7 +33,7 @@ func (d *drafter) hasMain() bool {
 
 const readersOfEnvironment = `.*\.((must)?(get|lookup)env.*|env(or|int|str).*|env)`
 
-// catchNode lets the constructor note the node that main makes.
+// catchNode wraps the node's constructor, so that the adapter gets the node that main creates.
 func (d *drafter) catchNode() {
 	pointer := types.NewPointer(d.node)
 	d.addLine("var $node %s", d.typeText(pointer))
@@ -57,8 +58,8 @@ func (d *drafter) catchNode() {
 		d.nameText(f), parameters, commas(results), commas(values), arguments, caught)
 }
 
-// settingsReadBy returns the names that the code passes to these functions, each with whether the
-// setting is a number.
+// settingsReadBy finds the names of the flags or environment variables that the code reads with
+// these functions. It maps each name to whether the setting is a number.
 func (d *drafter) settingsReadBy(functions string) map[string]bool {
 	names := map[string]bool{}
 	eachNode(d.outline, func(call *ast.CallExpr) {
@@ -76,7 +77,8 @@ func (d *drafter) settingsReadBy(functions string) map[string]bool {
 	return names
 }
 
-// setting returns the text for a flag or a variable; "" leaves it at its default.
+// setting guesses the value of a flag or an environment variable. It returns "" to keep the
+// default.
 func (d *drafter) setting(name string, isNumber bool) string {
 	ends := func(pattern string) bool { return matches("(.*[-_.])?("+pattern+")", name) }
 	switch {

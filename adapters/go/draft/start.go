@@ -1,4 +1,4 @@
-// Drafts the lines that make the node, start it, and let others reach it.
+// This file drafts the lines that create the node, start it, and let its peers reach it.
 
 package draft
 
@@ -14,7 +14,7 @@ import (
 const (
 	listening = `net\.Listen.*|net/http\.(ListenAnd)?Serve(TLS)?|net/rpc\.Register.*|.*/grpc\.Serve`
 	runNames  = "(start|run)_?(node|raft|loop)?|(main|event)?_?loop"
-	// A node may have one of these too, or several loops.
+	// These methods may have to be started in addition to the main one.
 	furtherRunNames = "(listenand)?serve|listen|(start|run)(rpc|http|grpc)?server|.+loop|ticker|" +
 		"run.*timer"
 )
@@ -27,7 +27,8 @@ func (d *drafter) nodeConstructor() *types.Func {
 	})
 }
 
-// arguments puts each on a line of its own, with the name of its parameter.
+// arguments drafts the arguments of a call, one per line, each with a comment that names its
+// parameter.
 func (d *drafter) arguments(f *types.Func, who string) string {
 	text := ""
 	for _, p := range neededParameters(f) {
@@ -43,7 +44,7 @@ func (d *drafter) arguments(f *types.Func, who string) string {
 	return text + "\n"
 }
 
-// shortArguments is for a call that has a mark of its own.
+// shortArguments drafts the arguments on one line, for a call that is marked as a guess already.
 func (d *drafter) shortArguments(f *types.Func, who string) string {
 	var all []string
 	for _, p := range neededParameters(f) {
@@ -52,8 +53,8 @@ func (d *drafter) shortArguments(f *types.Func, who string) string {
 	return commas(all)
 }
 
-// transportOption finds a function such as WithTransport. If the default transport is simulated, it
-// stays, so that more of the user's code runs.
+// transportOption drafts an optional argument such as WithTransport(...). If the runtime can
+// simulate the default transport, it returns "", so that more of the user's code is checked.
 func (d *drafter) transportOption(f *types.Func) string {
 	s := signatureOf(f)
 	if !s.Variadic() || d.skipsArguments || d.reachOf(append(d.starters(f), f)...).calls(listening) {
@@ -70,7 +71,7 @@ func (d *drafter) transportOption(f *types.Func) string {
 	return ""
 }
 
-// construct calls a constructor, and leaves a pointer to the struct in the variable.
+// construct drafts a call of a constructor, after which the variable points to the struct.
 func (d *drafter) construct(variable string, t *types.Named, f *types.Func, arguments string) {
 	s := signatureOf(f)
 	made, results := s.Results().At(0).Type(), []string{variable}
@@ -94,7 +95,7 @@ func (d *drafter) construct(variable string, t *types.Named, f *types.Func, argu
 	}
 }
 
-// makeNodeFromFields is for a node without a constructor.
+// makeNodeFromFields drafts a struct literal for a node that has no constructor.
 func (d *drafter) makeNodeFromFields() {
 	text, names := "", ownIDNames+"|"+addressNames+"|peers|others|members|nodes"
 	for _, f := range fieldsIn(d.node) {
@@ -147,7 +148,8 @@ func (d *drafter) makeAndStartNode() {
 	d.finishInbox()
 }
 
-// introduce gives the node what its constructor has not taken: its id, peers and transport.
+// introduce drafts the calls that give the node its id, peers and transport, unless its constructor
+// has taken them.
 func (d *drafter) introduce(reached reach) {
 	if id := d.fieldNamed(d.node, "id", types.IsString); id != nil && !d.knowsSelf {
 		d.addLine("$node.%s = %s %s", id.Name(), d.id(id.Type(), self),
@@ -174,14 +176,16 @@ func (d *drafter) introduce(reached reach) {
 	}
 }
 
-// Start(command) is a client's write, and no start.
+// isForStart reports whether a method that starts the node might have this parameter. For example,
+// Start(command) submits a client's write instead.
 func isForStart(p *types.Var) bool {
 	return isContext(p.Type()) || query.Is[*types.Chan](p.Type()) ||
 		matches(`net\.Listener|\*sync\.WaitGroup|time\.Duration`, p.Type().String()) ||
 		matches(addressNames+"|port|"+clusterNames, p.Name())
 }
 
-// starters returns the methods to start, without any that something else starts.
+// starters returns the methods that the adapter must call to start the node. It omits any method
+// that the constructor or another starter calls.
 func (d *drafter) starters(running ...*types.Func) (chosen []*types.Func) {
 	var all []*types.Func
 	for _, m := range append(d.methodsNamed(d.node, runNames),
@@ -223,7 +227,7 @@ func (d *drafter) listener() string {
 	return name
 }
 
-// httpHandler returns "" if the node has none.
+// httpHandler returns an expression for the node's HTTP handler, or "" if the node has none.
 func (d *drafter) httpHandler() string {
 	for _, m := range d.methodsNamed(d.node, ".*") {
 		in, out := neededParameters(m), listOf(signatureOf(m).Results())
@@ -242,7 +246,7 @@ func (d *drafter) httpHandler() string {
 	return ""
 }
 
-// serve is for a node that opens no port itself.
+// serve drafts a server for a node that does not listen on a port itself.
 func (d *drafter) serve() {
 	mark := guess("peers call the node's methods")
 	if !d.hasServer() || d.inbox.callsByName {

@@ -1,4 +1,5 @@
-// The draft for code that elects through a store. It has no peers, so it only needs an identity.
+// This file drafts the adapter for code that elects through a store. Its nodes have no peers, so
+// each needs only an identity.
 
 package draft
 

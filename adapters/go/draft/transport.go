@@ -1,4 +1,5 @@
-// Drafts the sending end of a transport: an interface, a function, or a method like net/rpc's Call.
+// This file drafts the sending end of a transport. The user's code may expect an interface, a
+// function, or a method like net/rpc's Call.
 
 package draft
 
@@ -22,14 +23,14 @@ const (
 		"subscribe|bind|addpeer|removepeer).*|run|open|flush"
 )
 
-// A sender is a function that sends a message, with the meaning of each parameter and result.
+// A sender describes a function that sends a message, and what its parameters and results mean.
 type sender struct {
 	*types.Signature
 	exchange
-	to        *types.Var // nil if the message or the transport knows the peer, or all peers get it
+	to        *types.Var // the parameter that names the peer, if there is one
 	context   *types.Var
-	reply     *types.Var // if a parameter takes it
-	status    types.Type // an error or a bool; nil if it reports no failure
+	reply     *types.Var // the parameter that receives the reply, if there is one
+	status    types.Type // the error or bool result that reports a failure, if there is one
 	isForPeer bool       // each peer has its own transport
 }
 
@@ -49,7 +50,8 @@ func (d *drafter) isMessage(t types.Type) bool {
 	return isRecord(t) || isBytes(t) || types.IsInterface(t) && d.isOurs(t)
 }
 
-// senderOf returns nil if the function does not look like one.
+// senderOf interprets a function as a sender. It returns nil if the function does not look like
+// one.
 func (d *drafter) senderOf(name string, signature *types.Signature, isForPeer bool) *sender {
 	s := &sender{Signature: signature, exchange: exchange{name: name}, isForPeer: isForPeer}
 	for _, p := range listOf(s.Params()) {
@@ -71,7 +73,7 @@ func (d *drafter) senderOf(name string, signature *types.Signature, isForPeer bo
 	}
 	s.findReplies()
 	hasMessage := len(s.payload) == 1 && d.isMessage(s.payload[0].Type())
-	// The error of something like Ping is its answer.
+	// A function like Ping has only an error to return, but must still wait for the peer.
 	s.waits = len(s.replies) > 0 || s.status != nil && !hasMessage
 	switch {
 	case matches(lifecycleNames+"|(en|de)code.*|.*pipeline", name),
@@ -98,7 +100,7 @@ func (s *sender) findReplies() {
 	}
 }
 
-// destination returns the number of the peer; "" for a broadcast.
+// destination returns an expression for the peer's number, or "" for a broadcast.
 func (d *drafter) destination(s *sender) string {
 	if s.to != nil {
 		return d.number(s.to.Type(), "$to")
@@ -110,7 +112,7 @@ func (d *drafter) destination(s *sender) string {
 	return ""
 }
 
-// transportMethods takes a function for an interface with one method.
+// transportMethods returns the methods of an interface. A function type counts as one method.
 func transportMethods(name string, t types.Type) []*types.Func {
 	if s, ok := t.Underlying().(*types.Signature); ok && name != "" {
 		return []*types.Func{types.NewFunc(0, nil, capital(name), s)}
@@ -131,7 +133,7 @@ func (d *drafter) isTransport(name string, t types.Type, isForPeer bool) bool {
 	}) != nil
 }
 
-// newTransport declares a type, and returns its name and a value.
+// newTransport declares a struct that implements a transport, and returns its name and a literal.
 func (d *drafter) newTransport(t types.Type, who string) (name, value string) {
 	d.inbox.isUsed, name = true, d.newType(t, "transport")
 	mark := guess("this takes the place of the real transport, whose code is not checked")
@@ -160,7 +162,8 @@ func (d *drafter) transport(name string, t types.Type, who string) string {
 	return value
 }
 
-// The text of a sender depends on its receiver, which a later argument may bring.
+// declareSender reserves a place for a sending method. finishInbox writes the text later, because
+// it depends on the recipient, which a later argument of the constructor may provide.
 func (d *drafter) declareSender(kind string, s *sender) {
 	place := len(d.declarations)
 	d.declare("")
@@ -191,7 +194,8 @@ func (d *drafter) sending(s *sender, values []string) string {
 		d.posting(s, "$to", values)), d.returning(s.Signature))
 }
 
-// posting returns at once. If the message has a channel for its reply, a goroutine waits for that.
+// posting drafts a send that does not wait. If the message carries a channel for its reply, a new
+// goroutine waits for the reply.
 func (d *drafter) posting(s *sender, to string, values []string) string {
 	back := d.replyChannel(s.payload[0].Type())
 	if len(s.payload) > 1 || back == nil {
@@ -245,7 +249,8 @@ func (d *drafter) calling(s *sender, to string, r route) string {
 		d.returning(s.Signature, r.replies...))
 }
 
-// nonSendingMethod drafts a method that sends nothing. It may take a handler, or hand out the requests.
+// nonSendingMethod drafts a transport's method that sends nothing. The method may register a
+// handler, or return incoming requests.
 func (d *drafter) nonSendingMethod(m *types.Func, who string) string {
 	s, names := signatureOf(m), map[*types.Var]string{}
 	var body, values []string
@@ -292,14 +297,15 @@ func (d *drafter) handedOut(m *types.Func, t types.Type, who string) string {
 	return ""
 }
 
-// isCallByName says whether the parameters end like those of Client.Call in net/rpc.
+// isCallByName reports whether the last parameters are a method's name, a request and a reply, as
+// in net/rpc's Client.Call.
 func isCallByName(s *types.Signature) bool {
 	in, n := listOf(s.Params()), s.Params().Len()
 	return n >= 3 && in[n-3].Type() == types.Typ[types.String] && isAny(in[n-2].Type()) &&
 		isAny(in[n-1].Type()) && s.Results().Len() == 1
 }
 
-// callByName returns such a method of one of the user's structs; nil if it has none.
+// callByName returns the type's method that satisfies isCallByName, or nil.
 func (d *drafter) callByName(t types.Type) *types.Func {
 	return firstOf(d.methodsNamed(t, ".*call.*"), func(m *types.Func) bool {
 		return isCallByName(signatureOf(m))
@@ -322,7 +328,8 @@ func (d *drafter) replaceCall(t types.Type, receiver string, s *sender, to strin
 		d.callingByName(s, to)[len("("):])
 }
 
-// replacedCaller is for a struct whose Call takes the peer.
+// replacedCaller handles a struct whose Call method takes the peer as a parameter. It replaces that
+// method, and returns an expression for a new struct.
 func (d *drafter) replacedCaller(t types.Type, call *types.Func) string {
 	s := d.senderOf(call.Name(), signatureOf(call), false)
 	if s == nil || s.to == nil {
@@ -332,7 +339,8 @@ func (d *drafter) replacedCaller(t types.Type, call *types.Func) string {
 	return "new(" + d.typeText(query.Pointee(t)) + ")"
 }
 
-// clientEndpoints is for a slice with one such struct for each node, whose index is the node's id.
+// clientEndpoints drafts a slice with one client per node, indexed by the node's id, and replaces
+// the clients' Call method.
 func (d *drafter) clientEndpoints(t types.Type, call *types.Func) string {
 	d.inbox.knowsPeers, d.firstID = true, 0
 	d.addLine("$ends, $peerOf := make([]%s, h.N), map[%[1]s]int{}", d.typeText(t))

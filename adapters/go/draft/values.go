@@ -1,7 +1,8 @@
-// Guesses the value of a parameter or a setting from its name and type.
+// This file guesses the value of a parameter or a setting from its name and type.
 //
 // Each function returns an expression, or "" if it has no guess. It may first add lines to the
-// start. `who` is the node that the value describes: this one, or a peer inside a loop.
+// start function. The parameter who is the number of the node that the value describes, which is
+// h.Me or the variable of a loop over the peers.
 
 package draft
 
@@ -42,7 +43,7 @@ func (d *drafter) id(t types.Type, who string) string {
 	return d.converted(t, who+strings.Repeat("+1", d.firstID))
 }
 
-// number is the reverse of id. It also takes a struct that describes a peer.
+// number converts an id, or a struct that describes a peer, into the node's number.
 func (d *drafter) number(t types.Type, text string) string {
 	if f := d.fieldNamed(t, ownIDNames+"|"+addressNames, idKinds); f != nil {
 		t, text = f.Type(), text+"."+f.Name()
@@ -119,7 +120,7 @@ func milliseconds(name string) int {
 
 func (d *drafter) duration(name string) string {
 	if matches(".*(snapshot|compact).*", name) {
-		return "24 * " + d.standard("time") + ".Hour" // it never fires
+		return "24 * " + d.standard("time") + ".Hour" // so long that the timer never fires
 	}
 	return fmt.Sprintf("%d * %s.Millisecond", milliseconds(name), d.standard("time"))
 }
@@ -187,8 +188,8 @@ func (d *drafter) basicValue(name string, t types.Type, who string) string {
 	return ""
 }
 
-// listsSelf says whether a list of this name has the node itself. "Peers" has it only if a loop
-// over them looks for the node.
+// listsSelf guesses whether a list with this name includes the node itself. A list named like
+// "peers" does so only if a loop over it compares the elements with the node's own id.
 func (d *drafter) listsSelf(name string) (has bool) {
 	own := `\w+(\.\w+)*\.(` + ownIDNames + "|" + addressNames + ")"
 	eachNode(d.outline, func(loop *ast.RangeStmt) {
@@ -202,7 +203,7 @@ func (d *drafter) listsSelf(name string) (has bool) {
 	return has || !matches(".*(peer|other|neighbo|client).*", name)
 }
 
-// cluster makes a slice or a map with something for each node.
+// cluster drafts a slice or a map with one element per node.
 func (d *drafter) cluster(name string, t types.Type, who string) string {
 	element := elementOf(t)
 	table, isMap := t.Underlying().(*types.Map)
@@ -213,7 +214,7 @@ func (d *drafter) cluster(name string, t types.Type, who string) string {
 		return ""
 	}
 	d.inbox.knowsPeers = true
-	// A slice of channels has no other way to say which is whose.
+	// A slice of channels must include this node, since only the index identifies a channel's owner.
 	hasSelf := d.listsSelf(name) || !isMap && query.Is[*types.Chan](element)
 	part, loop, mark := "id", "_, $i := range h.Peers", guess("%s lacks this node", name)
 	if hasSelf {
@@ -259,7 +260,7 @@ func (d *drafter) settingsOf(t types.Type, who string, isSet func(*types.Var) bo
 			name = "clusterName"
 		}
 		value := d.value(name, f.Type(), who)
-		// Other fields may well stay zero, but a node cannot do without these.
+		// Other fields may stay zero, but a node needs its store and its transport.
 		if value == "" && who == self && (types.IsInterface(f.Type()) ||
 			query.Is[*types.Signature](f.Type())) && matches(storeNames+"|"+transportNames, name) {
 			value = d.fillIn(f.Type(), "the setting "+name)
@@ -282,7 +283,8 @@ func pointerAs(wanted, given types.Type, text string) string {
 	return text
 }
 
-// fromDefaults starts from something like DefaultConfig, and sets only what names the cluster.
+// fromDefaults drafts a configuration that starts from a value like DefaultConfig(). It keeps the
+// durations and the plain defaults, except for settings that identify nodes.
 func (d *drafter) fromDefaults(t types.Type) string {
 	for _, one := range d.visible {
 		made, call := one.Type(), ""

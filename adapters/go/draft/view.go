@@ -1,4 +1,4 @@
-// Guesses which struct is the node, and which of its fields make the view.
+// This file guesses which struct is the node, and which of its fields belong in the view.
 
 package draft
 
@@ -33,7 +33,7 @@ func ofKind(kind types.BasicInfo) func(types.Type) bool {
 	return func(t types.Type) bool { return query.IsBasic(t, kind) }
 }
 
-// memberOf reads an atomic value by its Load.
+// memberOf describes a field. An atomic field is read through its Load method.
 func memberOf(above []types.Object, f *types.Var) *member {
 	m := &member{Object: f, kind: f.Type(), path: append(above[:len(above):len(above)], f)}
 	if strings.HasPrefix(query.Pointee(m.kind).String(), "sync/atomic.") {
@@ -43,12 +43,13 @@ func memberOf(above []types.Object, f *types.Var) *member {
 	return m
 }
 
-// field returns the nearest field that fits; nil if none does. It never looks into a library.
+// field returns the least deeply nested field whose name and type fit, or nil. It does not search
+// the structs of libraries.
 func (d *drafter) field(t types.Type, pattern string, fits func(types.Type) bool) *member {
 	for queue := []*member{{kind: t}}; len(queue) > 0; queue = queue[1:] {
 		for _, f := range fieldsIn(queue[0].kind) {
 			m, long := memberOf(queue[0].path, f), f.Name()
-			if len(m.path) > 1 { // as in term.Number
+			if len(m.path) > 1 { // term.Number counts as termNumber
 				long = queue[0].Name() + long
 			}
 			if (matches(pattern, f.Name()) || matches(pattern, long)) && fits(m.kind) &&
@@ -102,7 +103,8 @@ func (d *drafter) memberText(m *member) string {
 	return "$node." + selector + m.suffix
 }
 
-// typedText is memberText for a value with which the view computes.
+// typedText is like memberText, but the expression has the member's type even if the member is
+// private, so the view can compute with it.
 func (d *drafter) typedText(m *member) string {
 	if _, isVisible := d.selectorOf(m); !isVisible {
 		return d.memberText(m) + ".(" + d.typeText(m.kind) + ")"
@@ -125,8 +127,8 @@ func (d *drafter) vote(t types.Type) *member {
 	})
 }
 
-// A store has a term and a vote too, and a status has a role. But only the node has them all, and
-// many methods.
+// likenessToNode scores a struct as the node. A store also has a term and a vote, and a status
+// struct has a role. But only the node has all of them, and many methods.
 func (d *drafter) likenessToNode(t *types.Named) int {
 	signs := pointsIf(d.fieldOrGetter(t, termNames, ofKind(types.IsInteger)) != nil, 2) +
 		pointsIf(d.fieldOrGetter(t, roleNames, ofKind(idKinds)) != nil ||
@@ -157,7 +159,8 @@ func (d *drafter) findNode() {
 	}
 }
 
-// panicsOnSomeRole says whether the type's String may panic, and forgets one of its constants.
+// panicsOnSomeRole reports whether the type's String method omits one of its constants and may
+// panic.
 func (d *drafter) panicsOnSomeRole(t *types.Named) bool {
 	reached := d.reachOf(d.methodsNamed(t, "String")...)
 	for _, one := range d.visible {
@@ -168,7 +171,8 @@ func (d *drafter) panicsOnSomeRole(t *types.Named) bool {
 	return false
 }
 
-// roleIn returns "" if nothing tells which value of the member means that the node leads.
+// roleIn returns the expression that derives the role from a member. It returns "" if it cannot
+// tell which value means that the node leads.
 func (d *drafter) roleIn(m *member) string {
 	scope := m.Pkg().Scope()
 	named, hasOwnType := m.kind.(*types.Named)
@@ -219,7 +223,8 @@ func isLog(t types.Type) bool {
 	}) != nil
 }
 
-// hasDummyEntry says whether the code ever gives the log one entry that is all constants.
+// hasDummyEntry reports whether the log seems to start with a placeholder. That is the case if the
+// code makes it with length 1, or gives it an entry that consists of constants.
 func (d *drafter) hasDummyEntry(log *member) (has bool) {
 	for _, value := range d.assigned[log.Object] {
 		eachBelow(value, func(call *ast.CallExpr) {
@@ -240,7 +245,8 @@ func (d *drafter) hasDummyEntry(log *member) (has bool) {
 	return has
 }
 
-// logAndCommit returns statements, and then members of the view.
+// logAndCommit returns the view's members "log" and "commit", and any statements that they need
+// first.
 func (d *drafter) logAndCommit() (first, members string) {
 	log := d.field(d.node, "(raft)?_?logs?|(log)?_?entries", isLog)
 	commit := d.fieldOrGetter(d.node, commitNames, ofKind(types.IsInteger))
@@ -265,7 +271,7 @@ func (d *drafter) logAndCommit() (first, members string) {
 	return first, members
 }
 
-// clientWrite returns the member Write. Without it, the log would stay empty.
+// clientWrite drafts the field Write of sim.Node. Without it, the log would stay empty.
 func (d *drafter) clientWrite() string {
 	names := "(submit|propose|replicate|apply|append)(command|cmd)?|start"
 	for _, m := range d.methodsNamed(d.node, names) {

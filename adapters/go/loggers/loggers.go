@@ -1,5 +1,5 @@
-// Package loggers knows the packages of loggers and metrics. What they keep or write decides
-// nothing in an election, and it grows without end.
+// Package loggers identifies the packages for logging and metrics. Their data stays out of a node's
+// state, because it grows without end and decides nothing in an election.
 package loggers
 
 import (
@@ -7,8 +7,8 @@ import (
 	"strings"
 )
 
-// A path includes the packages below it. A name alone proves nothing: a dependency named tally or
-// raft-log may well hold the votes.
+// libraries lists whole import paths, each of which includes the packages below it. The last
+// element of a path would not be enough, since a dependency named tally may well hold the votes.
 var libraries = strings.Fields(`log expvar runtime/metrics golang.org/x/exp/slog
 	scrutineer/standin/log scrutineer/standin/expvar scrutineer/standin/github.com/prometheus
 
@@ -40,11 +40,11 @@ var libraries = strings.Fields(`log expvar runtime/metrics golang.org/x/exp/slog
 
 var own = regexp.MustCompile(`(^|/)(logger|logging|metrics|telemetry)$`)
 
-// Declared has the packages that the adapter names with //scrutineer:logger.
+// Declared lists the packages that the adapter names with //scrutineer:logger.
 var Declared []string
 
-// Has says whether this package is one. A rewritten package goes by its name, and the report lists
-// it. That name must be plain, since the user's package log may well be the log of Raft.
+// Has reports whether a package is for logging or metrics. A rewritten package is recognised by its
+// name, and the report then lists it. The name "log" does not count, since that may be Raft's log.
 func Has(importPath string, isRewritten bool) bool {
 	if isBelowAny(importPath, Declared) {
 		return true

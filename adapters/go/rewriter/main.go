@@ -1,19 +1,19 @@
-// The rewriter makes ordinary Go run on package sched. It type-checks the user's packages, writes a
-// changed copy into a GOPATH of its own, and builds that. The user's tree is only read.
+// The rewriter makes ordinary Go run on our scheduler. It type-checks the user's packages, writes a
+// changed copy into its own GOPATH, and builds that copy. It never writes into the user's tree.
 //
-//	rewriter GO SOURCES build FOLDER     the node program of the package, which has an adapter
-//	rewriter GO SOURCES debug FOLDER     the same for a debugger
-//	rewriter GO SOURCES program FOLDER   package main as it is, for comparing it with the original
-//	rewriter GO SOURCES draft FOLDER     the text of an adapter
+//	rewriter GO SOURCES build FOLDER     builds the node program of a package with an adapter
+//	rewriter GO SOURCES debug FOLDER     builds that program for a debugger
+//	rewriter GO SOURCES program FOLDER   builds a package main, for comparison with the original
+//	rewriter GO SOURCES draft FOLDER     drafts an adapter
 //
-// SOURCES is a GOPATH with the runtime. The answer is one JSON string, or a text on standard error.
-// The script `run` starts this program, and tells a failure of the cache from one of the code.
+// SOURCES is a GOPATH that contains the runtime. The rewriter prints its answer as one JSON string,
+// or an error on standard error. The script `run` builds and starts it.
 //
-// Each rule has examples above it: some code, then `=>` and a part of what the code becomes. They
-// leave out line directives, and `...` leaves out more. examples_test.go runs them all.
+// The work passes through the packages load (which calls patch), analyse and rewrite. Package build
+// drives those steps, and package workspace runs Go.
 //
-// Rejected: testing/synctest, which hangs on a mutex that is held across a call, and shows no
-// variables; a patched runtime, which is tied to one release of Go.
+// Package testing/synctest is no alternative, since it hangs on a mutex that is held across a call,
+// and cannot show a goroutine's variables. A patched Go runtime would be tied to one release of Go.
 package main
 
 import (

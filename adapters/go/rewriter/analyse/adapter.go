@@ -1,3 +1,5 @@
+// This file finds the adapter and its calls of package sim.
+
 package analyse
 
 import (
@@ -9,11 +11,14 @@ import (
 	"scrutineer/rewriter/try"
 )
 
+// IsOfSim reports whether the expression refers to this name in package sim.
 func (a *Analysis) IsOfSim(e ast.Expr, name string) bool {
 	o := a.Named(e)
 	return o != nil && o.Pkg() != nil && o.Pkg().Path() == importpath.Sim && o.Name() == name
 }
 
+// ReplacedBy returns the function that a call of sim.Replace replaces. It fails if that function
+// cannot be replaced.
 func (a *Analysis) ReplacedBy(call *ast.CallExpr) types.Object {
 	place := a.Place(a.Fset.Position(call.Pos()))
 	f, ok := a.Named(call.Args[0]).(*types.Func)
@@ -33,6 +38,7 @@ func (a *Analysis) ReplacedBy(call *ast.CallExpr) types.Object {
 	return f
 }
 
+// IsInAdapter reports whether the node lies inside the function that calls sim.Main.
 func (a *Analysis) IsInAdapter(n ast.Node) bool {
 	return a.Adapter != nil && a.Adapter.Pos() <= n.Pos() && n.End() <= a.Adapter.End()
 }

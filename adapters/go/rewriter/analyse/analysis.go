@@ -1,5 +1,6 @@
-// What the rewriter has to know first: which code may wait, and which variables are live there.
-
+// Package analyse computes what package rewrite needs to know about type-checked code: which calls
+// may wait, which variables are live there, which statements touch shared memory, and what random
+// numbers are used for. It changes no code.
 package analyse
 
 import (
@@ -12,19 +13,21 @@ import (
 	"scrutineer/rewriter/query"
 )
 
+// An Analysis holds the facts about all rewritten packages of a project.
 type Analysis struct {
 	*load.Project
 	IsSource   map[*types.Package]bool
 	mayWait    map[types.Object]bool
 	Bodies     map[types.Object]*ast.BlockStmt
 	Changes    map[types.Object]bool // variables that are written after their declaration
-	IsShadowed map[token.Pos]bool    // local variables, by their declaration
-	IsReplaced map[types.Object]bool // by sim.Replace
+	IsShadowed map[token.Pos]bool    // the declarations of locals that an inner name hides
+	IsReplaced map[types.Object]bool // the functions that sim.Replace replaces
 	UsesStore  bool
 	Adapter    *ast.FuncDecl
 	races
 }
 
+// Project analyses a type-checked project.
 func Project(p *load.Project) *Analysis {
 	a := &Analysis{p, map[*types.Package]bool{}, map[types.Object]bool{},
 		map[types.Object]*ast.BlockStmt{}, map[types.Object]bool{}, map[token.Pos]bool{},
@@ -96,7 +99,8 @@ func (a *Analysis) WrittenBy(n ast.Node) []ast.Expr {
 	return nil
 }
 
-// variableOf returns the variable whose own memory has the expression; else nil.
+// variableOf returns the variable that contains the expression's memory, such as v for v.field. It
+// returns nil if the memory lies behind a pointer, a slice or a map.
 func (a *Analysis) variableOf(e ast.Expr) types.Object {
 	switch e := query.Unparen(e).(type) {
 	case *ast.Ident:
@@ -115,7 +119,8 @@ func (a *Analysis) variableOf(e ast.Expr) types.Object {
 	return nil
 }
 
-// A variable may be live where another name hides it. It then gets a new name.
+// noteShadow records the local variable that this declaration hides. The hidden variable may still
+// be live, so it needs a new name by which the frame can refer to it.
 func (a *Analysis) noteShadow(o types.Object) {
 	if o == nil || o.Parent() == nil || o.Parent().Parent() == nil {
 		return
@@ -125,7 +130,7 @@ func (a *Analysis) noteShadow(o types.Object) {
 	}
 }
 
-// Named returns what an expression such as f, p.F, x.m or f[int] names; else nil.
+// Named returns the object that an expression such as f, p.F, x.m or f[int] refers to, or nil.
 func (a *Analysis) Named(e ast.Expr) types.Object {
 	switch e := query.Unparen(e).(type) {
 	case *ast.Ident:
@@ -142,13 +147,14 @@ func (a *Analysis) Named(e ast.Expr) types.Object {
 	return nil
 }
 
+// IsDuration reports whether the expression has the type time.Duration.
 func (a *Analysis) IsDuration(e ast.Expr) bool {
 	t := a.Info.TypeOf(e)
 	return t != nil && t.String() == "time.Duration"
 }
 
-// IsInClient says whether this place is in the client library, whose constants, comparisons and
-// variables mean nothing to the user.
+// IsInClient reports whether a position lies in the store's client library. The constants,
+// comparisons and variables there would mean nothing to the user.
 func (a *Analysis) IsInClient(at token.Pos) bool {
 	for _, one := range a.Packages {
 		if one.Files[0].Pos() <= at && at <= one.Files[len(one.Files)-1].End() {
@@ -158,6 +164,7 @@ func (a *Analysis) IsInClient(at token.Pos) bool {
 	return false
 }
 
+// Builtin returns the name of the built-in function that is called, or "" for any other call.
 func (a *Analysis) Builtin(call *ast.CallExpr) string {
 	if b, ok := a.Named(call.Fun).(*types.Builtin); ok {
 		return b.Name()
@@ -165,7 +172,7 @@ func (a *Analysis) Builtin(call *ast.CallExpr) string {
 	return ""
 }
 
-// IsPure says whether it does no harm to evaluate an expression once more.
+// IsPure reports whether the expression can be evaluated again without side effects.
 func (a *Analysis) IsPure(e ast.Expr) bool {
 	isPure := !a.Info.Types[e].IsType()
 	ast.Inspect(e, func(n ast.Node) bool {

@@ -1,5 +1,5 @@
-// Calls of the packages rand. Each tells the runtime what the code does with its number, since a
-// timeout, an id and a letter need different values; sched/chance.go has these.
+// This file finds out what the code does with each random number. The runtime needs to know,
+// because it tries different values for a timeout, an id and a letter.
 
 package analyse
 
@@ -23,14 +23,16 @@ func isRandom(f *types.Func) bool {
 	return f.Pkg() != nil && query.HasName("math/rand math/rand/v2 crypto/rand", f.Pkg().Path())
 }
 
-// Draws has what the rewriter changes around random numbers.
+// Draws describes the calls that draw random numbers or seed a generator.
 type Draws struct {
 	*index
-	Purposes map[*ast.CallExpr][]string // the names of sched.Purpose
-	Scales   map[*ast.CallExpr]scale    // from the draw to its duration
-	Wrappers map[ast.Node]string        // the function of package sched that stands around it
+	Purposes map[*ast.CallExpr][]string // names of the runtime's Purpose constants
+	Scales   map[*ast.CallExpr]scale    // how each drawn number becomes a duration
+	Wrappers map[ast.Node]string        // the runtime's function that must wrap an expression
 }
 
+// RandomCallee returns the called function if the call draws a number or seeds a generator, and
+// otherwise nil.
 func (a *Analysis) RandomCallee(call *ast.CallExpr) *types.Func {
 	f, ok := a.Named(call.Fun).(*types.Func)
 	if !ok || !isRandom(f) || a.IsReplaced[f] ||
@@ -48,6 +50,7 @@ func (a *Analysis) RandomCallee(call *ast.CallExpr) *types.Func {
 	return f
 }
 
+// FindDraws follows each random number to its uses.
 func FindDraws(a *Analysis) *Draws {
 	c := &Draws{nil, map[*ast.CallExpr][]string{}, map[*ast.CallExpr]scale{}, map[ast.Node]string{}}
 	var draws, seeds []*ast.CallExpr
@@ -116,7 +119,7 @@ func (c *Draws) classify(call *ast.CallExpr) (isTimed bool) {
 	return isTimed
 }
 
-// keepsWhole says whether the draw may count beyond its remainder.
+// keepsWhole reports whether the code may use the drawn number itself, and not only its remainder.
 func (f *flow) keepsWhole() bool {
 	for _, one := range f.queue {
 		switch f.parent[one.Expr].(type) {
@@ -151,7 +154,8 @@ func (c *Draws) noteWrappers(f *flow, s scale, isTimed bool) {
 	}
 }
 
-// findUnforeseenSeeds follows all that differs from start to start in life.
+// findUnforeseenSeeds marks the seeds that differ at each start of a real process, because they
+// come from the clock, the process id or a secure generator.
 func (c *Draws) findUnforeseenSeeds() {
 	f := c.newFlow()
 	f.isSeed = true

@@ -1,7 +1,8 @@
-// Where a number goes, through arithmetic, variables, fields, arguments and results.
+// This file follows a number through arithmetic, variables, fields, arguments and results, so that
+// draws.go can classify random numbers.
 //
-// The walk heeds neither the order of statements nor which caller a result belongs to. It ends at
-// whatever it cannot follow. draws.go says what it is for.
+// The analysis ignores the order of statements, and lets a result flow to every caller. It stops at
+// any construct that it does not know.
 
 package analyse
 
@@ -14,18 +15,18 @@ import (
 	"scrutineer/rewriter/query"
 )
 
-// A Factor multiplies or divides a number on its way. It is an expression, or else a constant.
+// A Factor multiplies or divides the followed number. If Expr is nil, Constant holds its value.
 type Factor struct {
 	ast.Expr
 	Constant  float64
 	IsDivisor bool
 }
 
-// A scale says how a value on the way depends on the number.
+// A scale describes how a value is computed from the followed number.
 type scale struct {
 	Factors   []Factor
-	LastWhole int             // the factors from here on come after the last rounding; -1 if none
-	Remainder *ast.BinaryExpr // that comes before all factors
+	LastWhole int             // the index of the first factor after the last rounding, or -1
+	Remainder *ast.BinaryExpr // the % operation that precedes all factors, or nil
 	IsUnknown bool
 }
 
@@ -47,20 +48,24 @@ func (s scale) unknown() scale {
 type reached struct {
 	ast.Expr
 	scale
-	place int // among the results, if the expression is a call with several
+	place int // the index of the result, if the expression is a call with several
 }
 
-// A flow has all that one number reaches. The nearest places come first in each list.
+// A flow collects the uses of one number. In each list, the uses nearest to the source come first.
 type flow struct {
 	*index
-	isWide, isSeed bool // a draw without a bound; a part of a seed, which may pass through texts
+	// isWide is set for a draw without an upper bound. isSeed is set if the flow looks for seeds, and
+	// therefore continues through strings.
+	isWide, isSeed bool
 	isSeen         map[ast.Expr]bool
 	queue          []reached
 
-	waits, durations  []scale // a parameter of the type time.Duration; any value of that type
+	// durations has every value of the type time.Duration. waits has the values that serve as a
+	// timeout or a deadline.
+	waits, durations  []scale
 	texts, remainders []scale
 	letters           []ast.Expr
-	fractions         []ast.Expr // that become integers
+	fractions         []ast.Expr // floats that the code converts to integers
 	seeded            []*ast.CallExpr
 	isCompared        bool
 }
@@ -141,7 +146,7 @@ func (f *flow) give(from ast.Node, s scale, place int) {
 	}
 }
 
-// combined is for an assignment such as `target *= value`.
+// combined returns the scale after an assignment such as `target *= value`.
 func (f *flow) combined(op token.Token, target ast.Expr, s scale) scale {
 	switch op {
 	case token.ASSIGN, token.DEFINE, token.ADD_ASSIGN, token.SUB_ASSIGN:
@@ -152,7 +157,7 @@ func (f *flow) combined(op token.Token, target ast.Expr, s scale) scale {
 	return s.unknown()
 }
 
-// store lets the number go into a variable or a field, or into any of its elements.
+// store follows the number into a variable or a field. All elements of a container count as one.
 func (f *flow) store(target ast.Expr, s scale) {
 	switch e := target.(type) {
 	case *ast.Ident:
@@ -180,7 +185,7 @@ func (f *flow) fill(o types.Object, s scale) {
 	for _, read := range f.reads[v.Origin()] {
 		f.add(read, s, 0)
 		if a, ok := f.parent[read].(*ast.AssignStmt); ok && a.Lhs[0] == read && a.Tok != token.ASSIGN {
-			s = f.combined(a.Tok, a.Rhs[0], s) // for the reads further down
+			s = f.combined(a.Tok, a.Rhs[0], s) // later reads see the updated value
 		}
 	}
 	if reads := f.reads[v]; reads != nil { // a bare return gives a named result
@@ -244,7 +249,8 @@ func (f *flow) operate(p *ast.BinaryExpr, r reached) {
 var clockUnits = map[string]float64{"Time.Unix": 1e9, "Time.UnixMilli": 1e6, "Time.UnixMicro": 1e3,
 	"Time.UnixNano": 1, "Time.Nanosecond": 1}
 
-// clockUnit returns the nanoseconds in which the expression reads the clock; 0 if it does not.
+// clockUnit returns the unit, in nanoseconds, in which the expression reads the clock. It returns 0
+// if the expression does not read the clock.
 func (a *Analysis) clockUnit(e ast.Expr) (unit float64) {
 	ast.Inspect(e, func(n ast.Node) bool {
 		if s, ok := n.(*ast.SelectorExpr); ok && unit == 0 {
@@ -292,7 +298,7 @@ func (f *flow) convert(call *ast.CallExpr, r reached) {
 	f.add(call, s, 0)
 }
 
-// pass follows an argument.
+// pass follows the number into a call that takes it as an argument.
 func (f *flow) pass(call *ast.CallExpr, r reached) {
 	callee, _ := f.Named(call.Fun).(*types.Func)
 	signature, isCall := f.Info.TypeOf(call.Fun).Underlying().(*types.Signature)
@@ -312,7 +318,8 @@ func (f *flow) pass(call *ast.CallExpr, r reached) {
 		place = signature.Params().Len() - 1
 	}
 	for _, params := range f.params[f.callKey(call)] {
-		if own := place + params.Len() - signature.Params().Len(); own >= 0 { // as in T.Method(t, x)
+		// In T.Method(t, x), the receiver shifts the arguments by one.
+		if own := place + params.Len() - signature.Params().Len(); own >= 0 {
 			f.fill(params.At(own), r.scale)
 		}
 	}
@@ -325,7 +332,7 @@ func (f *flow) pass(call *ast.CallExpr, r reached) {
 	}
 }
 
-// passOutside follows an argument through a function whose body we lack.
+// passOutside follows an argument through a function that is not rewritten.
 func (f *flow) passOutside(call *ast.CallExpr, callee *types.Func, r reached) {
 	path, name := callee.Pkg().Path(), callee.Name()
 	receiver := call.Args[0]
@@ -356,7 +363,7 @@ func (f *flow) callMethod(call *ast.CallExpr, name string, r reached) {
 	case f.IsDuration(r.Expr) && name == "Truncate":
 		by := call.Args[0]
 		f.add(call, r.times(Factor{Expr: by, IsDivisor: true}).rounded().times(Factor{Expr: by}), 0)
-	case f.IsDuration(r.Expr) && !f.IsDuration(call): // such as String, for a log
+	case f.IsDuration(r.Expr) && !f.IsDuration(call): // a result like String() is only logged
 	case query.HasName("Int64 Uint64 Load Abs", name):
 		f.add(call, r.scale, 0)
 	default:

@@ -1,5 +1,6 @@
-// Wait groups for which nothing waits. Code often counts its goroutines only for a Stop that the
-// adapter never calls. The state then needs no count, which saves most states; see sched/groups.go.
+// This file finds the wait groups that nothing waits for. Code often counts its goroutines only for
+// a Stop method that the adapter never calls. The state can then omit the count, which saves most
+// states.
 //
 // If a Wait runs after all, the runtime refuses the check. So a mistake here changes no verdict.
 
@@ -12,12 +13,12 @@ import (
 	"scrutineer/rewriter/query"
 )
 
-// UnawaitedGroups returns the operands of all method calls on such groups.
+// UnawaitedGroups returns the receivers of all method calls on groups whose Wait never runs.
 func (a *Analysis) UnawaitedGroups() map[ast.Expr]bool {
 	operands := map[ast.Expr]bool{}
 	x, mayRun := newIndex(a), a.declarationsThatMayRun()
 	for variable, reads := range x.reads {
-		// The calls on an embedded group do not name it.
+		// Calls on an embedded group do not name the field, so we might miss its Wait.
 		isUnawaited := variable.Type().String() == "sync.WaitGroup" && !variable.(*types.Var).Embedded()
 		for i := 0; isUnawaited && i < len(reads); i++ {
 			method, isMethod := x.parent[reads[i]].(*ast.SelectorExpr)
@@ -39,11 +40,11 @@ func (x *index) declarationOf(n ast.Node) ast.Node {
 	}
 }
 
-// declarationsThatMayRun follows each mention of a function. The method of an interface leads to
-// all methods of that name.
+// declarationsThatMayRun returns the declarations that the program can reach. Any mention of a
+// function counts as a call, and an interface's method reaches all methods of that name.
 func (a *Analysis) declarationsThatMayRun() map[ast.Node]bool {
 	var open []ast.Node
-	named := map[any][]ast.Node{} // by the function, and by the name of a method
+	named := map[any][]ast.Node{} // the key is a function's object, or a method's name
 	for _, one := range a.Packages {
 		for _, file := range one.Files {
 			for _, declaration := range file.Decls {
@@ -75,7 +76,8 @@ func (a *Analysis) declarationsThatMayRun() map[ast.Node]bool {
 	return mayRun
 }
 
-// A server or a library may call any exported method, but hardly one that has the form of a Stop.
+// mayRunUnmentioned reports whether a function may run although no rewritten code mentions it. A
+// server or a library may call any exported method, but is unlikely to call Stop() or Stop(ctx).
 func (a *Analysis) mayRunUnmentioned(f *ast.FuncDecl) bool {
 	if f.Recv == nil || !f.Name.IsExported() {
 		return f.Name.Name == "init" || f.Name.Name == "main" && a.Adapter == nil

@@ -1,3 +1,6 @@
+// This file finds the local variables that a waiting goroutine still needs. Only those belong to
+// the node's state.
+
 package analyse
 
 import (
@@ -8,10 +11,10 @@ import (
 	"scrutineer/rewriter/query"
 )
 
-// A Loop is one around the current place.
+// A Loop describes a loop that encloses the position in question.
 type Loop struct {
 	Repeated token.Pos // the code from here on runs again
-	Renewed  token.Pos // a variable that is declared from here on is new in each turn
+	Renewed  token.Pos // variables declared from here on are new in each iteration
 }
 
 func (a *Analysis) eachUse(code ast.Node, see func(token.Pos, types.Object)) {
@@ -36,8 +39,8 @@ func (a *Analysis) Captured(code ast.Node) (all []types.Object) {
 	return all
 }
 
-// Live returns the variables in scope at this place that the function may still use: further down,
-// in a loop around, in a deferred call, or as a result.
+// Live returns the variables in scope at this position that the function may still use. The use may
+// be further down, in the next iteration of a loop, in a deferred call, or as a named result.
 func (a *Analysis) Live(kind *ast.FuncType, body *ast.BlockStmt, loops []Loop, at token.Pos,
 ) (all []types.Object) {
 	add := func(_ token.Pos, v types.Object) {
@@ -69,8 +72,8 @@ func (a *Analysis) Live(kind *ast.FuncType, body *ast.BlockStmt, loops []Loop, a
 	return all
 }
 
-// Temporaries returns the calls and receives whose value a statement holds while it waits again,
-// as the first one in `ask(a) + ask(b)`. The cases of a select are left out: they wait together.
+// Temporaries returns the calls and receives whose results a statement holds while it waits again,
+// like the first call in `ask(a) + ask(b)`. A select has none, since its cases wait together.
 func (a *Analysis) Temporaries(code ast.Node) (all []ast.Expr) {
 	if _, isSelect := code.(*ast.SelectStmt); isSelect || code == nil {
 		return nil

@@ -9,8 +9,8 @@ import (
 	"scrutineer/rewriter/query"
 )
 
-// FindOriginals returns the places at which a replacement, or a function of the adapter that it
-// uses, names its own method. Each has the key of that method.
+// FindOriginals finds the selectors by which a replacement names the method that it replaces,
+// either directly or through other functions of the adapter. It maps each to the method's key.
 func (a *Analysis) FindOriginals() map[*ast.SelectorExpr]string {
 	found := map[*ast.SelectorExpr]string{}
 	replacements, functions := a.partsOfAdapter()
@@ -42,7 +42,8 @@ func (a *Analysis) mayBe(selector *ast.SelectorExpr, method types.Object) bool {
 		query.IsOfInterface(f))
 }
 
-// partsOfAdapter returns the calls of sim.Replace, and the code behind each name of a function.
+// partsOfAdapter returns the adapter's calls of sim.Replace, and the code of its functions and
+// function variables.
 func (a *Analysis) partsOfAdapter() (calls []*ast.CallExpr, code map[types.Object][]ast.Node) {
 	code = map[types.Object][]ast.Node{}
 	define := func(target ast.Expr, value ast.Node) {

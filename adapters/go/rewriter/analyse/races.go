@@ -1,5 +1,6 @@
-// Operations that never wait, but whose order among goroutines matters, such as an atomic access.
-// The scheduler may stop a goroutine before each, so their statements note their variables too.
+// This file finds operations that never wait, but whose order among goroutines matters, such as an
+// atomic access. The scheduler may preempt a goroutine before each of them, so those statements
+// must record their live variables too.
 
 package analyse
 
@@ -19,7 +20,7 @@ type Operation struct {
 
 type races struct {
 	Operations map[*ast.CallExpr]*Operation
-	mayRace    map[types.Object]bool // the functions that lead to one
+	mayRace    map[types.Object]bool // the functions that may reach an Operation
 	TriesLocks bool
 }
 
@@ -34,7 +35,8 @@ var racingNames = map[string]string{
 	"context": "Context.Err Cause",
 }
 
-// findRaces leaves out the libraries beside a store's client, whose atomics are mostly counters.
+// findRaces finds all operations. If the code uses a store's client, it skips the libraries, whose
+// atomics are mostly counters.
 func (a *Analysis) findRaces() {
 	var calls []*ast.CallExpr
 	for _, one := range a.Packages {
@@ -65,7 +67,8 @@ func (a *Analysis) callsOneOf(call *ast.CallExpr, path, names string) bool {
 	return ok && f.Pkg() != nil && f.Pkg().Path() == path && query.HasName(names, query.NameOf(f))
 }
 
-// Only TryLock can tell that an Unlock comes late.
+// operationOf returns nil if the order of this call does not matter. An Unlock matters only if the
+// code uses TryLock, since nothing else can observe that it comes late.
 func (a *Analysis) operationOf(call *ast.CallExpr) *Operation {
 	switch f := a.Named(call.Fun).(type) {
 	case *types.Builtin:
@@ -89,7 +92,7 @@ func (a *Analysis) operationOf(call *ast.CallExpr) *Operation {
 	return nil
 }
 
-// CallStops says whether a goroutine may wait or be preempted in this call, or just before it.
+// CallStops reports whether a goroutine may wait or be preempted in this call, or just before it.
 func (a *Analysis) CallStops(call *ast.CallExpr) bool {
 	f, ok := a.Named(call.Fun).(*types.Func)
 	return a.callWaits(call) || a.Operations[call] != nil || ok && a.mayRace[f.Origin()]

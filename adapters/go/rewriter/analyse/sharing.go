@@ -1,9 +1,10 @@
-// Which statements may touch what another goroutine changes.
+// This file finds the statements that may touch shared memory, which is memory that another
+// goroutine can change.
 //
-// A delay before a handler's first lock is the same as a delay of its message, unless the handler
-// has touched such a thing on its way there. Most handlers have not, and a choice for each of them
-// would multiply the states. So each such statement tells the scheduler. In doubt it does: that
-// costs only a choice.
+// Delaying a handler before its first lock has the same effect as delaying its message, unless the
+// handler has already touched shared memory. Most handlers have not, and trying a delay for each
+// would multiply the states. So every statement that touches shared memory notifies the scheduler.
+// An uncertain statement does so too, which costs only an extra choice.
 
 package analyse
 
@@ -18,19 +19,22 @@ import (
 	"scrutineer/rewriter/query"
 )
 
+// Sharing records which statements touch shared memory. A foreign function or type belongs to a
+// package that is not rewritten.
 type Sharing struct {
 	*Analysis
-	isChanged       map[*types.Var]bool   // fields
+	isChanged       map[*types.Var]bool   // the fields that any code writes
 	escapes         map[types.Object]bool // local variables that a closure or a pointer reaches
 	isInForeignCall map[ast.Node]bool     // the function and the arguments of a foreign call
-	foreignTypes    map[*types.Named]bool // whose methods may touch something
-	hasForeignValue bool                  // a variable may hold a foreign function that does
+	foreignTypes    map[*types.Named]bool // their methods may touch shared memory
+	hasForeignValue bool                  // a function value may be foreign and touch shared memory
 
 	Touches      map[ast.Stmt]bool
-	touchesLater map[token.Pos]bool // by the place of an At
-	pollingLoops []*ast.ForStmt     // their conditions touch something
+	touchesLater map[token.Pos]bool // see noteStatement
+	pollingLoops []*ast.ForStmt     // loops whose headers touch shared memory
 }
 
+// NewSharing classifies all statements of the rewritten packages.
 func NewSharing(a *Analysis) *Sharing {
 	s := &Sharing{Analysis: a, isChanged: map[*types.Var]bool{}, escapes: map[types.Object]bool{},
 		isInForeignCall: map[ast.Node]bool{}, foreignTypes: map[*types.Named]bool{},
@@ -51,6 +55,8 @@ func NewSharing(a *Analysis) *Sharing {
 	return s
 }
 
+// TouchesAfter reports whether a goroutine that wakes at this place of a function's body may touch
+// shared memory before its next statement begins.
 func (s *Sharing) TouchesAfter(place token.Pos, body *ast.BlockStmt) bool {
 	touches := s.touchesLater[place]
 	for _, loop := range s.pollingLoops {
@@ -61,8 +67,8 @@ func (s *Sharing) TouchesAfter(place token.Pos, body *ast.BlockStmt) bool {
 
 func (s *Sharing) isForeign(o types.Object) bool { return o.Pkg() != nil && !s.IsSource[o.Pkg()] }
 
-// These work on a message or on plain values, or else their stand-ins tell the scheduler. An empty
-// list stands for the whole package.
+// harmless lists foreign names that need no notification. They work only on messages or plain
+// values, or their stand-ins notify the scheduler. An empty list means the whole package.
 var harmless = map[string]string{
 	"errors": "", "strconv": "", "context": "", "io": "", "io/ioutil": "", "net": "", "net/url": "",
 	"net/http": "", "net/rpc": "", importpath.Sim: "", importpath.GRPC: "",
@@ -121,13 +127,14 @@ func decodes(f *types.Func) bool {
 	return strings.HasPrefix(f.Name(), "Decode") || strings.HasPrefix(f.Name(), "Unmarshal")
 }
 
-// A handler decodes its request into a variable of its own.
+// isOwnAddress reports whether the expression is the address of a local that no other goroutine can
+// reach, like the variable into which a handler decodes its request.
 func (s *Sharing) isOwnAddress(e ast.Expr) bool {
 	address, ok := e.(*ast.UnaryExpr)
 	return ok && query.IsLocalVariable(s.variableOf(address.X)) && !s.escapes[s.variableOf(address.X)]
 }
 
-// eachField visits the fields in a value's own memory.
+// eachField visits the fields of a type and of its nested structs, without following pointers.
 func eachField(t types.Type, see func(*types.Var)) {
 	if t == nil {
 		return
@@ -147,7 +154,7 @@ func (s *Sharing) noteOverwritten(t types.Type) {
 	eachField(t, func(field *types.Var) { s.isChanged[field] = true })
 }
 
-// ownParts returns what a statement evaluates outside the statements in its blocks.
+// ownParts returns the parts that a statement evaluates itself, without its nested blocks.
 func ownParts(n ast.Stmt) (parts []ast.Node) {
 	switch n := n.(type) {
 	case *ast.BlockStmt, *ast.LabeledStmt, *ast.SelectStmt, *ast.CaseClause, *ast.CommClause:
@@ -171,8 +178,9 @@ func ownParts(n ast.Stmt) (parts []ast.Node) {
 	return []ast.Node{n}
 }
 
-// A reply makes a goroutine fresh again in the middle of a statement. The site then says whether
-// the rest of that statement touches something.
+// noteStatement records whether a statement touches shared memory. When a reply wakes a goroutine
+// in the middle of a statement, the scheduler forgets the earlier touches. So touchesLater records
+// whether the rest of the statement touches shared memory.
 func (s *Sharing) noteStatement(code ast.Node) bool {
 	n, ok := code.(ast.Stmt)
 	if !ok {
@@ -211,7 +219,8 @@ func hasElements(t types.Type) bool {
 		query.Is[*types.Array](query.Pointee(t))
 }
 
-// A walk finds the expressions of one statement that touch something, and its calls that may wait.
+// A walk collects one statement's expressions that touch shared memory, and its calls that may
+// wait.
 type walk struct {
 	*Sharing
 	touched, waiting []ast.Node
@@ -260,7 +269,7 @@ func (w *walk) value(code ast.Node) {
 	})
 }
 
-// address walks what is needed to find a variable, which is not read itself.
+// address visits the expressions that are evaluated to locate a variable without reading it.
 func (w *walk) address(e ast.Expr) {
 	switch e := query.Unparen(e).(type) {
 	case *ast.Ident:
@@ -273,7 +282,7 @@ func (w *walk) address(e ast.Expr) {
 	}
 }
 
-// operand walks the x of x.f.
+// operand visits the x in a selector x.f.
 func (w *walk) operand(x ast.Expr) {
 	if query.Is[*types.Struct](w.Info.TypeOf(x)) {
 		w.address(x)
@@ -328,7 +337,8 @@ func (s *Sharing) isSharedVariable(o types.Object) bool {
 	return ok && !v.IsField() && s.Changes[v] && (s.escapes[v] || !query.IsLocalVariable(v))
 }
 
-// A rewritten function speaks for itself.
+// callTouches reports whether a call may touch shared memory unnoticed. A rewritten function does
+// not count, since its own statements notify the scheduler.
 func (s *Sharing) callTouches(call *ast.CallExpr) bool {
 	switch f := s.Named(call.Fun).(type) {
 	case *types.Builtin:

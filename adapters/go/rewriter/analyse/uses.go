@@ -1,4 +1,4 @@
-// Where each variable is read, and where each function is called. flows.go walks along these.
+// This file indexes where each variable is used, and where each function is called.
 
 package analyse
 
@@ -15,9 +15,9 @@ import (
 type index struct {
 	*Analysis
 	parent map[ast.Node]ast.Node
-	reads  map[types.Object][]ast.Expr // of variables and fields, in the order of the text
+	reads  map[types.Object][]ast.Expr // the uses of each variable and field, in source order
 	calls  map[any][]*ast.CallExpr     // by callKey
-	params map[any][]*types.Tuple      // of the functions that such a call may reach
+	params map[any][]*types.Tuple      // the parameters of the possible callees, by callKey
 }
 
 func newIndex(a *Analysis) *index {
@@ -69,7 +69,8 @@ func (x *index) noteFunction(n ast.Node, t types.Type) {
 	}
 }
 
-// callKey is the function, or else as much of it as the call shows.
+// callKey identifies the callee as exactly as the call allows. The key is the function itself, the
+// name and signature of an interface's method, or the signature of a function value.
 func (x *index) callKey(call *ast.CallExpr) any {
 	if f, ok := x.Named(call.Fun).(*types.Func); ok && query.IsOfInterface(f) {
 		return f.Name() + shapeOf(f.Type())
@@ -81,7 +82,7 @@ func (x *index) callKey(call *ast.CallExpr) any {
 	return "a conversion or a builtin"
 }
 
-// shapeOf is a signature without its names.
+// shapeOf returns the text of a signature without the names of its parameters and results.
 func shapeOf(t types.Type) (text string) {
 	s, ok := t.Underlying().(*types.Signature)
 	if !ok {

@@ -1,3 +1,5 @@
+// This file finds the code at which a goroutine may wait.
+
 package analyse
 
 import (
@@ -23,7 +25,8 @@ var waitingNames = map[string]string{
 	"scrutineer/sched": " AnyTicks Sleep ",
 }
 
-// spread adds each function that waits to the set, which `waits` reads in turn.
+// spread adds every function that waits to the set. Waits consults the same set for callees, so the
+// loop repeats until nothing changes.
 func (a *Analysis) spread(set map[types.Object]bool) {
 	for hasGrown := true; hasGrown; {
 		hasGrown = false
@@ -35,7 +38,8 @@ func (a *Analysis) spread(set map[types.Object]bool) {
 	}
 }
 
-// Waits says whether the code may wait or be preempted, or needs its place, as a new timer does.
+// Waits reports whether the code may wait or be preempted. Creating a timer counts too, because the
+// runtime needs to know where that happens.
 func (a *Analysis) Waits(code ast.Node) (does bool) {
 	if code == nil {
 		return false
@@ -83,7 +87,7 @@ func (a *Analysis) callWaits(call *ast.CallExpr) bool {
 	if a.IsSource[f.Pkg()] {
 		return false
 	}
-	// Beside a store, a draw of jitter waits for its value.
+	// With a store, drawing a random delay waits until the search has chosen the value.
 	if a.UsesStore && query.HasName("math/rand math/rand/v2 crypto/rand", f.Pkg().Path()) {
 		return true
 	}
@@ -99,7 +103,8 @@ func (a *Analysis) callWaits(call *ast.CallExpr) bool {
 	return strings.Contains(waitingNames[f.Pkg().Path()], " "+f.Name()+" ")
 }
 
-// A loop may be a busy wait unless its condition reads what its last clause counts.
+// MaySpin reports whether a loop may be a busy wait. A counting loop, whose condition reads a
+// variable that its post statement writes, is not one.
 func (a *Analysis) MaySpin(loop *ast.ForStmt) bool {
 	counts := false
 	for _, target := range a.WrittenBy(loop.Post) {
@@ -110,11 +115,12 @@ func (a *Analysis) MaySpin(loop *ast.ForStmt) bool {
 	return !counts
 }
 
+// GoesBack reports whether the statement is a goto to an earlier label.
 func (a *Analysis) GoesBack(branch *ast.BranchStmt) bool {
 	return branch.Tok == token.GOTO && a.Info.Uses[branch.Label].Pos() < branch.Pos()
 }
 
-// UnlocksFirst says whether a goroutine gives a lock back before it takes one.
+// UnlocksFirst reports whether the function of a go statement unlocks a mutex before it locks one.
 func (a *Analysis) UnlocksFirst(started ast.Expr) bool {
 	var body ast.Node = started
 	if declared := a.Bodies[a.Named(started)]; declared != nil {

@@ -79,7 +79,7 @@ func namesFromSim(parsed *ast.File) (names []string) {
 	return names
 }
 
-// namedPackages returns the import paths after a directive. It fails if one of them is not imported.
+// namedPackages returns the import paths after a directive. It fails if one is not imported.
 func (p *Project) namedPackages(directive string, requests adapterRequests) []string {
 	for _, named := range requests.directives[directive] {
 		isImported := false

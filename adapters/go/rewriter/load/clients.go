@@ -1,3 +1,5 @@
+// This file decides which store's client library the build patches.
+
 package load
 
 import (
@@ -9,7 +11,7 @@ import (
 	"scrutineer/rewriter/try"
 )
 
-// chooseClient reads the adapter as a text, since the choice decides what gets type-checked.
+// chooseClient sets p.Client from the stores that the adapter asks for.
 func (p *Project) chooseClient(stores map[string]bool) {
 	for _, c := range patch.Clients {
 		isImplied := p.Listed[c.ElectionPackage] != nil && p.Client.Name == "" && len(stores) == 0
@@ -30,7 +32,8 @@ func (p *Project) chooseClient(stores map[string]bool) {
 		}
 		p.Client = *c
 	}
-	for _, pattern := range p.Client.NotRewritten { // they hardly run, so they should compile quickly
+	// Little of this code ever runs, so a quick compilation matters more than inlining.
+	for _, pattern := range p.Client.NotRewritten {
 		p.AddCompilerFlags(pattern, "-l -dwarf=false")
 	}
 	if p.Client.NeedsMiniredis {

@@ -1,6 +1,7 @@
-// Random ids in globals. One process plays all nodes, and Go initialises it once, so all nodes
-// would share such an id. Each start must therefore evaluate that global again. If the global is a
-// dependency's, or a dependency draws the id from math/rand, that dependency is rewritten too.
+// This file finds global variables that hold random ids. One process simulates all nodes, and Go
+// initialises it only once, so the nodes would share those ids. Each start of a node must therefore
+// evaluate them again. If a dependency owns the global, or draws the id from math/rand, that
+// dependency is rewritten too.
 
 package load
 
@@ -16,13 +17,13 @@ import (
 )
 
 var (
-	// To name a source of random numbers is not yet to draw from it, as these functions do.
+	// drawingName matches the functions that draw a number, as opposed to creating a generator.
 	drawingName = regexp.MustCompile(`^(Read(Full|AtLeast)?|(Int|Uint|Float)\d*[nN]?|N|Text|Perm|` +
 		`Shuffle|GenerateKey)$`)
 	storingName = regexp.MustCompile(`^(Do|Store|LoadOrStore|Swap|CompareAndSwap)$`)
 )
 
-// followIDs sets hasID and isRewrittenForIDs. Each package comes after its imports.
+// followIDs sets HasID and IsRewrittenForIDs. In the list, each package must follow its imports.
 func (p *Project) followIDs(all []*ListedPackage) {
 	g := p.graphOfDraws(all)
 	hasSource := g.leadingTo(func(d *definition) bool { return d.names("crypto/rand", "math/rand") })
@@ -55,7 +56,8 @@ func (p *Project) followIDs(all []*ListedPackage) {
 	}
 }
 
-// graphOfDraws begins at the rewritten packages, and skips those that cannot draw.
+// graphOfDraws returns the definitions that the rewritten packages can reach. It skips packages
+// that import no source of random numbers.
 func (p *Project) graphOfDraws(all []*ListedPackage) *mentionGraph {
 	mayDraw := map[*ListedPackage]bool{}
 	for _, one := range all {
@@ -81,7 +83,8 @@ func (p *Project) graphOfDraws(all []*ListedPackage) *mentionGraph {
 	return g
 }
 
-// hasOwnSupport says whether the runtime has its own plan for this library.
+// hasOwnSupport reports whether the runtime handles this library in a special way, so that it must
+// not be rewritten for its ids.
 func (p *Project) hasOwnSupport(one *ListedPackage) bool {
 	return patch.IsStoreClient(one.Path) || loggers.Has(one.Path, false) && !one.IsRewritten ||
 		importpath.IsBelowAny(one.Path,
@@ -90,8 +93,9 @@ func (p *Project) hasOwnSupport(one *ListedPackage) bool {
 		importpath.MatchesAny(one.Path, p.Client.Rewritten)
 }
 
-// rewriteForIDs also takes the dependencies that import `source`. It declines if one of those has
-// goroutines, since that would put a whole framework on the scheduler unasked.
+// rewriteForIDs marks a dependency and its importers for rewriting, and reports whether it could.
+// It declines if an importer starts goroutines, since that would put a whole framework on the
+// scheduler although the user has not asked for it.
 func (p *Project) rewriteForIDs(source *ListedPackage, all []*ListedPackage) bool {
 	isTaken := map[*ListedPackage]bool{}
 	for _, one := range all {
@@ -113,8 +117,8 @@ func (p *Project) rewriteForIDs(source *ListedPackage, all []*ListedPackage) boo
 	return true
 }
 
-// setsGlobal says whether the definition may store a result in a global. A method does so by its
-// receiver too, if a global may have that type.
+// setsGlobal reports whether the definition may store a result in a global. A method's write to its
+// receiver counts if a global may have the receiver's type.
 func (g *mentionGraph) setsGlobal(d *definition, isInGlobal map[*definition]bool) bool {
 	f, isFunction := d.Node.(*ast.FuncDecl)
 	if !isFunction {
@@ -126,8 +130,8 @@ func (g *mentionGraph) setsGlobal(d *definition, isInGlobal map[*definition]bool
 			if f.Recv != nil && name.Obj != nil && name.Obj.Decl == f.Recv.List[0] {
 				name = leftmostName(f.Recv.List[0].Type)
 			}
-			for _, meant := range g.definitionsOf(d, name) {
-				if meant.isVariable() || isInGlobal[meant] {
+			for _, global := range g.definitionsOf(d, name) {
+				if global.isVariable() || isInGlobal[global] {
 					return true
 				}
 			}
@@ -154,7 +158,7 @@ func storedInto(n ast.Node) []ast.Expr {
 	return nil
 }
 
-// leftmostName returns a for (*a).b[c], and the blank name for what is no variable.
+// leftmostName returns the variable a in an expression like (*a).b[c], or _ if there is none.
 func leftmostName(e ast.Expr) *ast.Ident {
 	switch e := query.Unparen(e).(type) {
 	case *ast.Ident:

@@ -1,6 +1,6 @@
-// What a build chooses beside the sources: the version of the language for each file, and the
-// GODEBUG settings of the library. The workspace is a GOPATH, which would have the newest language
-// and the library's ways of an old Go, so the rewriter restores what the user's own build has.
+// This file finds each file's language version, and the GODEBUG settings of the user's build. The
+// workspace is a GOPATH, where Go would use the newest language and the settings of an old release.
+// So the rewriter has to pass both on explicitly.
 
 package load
 
@@ -19,12 +19,12 @@ import (
 	"scrutineer/rewriter/workspace"
 )
 
-// Versions are minor ones.
+// These are minor versions of Go.
 const (
-	withoutGoLine  = 16 // of a go.mod
-	FirstRenewing  = 22 // from here on, each turn of a loop has its own variables
+	withoutGoLine  = 16 // the default for a go.mod without a go line
+	FirstRenewing  = 22 // from here on, each iteration of a loop has its own variables
 	firstNewTimers = 23
-	lastOldTimers  = 26 // a later Go has only the new ones, whatever go.mod says
+	lastOldTimers  = 26 // later versions have only the new timers, whatever go.mod says
 )
 
 var (
@@ -39,7 +39,8 @@ func minorIn(pattern *regexp.Regexp, text string, otherwise int) int {
 	return otherwise
 }
 
-// versionOf returns 0 if no go.mod counts for the package.
+// versionOf returns the language version from the package's go.mod, or 0 if none applies. An empty
+// GOMOD means that modules are turned off.
 func (p *Project) versionOf(one *ListedPackage) int {
 	if one.Module != nil {
 		return minorIn(goDirective, "go "+one.Module.GoVersion, withoutGoLine)
@@ -49,15 +50,15 @@ func (p *Project) versionOf(one *ListedPackage) int {
 	return 0
 }
 
-// chooseLanguage tells the compiler the version of a package where that matters. Each flag slows
-// every command of Go.
+// chooseLanguage passes a package's language version to the compiler, but only if it changes the
+// code's meaning. Each extra flag slows every command of Go.
 func (p *Project) chooseLanguage(one *ListedPackage) {
-	// Go 1.22 heeds the version in a file's //go:build only if the package has one.
+	// Go 1.22 obeys the version in a file's //go:build only if the package has a version too.
 	if workspace.Toolchain < FirstRenewing || one.Version == 0 ||
 		one.Version >= FirstRenewing && workspace.Toolchain > 22 {
 		return
 	}
-	// Go 1.20 runs all older code as it is, and has the generics that our own text needs.
+	// Version 1.20 gives older code the same meaning, and has the generics that rewritten code needs.
 	version := one.Version
 	if version < 20 {
 		version = 20
@@ -65,7 +66,8 @@ func (p *Project) chooseLanguage(one *ListedPackage) {
 	p.AddCompilerFlags(one.Path, fmt.Sprint("-lang=go1.", version))
 }
 
-// leastVersion returns the oldest Go for which a build constraint can have this value; 0 if any.
+// leastVersion returns the oldest Go for which a build constraint can have this value. It returns 0
+// if the constraint sets no lower limit.
 func leastVersion(e constraint.Expr, value bool) int {
 	var x, y constraint.Expr
 	needsBoth := value
@@ -89,23 +91,24 @@ func leastVersion(e constraint.Expr, value bool) int {
 	return second
 }
 
-// A Language is what one file means by a loop.
+// A Language describes how the loops of one file treat their variables.
 type Language struct {
 	RenewsVariables bool
-	LineDirective   token.Pos // the first of the file's own; NoPos if it has none
+	LineDirective   token.Pos // the first line directive in the original file, or NoPos
 }
 
+// LanguageOf combines the versions of the toolchain, the package and the file's //go:build line.
 func (p *Project) LanguageOf(one *SourcePackage, parsed *ast.File) (l Language) {
 	version := one.Version
 	if version == 0 {
 		version = workspace.Toolchain
 	}
-	heedsFile := one.Version > 0 || workspace.Toolchain > 22 // see chooseLanguage
+	obeysFile := one.Version > 0 || workspace.Toolchain > 22 // see chooseLanguage
 	for _, group := range parsed.Comments {
 		for _, comment := range group.List {
 			if strings.HasPrefix(comment.Text[2:], "line ") && !l.LineDirective.IsValid() {
 				l.LineDirective = comment.Pos()
-			} else if heedsFile && comment.Pos() < parsed.Package && constraint.IsGoBuild(comment.Text) {
+			} else if obeysFile && comment.Pos() < parsed.Package && constraint.IsGoBuild(comment.Text) {
 				if own := leastVersion(try.Must(constraint.Parse(comment.Text)), true); own > 0 {
 					version = own
 				}
@@ -122,9 +125,10 @@ var (
 	godebugLines = regexp.MustCompile(`(?m)^\s*godebug\s*(?:\(([^)]*)\)|(.*))`)
 )
 
-// debugSettings returns the GODEBUG settings of the user's build. The key "default" has the version
-// whose ways hold otherwise; a build in a GOPATH lacks it, since Go chooses as it does for ours.
-// `inRoot` has the keys that the root's own text sets.
+// debugSettings returns the GODEBUG settings of the user's build. The key "default" names the
+// version of Go that supplies all other settings. Code in a GOPATH needs no such key, since the
+// workspace gets the same default. inRoot holds the keys that the root package sets with
+// //go:debug.
 func (p *Project) debugSettings() (settings map[string]string, inRoot map[string]bool) {
 	settings, inRoot = map[string]string{}, map[string]bool{}
 	set := func(text string) (key string) {
@@ -161,13 +165,14 @@ func (p *Project) debugSettings() (settings map[string]string, inRoot map[string
 	return settings, inRoot
 }
 
-// Go knows the key "default" from 1.23 on. These settings changed before, and so did one of DNS,
-// which no node can reach.
+// Go understands the key "default" only from 1.23 on, so older versions need each setting spelled
+// out. earlySettings maps those settings to the version that changed them. It omits a setting for
+// DNS, which no node can use.
 var earlySettings = map[string]int{"panicnil": 21, "httplaxcontentlength": 22, "httpmuxgo121": 22,
 	"tls10server": 22, "tlsrsakex": 22, "tlsunsafeekm": 22}
 
-// DebugDirectives returns the head of the program's main file. The timers are our own, so the
-// runtime has to be told of theirs.
+// DebugDirectives returns the //go:debug lines for the program's main file. It also reports whether
+// timers behave as in Go 1.23, because the simulated timers must do the same.
 func (p *Project) DebugDirectives() (text string, hasNewTimers bool) {
 	settings, inRoot := p.debugSettings()
 	version := minorIn(goTag, settings["default"], 0)

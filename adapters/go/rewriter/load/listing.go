@@ -1,4 +1,4 @@
-// Finds the user's package and all that it imports, without a network.
+// This file asks Go for the user's package and all its imports, without using the network.
 
 package load
 
@@ -21,7 +21,7 @@ import (
 
 const debianGopath = "/usr/share/gocode"
 
-// A ListedPackage has what `go list` says of a package.
+// A ListedPackage holds the output of `go list` for a package, followed by what the loader adds.
 type ListedPackage struct {
 	Dir, ImportPath, Name, Root               string
 	Standard                                  bool
@@ -31,24 +31,25 @@ type ListedPackage struct {
 	Module                                    *patch.Module
 	Error                                     *struct{ Pos, Err string }
 
-	Path              string // in the workspace
-	Version           int    // of the language; see versionOf
+	Path              string // the import path in the workspace
+	Version           int    // the minor version of the language; see versionOf
 	Sources           []patch.File
 	Assets            []patch.File // embedded files, assembly and C
 	StartsGoroutines  bool
 	IsRewritten       bool
 	IsRewrittenForIDs bool            // see ids.go
-	HasID             map[string]bool // by the name of a global: its value may differ in each process
-	// It is rewritten, or imports such a package. What the compiler exports of it would bring a
-	// second copy of the rewritten types.
+	HasID             map[string]bool // the globals whose values may differ in each process
+	// needsSource is set if the package is rewritten, or imports one that is. The type checker must
+	// then read its source, since compiled type information would duplicate the rewritten types.
 	needsSource bool
 }
 
-// Asked for all fields, Go would read every file to tell which packages are stale.
+// If we asked for all fields, Go would read every file to find out which packages are stale.
 const listedFields = "Dir,ImportPath,Name,Root,Standard,GoFiles,CgoFiles,CFiles,HFiles,SFiles," +
 	"EmbedFiles,Imports,ImportMap,Module,Error"
 
-// list returns the first problem too. `target` is an import path, or "." for the user's folder.
+// list returns the target and its dependencies, and the first problem that Go reports. The target
+// is an import path, or "." for the package in the folder.
 func (p *Project) list(folder, target string, environment ...string,
 ) (all []*ListedPackage, problem string) {
 	output, err := p.Run(folder, environment, "list", "-e", "-json="+listedFields, "-deps",
@@ -63,7 +64,7 @@ func (p *Project) list(folder, target string, environment ...string,
 		if one.Error != nil && importpath.IsSim(one.ImportPath) {
 			continue
 		}
-		// We build package main as any other, so an adapter may import it.
+		// The rewriter renames an imported package main, so an adapter may import one.
 		if all = append(all, one); one.Error != nil && problem == "" &&
 			!strings.HasSuffix(one.Error.Err, "is a program, not an importable package") {
 			problem = one.Error.Err
@@ -79,7 +80,8 @@ func (p *Project) list(folder, target string, environment ...string,
 	return all, problem
 }
 
-// nearestGoMod returns "" if the folder is in no module. Go drops the go.mod of a vendored one.
+// nearestGoMod returns the go.mod of the folder's module, or "". The search stops at a vendor
+// folder, because Go removes the go.mod of vendored modules.
 func nearestGoMod(folder string) string {
 	for ; len(folder) > 1 && filepath.Base(folder) != "vendor"; folder = filepath.Dir(folder) {
 		if _, err := os.Stat(filepath.Join(folder, "go.mod")); err == nil {
@@ -89,6 +91,7 @@ func nearestGoMod(folder string) string {
 	return ""
 }
 
+// ListPackages returns the user's package and all its dependencies, each after its imports.
 func (p *Project) ListPackages() []*ListedPackage {
 	goMod, gopath := p.Env.GOMOD, p.Env.GOPATH+":"+debianGopath
 	if goMod != "" && goMod != os.DevNull {
@@ -109,7 +112,8 @@ func (p *Project) ListPackages() []*ListedPackage {
 var lacksModule = regexp.MustCompile(`GOPROXY=off|missing go\.sum entry|no required module|` +
 	`updates to go\.mod needed`)
 
-// If the modules that go.mod requires are not on this machine, a GOPATH may have their packages.
+// listModule lists a package in a module. If the required modules are not on this machine, it looks
+// for their packages in a GOPATH.
 func (p *Project) listModule(goMod, gopath string) []*ListedPackage {
 	all, problem := p.list(p.UserDir, ".")
 	if problem == "" {
@@ -134,7 +138,7 @@ func (p *Project) listModule(goMod, gopath string) []*ListedPackage {
 	return all
 }
 
-// linkModule makes a GOPATH with the module and the folders that replace others in it.
+// linkModule creates a GOPATH of symbolic links to the module and to its local replacements.
 func (p *Project) linkModule(goMod string) (name, gopath string) {
 	type version struct{ Path, Version string }
 	var file struct {
@@ -165,7 +169,8 @@ func (p *Project) linkModule(goMod string) (name, gopath string) {
 	return file.Module.Path, gopath
 }
 
-// runtimeFolder lists a folder of the runtime. It has no files if there is no such folder.
+// runtimeFolder lists a package of the runtime. If the package does not exist, the result has no
+// files.
 func (p *Project) runtimeFolder(importPath string) *ListedPackage {
 	context := build.Default
 	context.BuildTags = []string{workspace.BuildTag}
@@ -175,8 +180,8 @@ func (p *Project) runtimeFolder(importPath string) *ListedPackage {
 		GoFiles: found.GoFiles, Imports: found.Imports}
 }
 
-// FindsImportPaths says whether `go tool cover` would find the user's files by their import paths,
-// if it ran in the folder of this command. It finds an absolute path anywhere.
+// FindsImportPaths reports whether `go tool cover`, run in the current folder, would find the
+// user's files by their import paths. If not, a coverage profile must use absolute paths.
 func (p *Project) FindsImportPaths() bool {
 	here, err := os.Getwd()
 	if err == nil {

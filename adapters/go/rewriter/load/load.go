@@ -1,5 +1,5 @@
-// Decides which packages to rewrite, and parses those.
-
+// Package load finds the user's packages and their dependencies, decides which of them to rewrite,
+// and parses and type-checks those.
 package load
 
 import (
@@ -20,14 +20,14 @@ import (
 	"scrutineer/rewriter/workspace"
 )
 
-// A SourcePackage is one that we rewrite.
+// A SourcePackage is a package that will be rewritten.
 type SourcePackage struct {
 	*ListedPackage
 	Files       []*ast.File
 	Types       *types.Package
 	InitOrder   []*types.Initializer
-	ShortFolder string // what traces put before the name of a file
-	IsOwn       bool   // it is the user's, and no logger
+	ShortFolder string // the prefix of its files' names in traces
+	IsOwn       bool   // it belongs to the user's project, and is not a logger
 }
 
 // A Project is the user's package with everything that it imports.
@@ -54,16 +54,17 @@ type Project struct {
 	// so does not compile. If it is set, all code keeps the real type and cannot open files.
 	FileConflict string
 
-	listings     workspace.Fingerprint        // of the output of `go list`
+	listings     workspace.Fingerprint        // covers the output of `go list`
 	standInNames map[string]map[string]string // the cached results of StandIns
 }
 
-// These start goroutines or wait, on behalf of their callers.
+// These libraries start goroutines or wait on behalf of their callers.
 var alwaysRewritten = []string{"golang.org/x/sync", "golang.org/x/time"}
 
 func isLocal(p *ListedPackage) bool { return strings.HasPrefix(p.ImportPath, "_/") }
 
-// In a GOPATH, the user's own code has no host in its path, or lies in the root's repository.
+// isOwn reports whether a package belongs to the user's project. In a GOPATH, that is the case if
+// its import path has no host, or if it lies in the root's repository.
 func isOwn(p, root *ListedPackage) bool {
 	if importpath.IsBelow(p.ImportPath, importpath.Clients) {
 		return false
@@ -77,12 +78,14 @@ func isOwn(p, root *ListedPackage) bool {
 		p.Root == root.Root && isNear && importpath.WithoutVendor(p.ImportPath) == p.ImportPath
 }
 
+// NewProject returns an empty project, which ReadPackages fills.
 func NewProject(w *workspace.Workspace) *Project {
 	return &Project{Workspace: w, Fset: token.NewFileSet(), Texts: map[*token.File][]byte{},
 		Listed: map[string]*ListedPackage{}, Foreign: map[string]bool{},
 		standInNames: map[string]map[string]string{}}
 }
 
+// ReadPackages reads and patches the result of ListPackages, and parses the packages to rewrite.
 func (p *Project) ReadPackages(all []*ListedPackage) {
 	root := all[len(all)-1]
 	requests := readAdapter(root.readGoFiles())
@@ -107,8 +110,8 @@ func (p *Project) ReadPackages(all []*ListedPackage) {
 	p.dropUnusedHTTP()
 }
 
-// mustRewrite decides on a dependency that the adapter does not name. One that imports a rewritten
-// package would mix real channels and timers with ours.
+// mustRewrite reports whether a dependency must be rewritten although the adapter does not name it.
+// If it imports a rewritten package, it would otherwise mix real channels and timers with ours.
 func (p *Project) mustRewrite(one *ListedPackage) bool {
 	if importpath.IsBelowAny(one.ImportPath, alwaysRewritten) ||
 		importpath.MatchesAny(one.Path, p.Client.Rewritten) {
@@ -121,17 +124,18 @@ func (p *Project) mustRewrite(one *ListedPackage) bool {
 	})
 }
 
-func (p *Project) importsAny(one *ListedPackage, isMeant func(*ListedPackage) bool) bool {
+func (p *Project) importsAny(one *ListedPackage, matches func(*ListedPackage) bool) bool {
 	for _, imported := range one.Imports {
-		if other := p.Listed[imported]; other != nil && isMeant(other) {
+		if other := p.Listed[imported]; other != nil && matches(other) {
 			return true
 		}
 	}
 	return false
 }
 
-// layOut gives each package its path in the workspace. A vendored package leaves its vendor folder
-// unless another has its path, so that the stand-ins can import it too.
+// layOut gives each package its import path in the workspace. A vendored package moves out of its
+// vendor folder, so that the stand-ins can import it too, unless that would collide with another
+// copy.
 func (p *Project) layOut(all []*ListedPackage) {
 	copies := map[string]int{}
 	for _, one := range all {
@@ -189,15 +193,18 @@ func (p *Project) add(one *ListedPackage, isRewritten bool) {
 	p.Packages = append(p.Packages, source)
 }
 
+// IsStandard reports whether a package belongs to the standard library or to our runtime. The
+// user's listing contains no package of the runtime.
 func (p *Project) IsStandard(path string) bool {
 	return path == importpath.Sim || p.Listed[path] == nil || p.Listed[path].Standard
 }
 
+// Place formats a position for an error message.
 func (p *Project) Place(position token.Position) string {
 	return fmt.Sprintf("%s:%d", p.DisplayPath(position.Filename), position.Line)
 }
 
-// Resolve returns the path in the workspace of what a package imports.
+// Resolve translates an import of the given package into its path in the workspace.
 func (p *Project) Resolve(from *ListedPackage, importPath string) string {
 	if mapped, ok := from.ImportMap[importPath]; ok {
 		importPath = mapped

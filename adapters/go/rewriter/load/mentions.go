@@ -1,5 +1,5 @@
-// Which declarations mention which. The answer decides what gets type-checked, so it can go only by
-// names, and it may contain too much.
+// This file builds a graph of which declarations mention which others. The graph decides what gets
+// type-checked, so it can use only names, and may have too many edges.
 
 package load
 
@@ -19,7 +19,7 @@ type definition struct {
 	of       *ListedPackage
 	file     *ast.File
 	mentions []*definition
-	foreign  []string // what it names of other packages, as "import/path.Name"
+	foreign  []string // the names that it uses from other packages, as "import/path.Name"
 }
 
 // mentionGraph parses a package only when something mentions it.
@@ -41,7 +41,7 @@ func (g *mentionGraph) definitionsIn(one *ListedPackage) map[string][]*definitio
 	for _, f := range one.Sources {
 		parsed, err := parser.ParseFile(token.NewFileSet(), "", f.Text, 0)
 		if err != nil {
-			continue // a later stage says where
+			continue // the loader or the compiler reports the error later
 		}
 		ast.Inspect(parsed, func(n ast.Node) bool {
 			d, names := &definition{Node: n, of: one, file: parsed}, namesDefinedBy(n)
@@ -71,7 +71,7 @@ func namesDefinedBy(n ast.Node) (names []string) {
 	return names
 }
 
-// definitionsOf returns what a name in `d` stands for; nothing if the name is local.
+// definitionsOf returns the top-level definitions that a name inside d refers to, if any.
 func (g *mentionGraph) definitionsOf(d *definition, name *ast.Ident) []*definition {
 	if name.Name == "_" || name.Obj != nil && d.file.Scope.Lookup(name.Name) != name.Obj {
 		return nil
@@ -102,7 +102,7 @@ func (g *mentionGraph) reach(d *definition) {
 	var visit func(ast.Node) bool
 	visit = func(n ast.Node) bool {
 		switch n := n.(type) {
-		case *ast.Field: // its names are new ones
+		case *ast.Field: // the names of a field are declarations, not mentions
 			ast.Inspect(n.Type, visit)
 		case *ast.Ident:
 			mention(g.definitionsOf(d, n))
@@ -124,7 +124,7 @@ func (g *mentionGraph) reach(d *definition) {
 	if f, ok := d.Node.(*ast.FuncDecl); ok && f.Body != nil {
 		ast.Inspect(f.Body, visit)
 	} else if ast.Inspect(d.Node, visit); d.isVariable() && !d.of.IsRewritten {
-		mention(g.definitionsIn(d.of)["init"]) // it may give the variable its value
+		mention(g.definitionsIn(d.of)["init"]) // an init function may set the variable
 	}
 	for _, other := range d.mentions {
 		g.reach(other)
@@ -147,23 +147,23 @@ func (d *definition) names(prefixes ...string) bool {
 	return false
 }
 
-// leadingTo returns the definitions that are meant, and those that mention one, however indirectly.
-func (g *mentionGraph) leadingTo(isMeant func(*definition) bool) map[*definition]bool {
+// leadingTo returns the definitions that match, and all that mention them directly or indirectly.
+func (g *mentionGraph) leadingTo(matches func(*definition) bool) map[*definition]bool {
 	users := map[*definition][]*definition{}
 	for d := range g.reached {
 		for _, other := range d.mentions {
 			users[other] = append(users[other], d)
 		}
 	}
-	return g.spread(isMeant, func(d *definition) []*definition { return users[d] })
+	return g.spread(matches, func(d *definition) []*definition { return users[d] })
 }
 
-// reachedFrom goes in the other direction.
-func (g *mentionGraph) reachedFrom(isMeant func(*definition) bool) map[*definition]bool {
-	return g.spread(isMeant, func(d *definition) []*definition { return d.mentions })
+// reachedFrom returns the definitions that match, and all that they mention directly or indirectly.
+func (g *mentionGraph) reachedFrom(matches func(*definition) bool) map[*definition]bool {
+	return g.spread(matches, func(d *definition) []*definition { return d.mentions })
 }
 
-func (g *mentionGraph) spread(isMeant func(*definition) bool, next func(*definition) []*definition,
+func (g *mentionGraph) spread(matches func(*definition) bool, next func(*definition) []*definition,
 ) map[*definition]bool {
 	found := map[*definition]bool{}
 	var visit func(*definition)
@@ -176,7 +176,7 @@ func (g *mentionGraph) spread(isMeant func(*definition) bool, next func(*definit
 		}
 	}
 	for d := range g.reached {
-		if isMeant(d) {
+		if matches(d) {
 			visit(d)
 		}
 	}

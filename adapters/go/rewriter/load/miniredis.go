@@ -1,3 +1,5 @@
+// This file adds miniredis to the build. The simulated Redis runs its commands on that library.
+
 package load
 
 import (
@@ -10,7 +12,7 @@ import (
 )
 
 const (
-	// The tests compare these versions with a real server, so the user's go.mod has no say.
+	// The tests compare these versions with a real server, so the user's go.mod cannot change them.
 	miniredis, miniredisVersion = "github.com/alicebob/miniredis/v2", "v2.41.0"
 	gopherLua, gopherLuaVersion = "github.com/yuin/gopher-lua", "v1.1.1"
 )
@@ -22,7 +24,7 @@ var pinnedForRedis = []struct{ path, version, sum, sumOfGoMod string }{
 		"h1:GBR0iDaNXjAgGg9zfCvksxSRnQx76gclCIb7kdAd1Pw="},
 }
 
-// listMiniredis finds it in the cache of modules, by a go.mod of our own.
+// listMiniredis finds miniredis and its imports in the module cache, using a temporary go.mod.
 func (p *Project) listMiniredis() []*ListedPackage {
 	if p.Listed[patch.GoRedis8] == nil && p.Listed[p.Client.Moved(patch.GoRedis9)] == nil {
 		try.Fail("%s: sim.UseRedis needs %s or %s; give redsync a pool of one of them", p.TypedDir,

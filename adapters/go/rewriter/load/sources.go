@@ -1,4 +1,4 @@
-// The texts from which the packages are built.
+// This file reads the source files of the packages, and applies the client's patches and stubs.
 
 package load
 
@@ -36,7 +36,7 @@ func (p *ListedPackage) readGoFiles() []patch.File {
 	return readFiles(p.Dir, p.GoFiles, p.CgoFiles)
 }
 
-// read gives the package its texts, with the changes that the client asks for.
+// read sets the package's Sources, and updates its Imports if patches or stubs have changed them.
 func (p *Project) read(one *ListedPackage, staysWhole bool) {
 	isChanged := false
 	if one.Sources = one.readGoFiles(); !staysWhole {
@@ -57,7 +57,7 @@ func (p *Project) read(one *ListedPackage, staysWhole bool) {
 	}
 }
 
-// trim drops and hollows files, and says whether there were any.
+// trim drops or stubs the files that no election needs, and reports whether there were any.
 func (p *Project) trim(one *ListedPackage) (isChanged bool) {
 	c, all := p.Client, one.Sources
 	one.Sources = nil
@@ -76,7 +76,8 @@ func (p *Project) trim(one *ListedPackage) (isChanged bool) {
 	return isChanged
 }
 
-// hasHandwrittenImporter says whether a package has an importer beside the library's generated code.
+// hasHandwrittenImporter reports whether any package outside the client's generated code imports
+// this one.
 func (p *Project) hasHandwrittenImporter(one *ListedPackage) bool {
 	for _, other := range p.Listed {
 		for _, imported := range other.Imports {
@@ -88,8 +89,8 @@ func (p *Project) hasHandwrittenImporter(one *ListedPackage) bool {
 	return false
 }
 
-// readNeeded reads the packages beyond Go's library that the root still imports, and forgets the
-// others. Each comes after its imports.
+// readNeeded reads the packages outside the standard library that the root still imports after
+// trimming, and forgets the others. In the result, each package follows its imports.
 func (p *Project) readNeeded(root *ListedPackage, named []string) (all []*ListedPackage) {
 	isMet := map[*ListedPackage]bool{nil: true}
 	var visit func(importPath string)
@@ -115,8 +116,8 @@ func (p *Project) readNeeded(root *ListedPackage, named []string) (all []*Listed
 	if p.Client.Name == "" { // stored traces depend on this order
 		return all
 	}
-	// The rewriter numbers the places of all packages in a row. With the user's packages last, an
-	// edit changes no text of the library.
+	// The rewriter numbers the sites of all packages consecutively. If the user's packages come last,
+	// editing them does not change the rewritten library, so Go need not compile it again.
 	isLate := map[*ListedPackage]bool{}
 	for _, one := range all {
 		isLate[one] = isOwn(one, root) ||
@@ -126,7 +127,8 @@ func (p *Project) readNeeded(root *ListedPackage, named []string) (all []*Listed
 	return all
 }
 
-// The pattern alone would take seconds for a large library.
+// startsGoroutine reports whether a file seems to start a goroutine. It filters the lines first,
+// since the regular expression would take seconds on a large library.
 func startsGoroutine(text string) bool {
 	for _, line := range strings.Split(text, "\n") {
 		if strings.Contains(line, "go ") && goStatement.MatchString(line) {
@@ -136,7 +138,8 @@ func startsGoroutine(text string) bool {
 	return strings.Contains(text, ".AfterFunc(")
 }
 
-// stubbedText keeps its results, since parsing would be most of the work after an edit.
+// stubbedText applies a stub and caches the result. Parsing the stubbed files again would be most
+// of the work after an edit.
 func (p *Project) stubbedText(one *ListedPackage, f patch.File, stub patch.Stub) string {
 	digest := workspace.Digest("stub", fmt.Sprint(stub), f.Text)
 	text, isStored := p.ReadShared(digest)

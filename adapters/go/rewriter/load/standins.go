@@ -1,3 +1,6 @@
+// This file reads which names the runtime's stand-ins provide. A stand-in is a package below
+// scrutineer/standin that replaces some names of the real package with the same path.
+
 package load
 
 import (
@@ -10,8 +13,8 @@ import (
 	"scrutineer/rewriter/try"
 )
 
-// StandIns returns the names that the stand-in of a package exports, each with its file. It adds
-// "init" if there is such a function, and ".Name" for each method.
+// StandIns maps each name that a package's stand-in exports to the file that declares it. Methods
+// appear as ".Name", and an init function as "init".
 func (p *Project) StandIns(importPath string) map[string]string {
 	names, isKnown := p.standInNames[importPath]
 	if isKnown {
@@ -38,11 +41,14 @@ func (p *Project) StandIns(importPath string) map[string]string {
 	return names
 }
 
+// HasStandIn reports whether rewritten code should use our version of this name. After a
+// FileConflict, the names in a stand-in's file.go do not count, since they involve os.File.
 func (p *Project) HasStandIn(path, name string) bool {
 	file := p.StandIns(path)[name]
 	return file != "" && !(p.FileConflict != "" && file == "file.go")
 }
 
+// IsWrapped reports whether the stand-in replaces this method of a real type T, by a wrapper OfT.
 func (p *Project) IsWrapped(path, typeName, method string) bool {
 	return p.HasStandIn(path, "Of"+typeName) && p.HasStandIn(path, "."+method)
 }

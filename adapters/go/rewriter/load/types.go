@@ -1,4 +1,4 @@
-// Type-checks the packages that are rewritten.
+// This file type-checks the packages that will be rewritten.
 
 package load
 
@@ -20,7 +20,8 @@ type importerFunc func(string) (*types.Package, error)
 
 func (f importerFunc) Import(importPath string) (*types.Package, error) { return f(importPath) }
 
-// compiledPackages reads what the compiler has exported of the packages that need no source.
+// compiledPackages returns an importer for the packages whose types come from the compiler. It also
+// fills p.Foreign.
 func (p *Project) compiledPackages() types.Importer {
 	wanted := map[string]bool{importpath.Sim: true}
 	for _, one := range p.Listed {
@@ -42,8 +43,11 @@ func (p *Project) compiledPackages() types.Importer {
 	})
 }
 
+// TypeCheck fills p.Info, or fails with the user's type errors. The dependencies must already be in
+// the workspace.
 func (p *Project) TypeCheck() { p.TypeCheckWith(p.compiledPackages()) }
 
+// TypeCheckWith is like TypeCheck, but takes the types of compiled packages from this importer.
 func (p *Project) TypeCheckWith(compiled types.Importer) {
 	p.Info = &types.Info{Types: map[ast.Expr]types.TypeAndValue{},
 		Defs: map[*ast.Ident]types.Object{}, Uses: map[*ast.Ident]types.Object{},
@@ -75,7 +79,7 @@ func (c typeChecker) imported(importPath string) (*types.Package, error) {
 	return c.checked[importPath], nil
 }
 
-// Without `info`, it checks only the declarations.
+// check type-checks one package. If info is nil, it skips the function bodies.
 func (c typeChecker) check(one *ListedPackage, files []*ast.File, info *types.Info) *types.Package {
 	var problems []string
 	config := types.Config{IgnoreFuncBodies: info == nil,

@@ -1,5 +1,5 @@
-// etcd's clientv3. Its sessions, elections and loops of keep-alives are rewritten with the user's
-// code, and the patches take the place of its connection and of its streams of watches.
+// This file describes etcd's clientv3. Its sessions, elections and keep-alive loops are rewritten
+// with the user's code. The patches replace its connection and its watch streams.
 
 package patch
 

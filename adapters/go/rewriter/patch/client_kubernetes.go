@@ -1,4 +1,5 @@
-// client-go. The cut is at LeaseInterface, so the real LeaseLock and the election's timers run.
+// This file describes client-go. The simulation starts at LeaseInterface, so the real LeaseLock and
+// the election's real timers run.
 
 package patch
 
@@ -34,7 +35,7 @@ func kubernetesClient() *Client {
 			return isEncoder(file) || importpath.IsBelow(importPath, clientGo+"applyconfigurations") &&
 				!strings.HasSuffix(importPath, "/coordination/v1")
 		},
-		// It alone imports the informers of all resources.
+		// This one file would pull in the informers of all resources.
 		Dropped: []string{clientGo + "tools/leaderelection/leasecandidate.go"},
 		Rewritten: []string{clientGo + "tools/leaderelection/...", clientGo + "util/retry",
 			machinery + "util/wait", "k8s.io/utils/clock", clientGo + "util/workqueue",

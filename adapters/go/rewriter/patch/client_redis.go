@@ -1,4 +1,5 @@
-// go-redis runs as it is, above a patch. The libraries of locks on top of it are rewritten.
+// This file describes go-redis, which is patched but not rewritten. The lock libraries that build
+// on it are rewritten.
 
 package patch
 
@@ -23,7 +24,7 @@ func redisClient() *Client {
 	}
 	return &Client{Name: "Redis", Refused: refused, NeedsMiniredis: true,
 		Tested: []testedRange{{GoRedis9, "8", "9"}, {redsync, "4.8", "4"}},
-		// The hooks for telemetry would bring in all of OpenTelemetry.
+		// Rewriting the telemetry hooks in extra/ would involve all of OpenTelemetry.
 		NotRewritten: []string{GoRedis8 + "/...", GoRedis9 + "/...",
 			"github.com/go-redis/redis/extra/...",
 			"github.com/redis/go-redis/extra/..."},

@@ -1,5 +1,5 @@
-// Clients of stores that the adapter does not play. Most dial in a goroutine of their own, or try
-// again in real time, so a check would crawl, and take the store for down.
+// This file stops the client of a store from dialling a real server. Most clients dial in their own
+// goroutine, or retry in real time. A check would then be very slow, and treat the store as down.
 
 package patch
 
@@ -11,7 +11,7 @@ import (
 	"scrutineer/rewriter/query"
 )
 
-// A dialer is the function that a client passes on each way to its server.
+// A dialer names the function through which every request of a client library passes.
 type dialer struct{ function, store, simulatedBy string }
 
 var dialers = map[string]dialer{
@@ -32,21 +32,24 @@ var dialers = map[string]dialer{
 	"sigs.k8s.io/controller-runtime/pkg/manager": {"New", "Kubernetes for its cache", ""},
 }
 
-// refusalStatement returns a statement that the runtime takes for a refusal. It needs no import, so a
-// change of the runtime does not compile its package again.
+// refusalStatement returns a panic that the runtime recognises as a refusal. It needs no import, so
+// Go need not compile the library again when the runtime changes.
 func refusalStatement(why string) string { return fmt.Sprintf("panic(%q)", "(not played) "+why) }
 
-func (d dialer) advice(played string) string {
+func (d dialer) advice(store string) string {
 	const replace = "replace this function with sim.Replace"
 	switch {
-	case played != "":
-		return "sim.Use" + played + " does not play this call; " + replace
+	case store != "":
+		return "sim.Use" + store + " does not play this call; " + replace
 	case d.simulatedBy != "":
 		return "call sim.Use" + d.simulatedBy + "(sim.StoreOptions{}) before sim.Main, or " + replace
 	}
 	return "this client is not played; " + replace + ", and let that call the store of sim.UseStore"
 }
 
+// RefuseDials edits the files of a known client library, so that dialling ends the check with
+// advice. These libraries may have any version. If one lacks the expected function, the general
+// guard against sockets still applies.
 func (c *Client) RefuseDials(importPath string, files []File) {
 	d, isClient := dialers[importPath]
 	for i := 0; isClient && i < len(files); i++ {
@@ -64,4 +67,6 @@ func (c *Client) RefuseDials(importPath string, files []File) {
 	}
 }
 
+// IsStoreClient reports whether the package is a known client library, whether or not we simulate
+// its store.
 func IsStoreClient(importPath string) bool { return dialers[importPath] != dialer{} }

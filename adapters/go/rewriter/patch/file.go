@@ -1,3 +1,5 @@
+// This file parses and edits source text.
+
 package patch
 
 import (
@@ -10,9 +12,10 @@ import (
 	"scrutineer/rewriter/try"
 )
 
+// A File has a name within its package, the path from which it was read, and its current text.
 type File struct{ Name, Origin, Text string }
 
-// edited takes nodes of sourceFile.parsed that do not overlap.
+// edited replaces the text of some nodes. They must come from File.Parsed, and must not overlap.
 func edited(text string, edits map[ast.Node]string) string {
 	var nodes []ast.Node
 	for n := range edits {
@@ -28,7 +31,7 @@ func edited(text string, edits map[ast.Node]string) string {
 	return all.String() + text[done:]
 }
 
-// The offset of a position in the text is one less.
+// Parsed parses the file in its own file set, so position n is at offset n-1 in the text.
 func (f File) Parsed(mode parser.Mode) *ast.File {
 	mode |= parser.SkipObjectResolution
 	return try.Must(parser.ParseFile(token.NewFileSet(), f.Origin, f.Text, mode))

@@ -38,7 +38,7 @@ func TestAPatchReplacesExactlyWhatItLists(t *testing.T) {
 	}{
 		{required, "", dial + ";" + other, "(c *Client) real_Dial() {};" + other},
 		{required, "v1.2.3", other,
-			"store/patch.go does not fit a.test/store v1.2.3: the library has no function (*Client).Dial"},
+			"patch.go does not fit a.test/store v1.2.3: the library has no function (*Client).Dial"},
 		{Patch{}, "", dial, "already declares (*Client).Dial"},
 		{Patch{Replaces: "(*Pool).Dial"}, "", other, "does not define it"},
 		{optional, "v1.8.0", dial, "real_Dial"},

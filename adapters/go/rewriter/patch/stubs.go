@@ -1,5 +1,6 @@
-// Most of a large client is generated code that no election runs, and it takes minutes to compile.
-// A hollow file keeps its types, so that the user's code compiles, but its functions only refuse.
+// This file removes code that no election runs. Most of a large client library is generated code
+// that takes minutes to compile. A stubbed file keeps its types, so the user's code still compiles,
+// but calling one of its functions ends the check.
 
 package patch
 
@@ -22,12 +23,12 @@ type Stub struct {
 }
 
 type stubber struct {
-	functions map[string]*ast.FuncDecl // that the initialisation does not call
-	isUsed    map[string]bool          // names of imports
+	functions map[string]*ast.FuncDecl // the functions whose bodies will be removed
+	isUsed    map[string]bool          // the names of the imports that are still needed
 	edits     map[ast.Node]string
 }
 
-// visit walks what stays.
+// visit records the imports that the remaining code uses.
 func (s *stubber) visit(n ast.Node) bool {
 	if _, isGone := s.edits[n]; isGone {
 		return false
@@ -39,7 +40,7 @@ func (s *stubber) visit(n ast.Node) bool {
 	return true
 }
 
-// keepCalled walks code that runs at the initialisation.
+// keepCalled visits initialisation code, and keeps the bodies of the functions that it mentions.
 func (s *stubber) keepCalled(n ast.Node) bool {
 	if name, ok := n.(*ast.Ident); ok && s.functions[name.Name] != nil {
 		called := s.functions[name.Name]
@@ -49,7 +50,8 @@ func (s *stubber) keepCalled(n ast.Node) bool {
 	return true
 }
 
-// Go compiles all methods of a generic type for each struct that embeds it.
+// embedsGeneric reports whether a private struct embeds a generic type. Emptying it saves much
+// time, since Go compiles all methods of the generic type again for each such struct.
 func embedsGeneric(spec *ast.TypeSpec) bool {
 	t, ok := spec.Type.(*ast.StructType)
 	if !ok || spec.Name.IsExported() || len(t.Fields.List) == 0 {
@@ -59,7 +61,8 @@ func embedsGeneric(spec *ast.TypeSpec) bool {
 	return first.Names == nil && strings.HasSuffix(types.ExprString(first.Type), "]")
 }
 
-// refuseCalls spares what the file's initialisation calls.
+// refuseCalls replaces each function's body by a refusal, unless the file's initialisation needs
+// it.
 func (s *stubber) refuseCalls(parsed *ast.File, why string) {
 	for _, one := range query.FunctionsIn(parsed) {
 		s.functions[query.DeclaredName(one)] = one

@@ -1,5 +1,5 @@
-// The versions of a client that the tests cover. A newer one may retry or time out in a way that
-// our patches hide, so the runtime refuses it unless the user accepts that with a setting.
+// This file compares a client's version with the tested ones. A newer version may retry or time out
+// in a way that our patches hide, so the runtime refuses it unless a setting allows it.
 
 package patch
 
@@ -12,15 +12,16 @@ import (
 	"scrutineer/rewriter/try"
 )
 
+// A Module holds what `go list` reports about a package's module.
 type Module struct {
 	Path, Version, GoVersion string
 	Replace                  *Module
 }
 
-// Only as many parts of a version count as `newest` has. client-go and etcd have two, since each of
-// their large releases raises only the second number.
+// A testedRange gives the tested versions of a module. A limit is a major version like "9", or has
+// two parts for libraries like client-go, whose large releases raise only the second number.
 type testedRange struct {
-	Module         string // as the newest tested version names itself
+	Module         string // the module's path in the newest tested version
 	Oldest, Newest string
 }
 
@@ -85,4 +86,5 @@ func (c *Client) Move(from, to string) {
 	}
 }
 
+// Moved replaces the import paths of tested modules in a text by the paths given to Move.
 func (c *Client) Moved(text string) string { return strings.NewReplacer(c.moves...).Replace(text) }

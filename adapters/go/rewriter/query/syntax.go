@@ -1,3 +1,5 @@
+// This file has the questions about syntax trees.
+
 package query
 
 import (
@@ -9,6 +11,7 @@ import (
 	"scrutineer/rewriter/try"
 )
 
+// Unparen removes the parentheses around an expression. Go 1.19 lacks ast.Unparen.
 func Unparen(e ast.Expr) ast.Expr {
 	for {
 		inner, ok := e.(*ast.ParenExpr)
@@ -19,7 +22,7 @@ func Unparen(e ast.Expr) ast.Expr {
 	}
 }
 
-// DeclaredName returns "ask", "Node.ask" or "(*Node).ask".
+// DeclaredName returns a function's name in the form "ask", "Node.ask" or "(*Node).ask".
 func DeclaredName(f *ast.FuncDecl) string {
 	if f.Recv == nil {
 		return f.Name.Name
@@ -31,6 +34,7 @@ func DeclaredName(f *ast.FuncDecl) string {
 	return receiver + "." + f.Name.Name
 }
 
+// ImportsSim reports whether a file imports package sim, which makes it part of the adapter.
 func ImportsSim(parsed *ast.File) bool {
 	for _, spec := range parsed.Imports {
 		if importpath.IsSim(try.Must(strconv.Unquote(spec.Path.Value))) {
@@ -40,6 +44,7 @@ func ImportsSim(parsed *ast.File) bool {
 	return false
 }
 
+// FunctionsIn returns a file's functions and methods that have a body, except for init.
 func FunctionsIn(parsed *ast.File) (all []*ast.FuncDecl) {
 	for _, declaration := range parsed.Decls {
 		if f, ok := declaration.(*ast.FuncDecl); ok && f.Name.Name != "init" && f.Body != nil {

@@ -1,3 +1,5 @@
+// This file has the questions about types and objects.
+
 package query
 
 import (
@@ -6,12 +8,14 @@ import (
 	"strings"
 )
 
+// IsLocalVariable reports whether the object is a named parameter, result or variable of a
+// function.
 func IsLocalVariable(o types.Object) bool {
 	v, ok := o.(*types.Var)
 	return ok && !v.IsField() && v.Parent() != nil && v.Parent() != v.Pkg().Scope() && v.Name() != "_"
 }
 
-// Is says whether a type is of this kind, or is a type parameter that allows this kind.
+// Is reports whether a type is of this kind, or is a type parameter that allows this kind.
 func Is[Kind types.Type](t types.Type) bool {
 	if t == nil {
 		return false
@@ -34,7 +38,7 @@ func Is[Kind types.Type](t types.Type) bool {
 	return false
 }
 
-// ReceiverOf returns nil unless the object is a method.
+// ReceiverOf returns the type of a method's receiver, or nil if the object is not a method.
 func ReceiverOf(o types.Object) types.Type {
 	if f, ok := o.(*types.Func); ok && f.Type().(*types.Signature).Recv() != nil {
 		return f.Type().(*types.Signature).Recv().Type()
@@ -42,16 +46,18 @@ func ReceiverOf(o types.Object) types.Type {
 	return nil
 }
 
+// IsOfInterface reports whether the function is a method of an interface.
 func IsOfInterface(f *types.Func) bool {
 	return ReceiverOf(f) != nil && types.IsInterface(ReceiverOf(f))
 }
 
+// IsBasic reports whether the underlying type is basic, and has one of these properties.
 func IsBasic(t types.Type, kind types.BasicInfo) bool {
 	basic, ok := t.Underlying().(*types.Basic)
 	return ok && basic.Info()&kind != 0
 }
 
-// NameOf returns "Dial", or "Client.Call" for a method.
+// NameOf returns a name like "Dial", or like "Client.Call" for a method.
 func NameOf(o types.Object) string {
 	if named, ok := Pointee(ReceiverOf(o)).(*types.Named); ok {
 		return named.Obj().Name() + "." + o.Name()
@@ -59,8 +65,10 @@ func NameOf(o types.Object) string {
 	return o.Name()
 }
 
+// KeyOf returns NameOf with the import path in front, as in "net/rpc.Client.Call".
 func KeyOf(replaced types.Object) string { return replaced.Pkg().Path() + "." + NameOf(replaced) }
 
+// Pointee returns T for *T, and any other type unchanged.
 func Pointee(t types.Type) types.Type {
 	if pointer, ok := t.(*types.Pointer); ok {
 		return pointer.Elem()
@@ -68,7 +76,8 @@ func Pointee(t types.Type) types.Type {
 	return t
 }
 
-// SignatureText names the parameters p0, p1 and so on, and passes them on as `arguments`.
+// SignatureText returns the pieces of a function that forwards its call. The parameters are named
+// p0, p1 and so on.
 func SignatureText(s *types.Signature, qualifier types.Qualifier,
 ) (parameters, arguments string, results []string) {
 	var declared, passed []string

@@ -1,5 +1,5 @@
-// Cuts a file into blocks of statements that run together. The cuts are where `go tool cover` makes
-// them, so that the two profiles of a file can be read with the same tools, and be merged.
+// This file cuts source files into blocks of statements that always run together. It cuts where `go
+// tool cover` does, so our coverage profiles can be merged with Go's.
 
 package rewrite
 
@@ -17,13 +17,13 @@ import (
 type block struct {
 	from, to   token.Pos
 	statements int
-	counter    token.Pos // the statement that its counter precedes, or the end of an empty list
+	counter    token.Pos // the statement before which the counter goes, or the end of an empty list
 	function   *coveredFunction
 }
 
 type coveredFunction struct {
 	name     string
-	literals int // how many it has had so far
+	literals int // the number of function literals found in it so far
 }
 
 type cutter struct {
@@ -70,7 +70,7 @@ func (c *cutter) cutFunction(name string, body *ast.BlockStmt) {
 
 var upToElse = regexp.MustCompile(`^(?s:\s|/\*.*?\*/)*?else`)
 
-// visit cuts the lists of statements that belong to the node itself.
+// visit cuts the statement lists that belong directly to the node.
 func (c *cutter) visit(n ast.Node) bool {
 	switch n := n.(type) {
 	case *ast.FuncLit:
@@ -119,9 +119,10 @@ func (c *cutter) add(b block) {
 	c.blocks = append(c.blocks, b)
 }
 
-// cut takes a list that reaches from `from` to `to`. Only a list in one piece keeps that end.
+// cut divides a statement list that spans the given positions. If the list becomes several blocks,
+// the last block ends with its last statement, and not at the end of the span.
 func (c *cutter) cut(list []ast.Stmt, from, to token.Pos) {
-	// Semicolons may follow the statement that ends a function, but a counter must not.
+	// Empty statements may follow a function's final return, but a counter there would not compile.
 	open, isWhole, hasCode := block{from: from}, true, true
 	extend := func(n ast.Stmt, counter token.Pos) {
 		if open.from == token.NoPos {
@@ -140,7 +141,8 @@ func (c *cutter) cut(list []ast.Stmt, from, to token.Pos) {
 		open, isWhole, hasCode = block{}, false, false
 	}
 	for i, n := range list {
-		// A goto may enter at a label. Only a loop, a switch or a select stays with its label.
+		// A label starts a new block, since a goto may jump there. But no counter may separate a loop,
+		// a switch or a select from its label.
 		labelled, _ := n.(*ast.LabeledStmt)
 		for ; labelled != nil && !needsLabel(labelled.Stmt); labelled, _ = n.(*ast.LabeledStmt) {
 			extend(n, n.Pos())
@@ -173,7 +175,7 @@ func needsLabel(n ast.Stmt) bool {
 	return false
 }
 
-// endOfBlock returns where the statement ends its block; NoPos if the block goes on.
+// endOfBlock returns the position at which the statement ends its block, or NoPos if it does not.
 func endOfBlock(n ast.Stmt) token.Pos {
 	switch n := n.(type) {
 	case *ast.BlockStmt:
@@ -200,7 +202,8 @@ func endOfBlock(n ast.Stmt) token.Pos {
 	return firstLiteral(token.NoPos, n)
 }
 
-// firstLiteral returns where the body of the first function literal begins, or else `otherwise`.
+// firstLiteral returns the start of the first function literal's body in the parts. If they have no
+// literal, it returns the position otherwise.
 func firstLiteral(otherwise token.Pos, parts ...ast.Node) (first token.Pos) {
 	for _, part := range parts {
 		if part == nil {

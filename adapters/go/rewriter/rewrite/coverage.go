@@ -1,4 +1,5 @@
-// Counters in the user's own code, by which a report names what never ran.
+// This file adds counters to the user's own code, so that a report can name the code that never
+// ran.
 
 package rewrite
 
@@ -15,16 +16,16 @@ import (
 	"scrutineer/rewriter/workspace"
 )
 
-// Above its package clause, a file says that a tool wrote it, or that it belongs to the adapter.
+// notOwn matches the header of a file that a tool has generated, or that belongs to the adapter.
 var notOwn = regexp.MustCompile(`(?m)^// Code generated .* DO NOT EDIT\.\r?$|` +
 	`^//go:build(.*[^!\w.])?\b` + workspace.BuildTag + `\b`)
 
 type coverage struct {
 	blockCount int
-	files      []string // each a sched.CoveredFile
+	files      []string // a literal of the runtime's CoveredFile for each file
 }
 
-// These two are as the wire has them.
+// wireFile and wireBlock are the JSON objects in the answer to the wire's request `blocks`.
 type wireFile struct {
 	Name    string      `json:"name"`
 	Path    string      `json:"path"`
@@ -42,7 +43,7 @@ type wireBlock struct {
 	Entry      int    `json:"entry"`
 }
 
-// cover gives the current file its counters.
+// cover numbers the blocks of the current file, and records their description.
 func (r *rewriter) cover(parsed *ast.File) {
 	path := r.Fset.File(parsed.Pos()).Name()
 	described := wireFile{Name: r.source.ShortFolder + filepath.Base(path), Path: path, Profile: path}
@@ -67,7 +68,7 @@ func (r *rewriter) cover(parsed *ast.File) {
 	}
 }
 
-// counter returns the statement that counts the block which begins here; else "".
+// counter returns the statement that counts the block at this position, or "" if none starts there.
 //
 //	(with counters)
 //	switch x { case 1: work(1); default: }
@@ -79,7 +80,7 @@ func (r *rewriter) counter(at token.Pos) string {
 	return ""
 }
 
-// registration returns the statement that tells the runtime of the files.
+// registration returns the statement that registers the covered files with the runtime.
 //
 //	(with counters)
 //	work(1)

@@ -1,5 +1,6 @@
-// Dependencies that run as they are. They keep their own goroutines, locks and clock. Only their
-// ways to the real system change, so that none of them fails in silence or touches a real file.
+// This file copies the dependencies that are not rewritten. They keep their real goroutines, locks
+// and clock. Only their calls for files and sockets change, so that none of those calls fails
+// silently or touches a real file.
 
 package rewrite
 
@@ -19,7 +20,7 @@ import (
 	"scrutineer/rewriter/try"
 )
 
-// These stand-ins have the types of the real functions.
+// swapped lists the names whose stand-ins have the real types, so they fit without type checking.
 var swapped = map[string]string{
 	"os": "ReadFile WriteFile ReadDir Stat Lstat Mkdir MkdirAll MkdirTemp Remove RemoveAll Rename " +
 		"Truncate Chmod Exit",
@@ -29,6 +30,7 @@ var swapped = map[string]string{
 	"crypto/rand": "Read Reader",
 }
 
+// guarded lists the functions that have no fitting stand-in. A node must not call them.
 var guarded = map[string]string{
 	"os":        "Open OpenFile Create CreateTemp Link Symlink",
 	"io/ioutil": "TempFile",
@@ -36,12 +38,13 @@ var guarded = map[string]string{
 }
 
 var (
-	// Only a GOPATH enforces such a comment.
+	// Go enforces an import comment only in a GOPATH, so the copy must not have one.
 	importComment = regexp.MustCompile(`(?m)^(package \w+) +// import ".*"`)
-	// Most files have none of these, and parsing takes long.
+	// Most files import none of these packages, and need not be parsed.
 	importsSystem = regexp.MustCompile(`"(os|io/ioutil|net|net/http|crypto/rand)"`)
 )
 
+// CopyDependencies empties the workspace, and writes everything but the rewritten Go files into it.
 func CopyDependencies(p *load.Project) {
 	p.Clear()
 	for _, f := range p.Overlays {
@@ -63,8 +66,9 @@ func copyDependency(p *load.Project, one *load.ListedPackage) {
 		if strings.Contains(text, `// import "`) {
 			text = importComment.ReplaceAllString(text, "$1")
 		}
-		for written, meant := range one.ImportMap { // for example, a GOPATH may drop a /v2
-			if other := p.Listed[meant]; other != nil && other.Path == importpath.WithoutVendor(meant) {
+		for written, resolved := range one.ImportMap { // for example, a GOPATH may drop a /v2
+			other := p.Listed[resolved]
+			if other != nil && other.Path == importpath.WithoutVendor(resolved) {
 				text = strings.ReplaceAll(text, strconv.Quote(written), strconv.Quote(other.Path))
 			}
 		}
@@ -75,7 +79,8 @@ func copyDependency(p *load.Project, one *load.ListedPackage) {
 	}
 }
 
-// withoutSystem keeps every line in its place.
+// withoutSystem redirects or guards a file's uses of the operating system. Line numbers stay the
+// same.
 //
 //	(in a dependency)
 //	os.Remove("a"); use(&http.Transport{})
@@ -93,9 +98,9 @@ func copyDependency(p *load.Project, one *load.ListedPackage) {
 func withoutSystem(text, ownPath string) string {
 	parsed, err := parser.ParseFile(token.NewFileSet(), "", text, 0)
 	if err != nil {
-		return text // the compiler says where
+		return text // the compiler will report the error
 	}
-	paths := map[string]string{} // by the name in this file
+	paths := map[string]string{} // maps the name of each import to its path
 	for _, spec := range parsed.Imports {
 		imported := try.Must(strconv.Unquote(spec.Path.Value))
 		if spec.Name != nil {

@@ -1,6 +1,6 @@
-// A dependency that runs as it is may dial through a net.Dialer. That fails, since the process can
-// open no socket, and the error would look like a peer that is down. Dependencies are copied
-// without their types, so each method with the name of a dial is watched for that error.
+// A dependency that is not rewritten may dial through a net.Dialer. That fails, since the process
+// cannot open sockets, and the error would look like a peer that is down. Dependencies are not
+// type-checked, so the runtime watches every method with a name like Dial for that error.
 
 package rewrite
 
@@ -10,7 +10,8 @@ import (
 	"scrutineer/rewriter/query"
 )
 
-// dialsIn returns the selectors of a file that are called or passed on, and may be such a method.
+// dialsIn returns the selectors in a file that have one of the dialNames, and are called or used as
+// values.
 //
 //	(in a dependency)
 //	use(new(net.Dialer).DialContext)

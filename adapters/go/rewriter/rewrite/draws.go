@@ -1,3 +1,5 @@
+// This file rewrites draws of random numbers, so that each passes its purpose to the runtime.
+
 package rewrite
 
 import (
@@ -12,7 +14,7 @@ import (
 	"scrutineer/rewriter/query"
 )
 
-// random returns the new text of a draw, or of an expression that needs a wrapper; else "".
+// random rewrites a draw, or an expression that needs a wrapper. It returns "" for any other node.
 //
 //	work(rand.Intn(3))
 //	=> work(__math_rand.For(__s.Use{...}).Intn(3))
@@ -83,7 +85,7 @@ func (r *rewriter) generator(method *ast.SelectorExpr) string {
 	return r.text(method.X) + path
 }
 
-// use returns the sched.Use of a call.
+// use returns the literal that tells the runtime what the code does with a call's result.
 //
 //	if rand.Intn(2) == 0 {}
 //	=> __s.Use{Purpose: 0|__s.ForBranch}
@@ -115,8 +117,8 @@ func (r *rewriter) use(call *ast.CallExpr) string {
 	return text + "}"
 }
 
-// product returns an expression that can stand at the draw; "" if there is none. Only jitter needs
-// more than constants.
+// product returns an expression for the product of the factors, or "" if it cannot be evaluated at
+// the draw. Variables count only with a store, whose clock needs the length of random delays.
 //
 //	(beside a store)
 //	time.Sleep(time.Duration(rand.Intn(3)) * d / 2)
@@ -144,7 +146,8 @@ func (r *rewriter) product(draw *ast.CallExpr, factors []analyse.Factor) string 
 	return text
 }
 
-// isKnownAt says whether the expression has no effect, and has the same value at the draw.
+// isKnownAt reports whether the expression can be evaluated at the draw, with the same value and
+// without side effects.
 func (r *rewriter) isKnownAt(draw *ast.CallExpr, e ast.Expr) bool {
 	isKnown := r.Fset.File(e.Pos()) == r.Fset.File(draw.Pos())
 	ast.Inspect(e, func(n ast.Node) bool {

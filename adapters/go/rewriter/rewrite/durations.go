@@ -1,4 +1,4 @@
-// What the clock of a store needs to know of the code's durations.
+// This file reports the code's durations to the clock that runs with a store.
 
 package rewrite
 
@@ -11,7 +11,7 @@ import (
 	"scrutineer/rewriter/query"
 )
 
-// durations returns the constant ones, as the elements of a list.
+// durations returns all constant durations in nanoseconds, separated by commas.
 //
 //	(beside a store)
 //	var lease time.Duration = 3e9
@@ -26,8 +26,8 @@ func (r *rewriter) durations() string {
 	return strings.Join(query.SortedKeys(found), ", ")
 }
 
-// comparedDurations lets the runtime see both sides of a comparison. It returns "" for any other
-// expression.
+// comparedDurations lets the runtime see both sides when the code compares two durations. It
+// returns "" for any other expression.
 //
 //	(beside a store)
 //	use(d < time.Second)

@@ -1,4 +1,4 @@
-// Runs the examples in the comments of this package, so that none can go stale.
+// These tests run the examples in the comments of this package, so that none can go stale.
 //
 // An example is an indented block of a comment. It has, in this order:
 //   - any of the conditions of fixture_test.go, each on its own line;
@@ -121,8 +121,8 @@ func TestTheExamplesAreTrue(t *testing.T) {
 
 var nameOfSched = regexp.MustCompile(`__s\.\w+`)
 
-// ownNamesIn says whether a function is a rule: it writes a name that begins with two underscores,
-// or the name of a stand-in. It also returns the names of package sched that the function writes.
+// ownNamesIn reports whether a function is a rule, which means that it writes a generated name or
+// the name of a stand-in. It also returns the runtime's names that the function writes.
 func ownNamesIn(f *ast.FuncDecl) (isRule bool, ofSched []string) {
 	ast.Inspect(f, func(n ast.Node) bool {
 		if literal, ok := n.(*ast.BasicLit); ok && strings.Contains(literal.Value, "__") {

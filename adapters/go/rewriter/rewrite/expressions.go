@@ -1,7 +1,4 @@
-// The new text of expressions and functions. The rewriter splices text, so all that it does not
-// change stays as the user wrote it. Comments of the form /*line :12:3*/ keep the user's lines.
-//
-// Our own names begin with two underscores: __s is package sched, and __f the function's frame.
+// This file rewrites expressions and function declarations.
 
 package rewrite
 
@@ -86,7 +83,8 @@ func (r *rewriter) received(receiver string, e ast.Expr) string {
 	return receiver + ".Both()"
 }
 
-// ownBasicType returns the name of a type like `type flag bool` in this package; else "".
+// ownBasicType returns the type's name if the current package declares it like `type flag bool`,
+// and otherwise "".
 func (r *rewriter) ownBasicType(t types.Type) string {
 	named, ok := t.(*types.Named)
 	if !ok || named.Obj().Pkg() != r.source.Types || named.TypeArgs() != nil ||
@@ -96,7 +94,8 @@ func (r *rewriter) ownBasicType(t types.Type) string {
 	return named.Obj().Name()
 }
 
-// identifier follows what has a new name. The program gets a main of its own.
+// identifier returns the new spelling of a name. The user's main is renamed, because the program
+// gets its own.
 //
 //	func main() { use(main) }
 //	=> use(__main)
@@ -145,7 +144,8 @@ func (r *rewriter) plainSelector(n *ast.SelectorExpr) string {
 	})
 }
 
-// callee returns a function that is called at once, so no variable ever holds it.
+// callee rewrites the function of a call. No variable ever holds that function, so the runtime need
+// not know what it captures.
 func (r *rewriter) callee(e ast.Expr) string {
 	switch e := e.(type) {
 	case *ast.FuncLit:
@@ -156,7 +156,8 @@ func (r *rewriter) callee(e ast.Expr) string {
 	return r.text(e)
 }
 
-// call writes the arguments by `argument`. `head` takes the place of the function, unless it is "".
+// call rewrites a call, and uses the given function for each argument. If head is not "", it
+// replaces the callee.
 //
 //	use(recover())
 //	=> use(__s.Recovered(recover()))
@@ -218,7 +219,8 @@ func (r *rewriter) declaredFunction(n *ast.FuncDecl, name string) string {
 	return head + r.body(n.Type, n.Body, prologue)
 }
 
-// A method is replaced inside, since calls reach it through interfaces too.
+// replaceableMethod makes a method check for its replacement when it starts. Rewriting the callers
+// instead would miss calls through interfaces.
 //
 //	func (n *node) send(int) error { return nil }
 //	func adapt() { sim.Replace((*node).send, nil) }

@@ -1,5 +1,6 @@
-// The package in which an example is rewritten. Nothing is built, so an example takes milliseconds;
-// tests/go/programs shows that the output compiles, and means the same.
+// This file provides the package in which an example is rewritten. Nothing is compiled, so an
+// example takes milliseconds. tests/go/programs shows that the output compiles and behaves the
+// same.
 
 package rewrite
 
@@ -36,15 +37,15 @@ func ask() int       { return <-make(chan int) }
 `
 )
 
-// An example imports these by using them.
+// An example may use these packages without importing them.
 var importable = []string{"io", "log", "math/rand", "net", "net/http", "os", "regexp", "sync",
 	"time", importpath.Sim}
 
 const newRand = "math/rand/v2"
 
-// A options has what the conditions of an example may change.
+// options holds the settings that an example's conditions can change.
 type options struct {
-	goMod, toolchain    int // minor versions; they do not follow the Go that runs the test
+	goMod, toolchain    int // minor versions, independent of the Go that runs the test
 	adapter             string
 	isOwn, isDependency bool
 	refused             map[string]string
@@ -56,14 +57,16 @@ var conditions = map[string]func(*options){
 	"(go.mod 1.22, Go 1.19)": func(s *options) { s.toolchain = 19 },
 	"(beside a store)":       func(s *options) { s.adapter = "sim.UseStore(sim.StoreOptions{})" },
 	"(work is replaced)":     func(s *options) { s.adapter = "sim.Replace(work, nil)" },
-	"(term is refused)":      func(s *options) { s.refused = map[string]string{"example.term": "no"} },
-	"(in a dependency)":      func(s *options) { s.isDependency = true },
-	"(math/rand/v2)":         func(s *options) { s.hasNewRand = true },
-	// Only the user's own code has them. They would crowd the other examples.
+
+	"(term is refused)": func(s *options) { s.refused = map[string]string{"example.term": "no"} },
+
+	"(in a dependency)": func(s *options) { s.isDependency = true },
+	"(math/rand/v2)":    func(s *options) { s.hasNewRand = true },
+	// Coverage counters are off by default, since they would clutter the other examples.
 	"(with counters)": func(s *options) { s.isOwn = true },
 }
 
-// A exampleFixture has what all examples share.
+// An exampleFixture holds the runtime and the compiled packages that all examples share.
 type exampleFixture struct {
 	sources  string
 	compiled types.Importer
@@ -137,7 +140,7 @@ func (s *exampleFixture) rewritten(t *testing.T, one *example) string {
 	return output
 }
 
-// Project does the work of load, which would ask Go about each example.
+// project loads an example from a made-up listing, since running `go list` each time would be slow.
 func (s *exampleFixture) project(folder string, setting options, code string) *load.Project {
 	p := load.NewProject(&workspace.Workspace{RuntimeGopath: s.sources, UserDir: folder, Dir: folder})
 	var all []*load.ListedPackage

@@ -1,5 +1,6 @@
-// Names of packages that are not rewritten. Each has a stand-in, stays as it is, or is refused. A
-// refusal comes when the code calls the name, so code that no run reaches may use anything.
+// This file handles references to packages that are not rewritten. Each name gets a stand-in, stays
+// unchanged, or is refused. The refusal happens only when the code calls the name, so unreachable
+// code may use anything.
 
 package rewrite
 
@@ -29,14 +30,14 @@ const (
 	noOrder  = "its order is random; use a range loop"
 )
 
-// A rule refuses names of a package and of the packages below it. "Type.*" stands for all methods.
+// A rule refuses names of a package and of the packages below it. "Type.*" matches all methods.
 type rule struct {
 	path, why string
-	only      string // the names that it refuses; empty for all
+	only      string // the refused names; "" refuses all
 	except    string
 }
 
-// Of the paths that fit, the first decides, with all its rules.
+// The first path that matches a package decides, and all rules with that path apply.
 var rules = []rule{
 	{path: "net/url"}, {path: "net/netip"}, {path: "net/mail"},
 	{"os/exec", noSystem, "", ""},
@@ -86,7 +87,7 @@ func has[Kind types.Type](tuple *types.Tuple) bool {
 	return false
 }
 
-// refusal says why rewritten code must not call this function; it is empty if it may.
+// refusal returns the reason why rewritten code must not call this function, or "" if it may.
 func (r *rewriter) refusal(f *types.Func) string {
 	path, name := f.Pkg().Path(), query.NameOf(f)
 	typeName, _, isMethod := strings.Cut(name, ".")
@@ -126,7 +127,8 @@ func (r *rewriter) refusal(f *types.Func) string {
 	return ""
 }
 
-// refusedByClient says why only the client library may use this name; it is empty if anybody may.
+// refusedByClient returns the reason why only the client library may use this name, or "" if the
+// current code may use it.
 func (r *rewriter) refusedByClient(o types.Object) string {
 	if r.Client.Refused == nil || o == nil || o.Pkg() == nil ||
 		r.Client.Refused[query.KeyOf(o)] == "" ||
@@ -136,7 +138,8 @@ func (r *rewriter) refusedByClient(o types.Object) string {
 	return query.NameOf(o) + " is not supported: " + r.Client.Refused[query.KeyOf(o)]
 }
 
-// refusedField returns the text for such a field; else "".
+// refusedField rewrites an access to a field that only the client library may use. It returns ""
+// for any other selector.
 //
 //	(term is refused)
 //	work(n.term + node{}.term)
@@ -153,7 +156,8 @@ func (r *rewriter) refusedField(n *ast.SelectorExpr) string {
 	return fmt.Sprintf(format, r.text(n.X), field.Name(), r.refusedByClient(field))
 }
 
-// reference returns the text for a name that is not local. `plain` writes it as it stands.
+// reference rewrites a name that is not local. The function plain returns the name's unchanged
+// text.
 //
 //	time.Sleep(time.Second)
 //	=> __time.Sleep(time.Second)

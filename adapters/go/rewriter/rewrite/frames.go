@@ -1,3 +1,8 @@
+// Go offers no way to read a goroutine's stack, but the node's state must include it. So a function
+// that may wait gets a frame. Before each statement that may wait, it calls the frame's method At
+// with a site and the addresses of its live variables. A site is a static description of that place
+// in the source.
+
 package rewrite
 
 import (
@@ -23,11 +28,12 @@ type function struct {
 	body      *ast.BlockStmt
 	loops     []analyse.Loop
 	positions []hiddenVariable // the positions of the enclosing range loops
-	ranges    int              // how many hidden variables it declares
+	ranges    int              // the number of variables that newRange has added
 	hasFrame  bool
 }
 
-// nameAt renames a variable that another one hides, since a frame may need both.
+// nameAt returns a variable's name. A shadowed variable gets a new name, since a frame may need
+// both it and the variable that hides it.
 //
 //	{ x := x + 1; work(x) }
 //	=> { x := x__... + 1; work(x) }
@@ -38,8 +44,8 @@ func (r *rewriter) nameAt(name string, declared token.Pos) string {
 	return name
 }
 
-// site declares a place with `more` fields, and returns it with the addresses of the variables, as
-// arguments. `hidden` has variables of our own.
+// site declares a site, whose literal also gets the fields in more. It returns an argument list
+// with the addresses of the site and of the variables.
 //
 //	x++; c <- x
 //	=> __f.At(&__sites[0], &c, &x)
@@ -82,7 +88,8 @@ func (r *rewriter) site(at token.Pos, variables []types.Object, more string,
 	return strings.Join(arguments, ", ")
 }
 
-// frameUpdate notes the place and its live variables in the frame. `code` runs next, and may be nil.
+// frameUpdate returns the call that records a place and its live variables in the frame. The given
+// code runs next, and may be nil.
 //
 //	work(x); v := <-c; work(v + n.term)
 //	=> work(x); __f.At(&__sites[0], &c, &n); v := __s.Receive(c).Value()
@@ -102,7 +109,8 @@ func (r *rewriter) frameUpdate(place token.Pos, code ast.Node) string {
 	return r.racing(at, place, code)
 }
 
-// withFrameUpdate returns an expression in the head of a statement, with its own At if it may wait.
+// withFrameUpdate rewrites an expression in a statement's header. If the expression may wait, it
+// updates the frame first.
 //
 //	if ask() > x {}
 //	=> if ; __s.After(__f.At(&__sites[0], &x), ask() > x) {}
@@ -113,7 +121,7 @@ func (r *rewriter) withFrameUpdate(e ast.Expr) string {
 	return fmt.Sprintf("__s.After(%s, %s)", r.frameUpdate(e.Pos(), e), r.text(e))
 }
 
-// closure tells the runtime what a function captures.
+// closure wraps a function value, so that the runtime knows which variables it captures.
 //
 //	use(func() { work(x) })
 //	=> use(__s.Closure(func() { __s.Admit(); work(x) }, &__sites[0], &x))
@@ -125,7 +133,7 @@ func (r *rewriter) closure(text string, n ast.Node) string {
 	return fmt.Sprintf("__s.Closure(%s, %s)", text, r.site(n.Pos(), variables, ""))
 }
 
-// body gives a function a frame if it may wait.
+// body rewrites a function's body, and gives it a frame if it may wait.
 //
 //	func double(v int) int { return 2 * v }
 //	=> func double(v int) int { __s.Admit(); return 2 * v }

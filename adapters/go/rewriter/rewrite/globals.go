@@ -1,3 +1,6 @@
+// A node starts thousands of times in one process, but Go initialises a package only once. This
+// file generates the code that resets and initialises the global variables at each start.
+
 package rewrite
 
 import (
@@ -11,10 +14,10 @@ import (
 	"scrutineer/rewriter/query"
 )
 
-// initialisation has the statements that run at each start of a node, in this order.
+// An initialisation collects the generated code that starts one package again.
 type initialisation struct {
 	resets, globals, functions []string
-	values                     map[ast.Expr]string // by the expression that it evaluates
+	values                     map[ast.Expr]string // the call that assigns each initial value
 }
 
 func hasEmbed(comments ...*ast.CommentGroup) bool {
@@ -28,8 +31,9 @@ func hasEmbed(comments ...*ast.CommentGroup) bool {
 	return false
 }
 
-// A package that runs as it is may refuse to register a name twice, and a pattern takes long to
-// compile. But a router or a logger must be new in each life, or it would keep the old handlers.
+// mayRepeat reports whether each start may call this function again to initialise a global. A
+// library may refuse to register a name twice, and a regular expression is slow to compile. But
+// each incarnation needs a new router or logger, or it would keep the old handlers.
 func (r *rewriter) mayRepeat(f *types.Func) bool {
 	path, name := f.Pkg().Path(), f.Name()
 	if r.IsStandard(path) {
@@ -39,13 +43,14 @@ func (r *rewriter) mayRepeat(f *types.Func) bool {
 	return isConstructor && !strings.Contains(path, "metrics") || len(r.StandIns(path)) > 0
 }
 
-// mayRepeatForID is more generous, since nodes must not share the id that the value depends on.
+// mayRepeatForID allows more calls than mayRepeat. It applies to globals that depend on a random
+// id, which the nodes must not share.
 func (r *rewriter) mayRepeatForID(f *types.Func) bool {
 	return r.mayRepeat(f) ||
 		!strings.Contains(f.Name(), "Register") && !loggers.Has(f.Pkg().Path(), false)
 }
 
-// isMadeOnce says whether a global keeps its initial value from life to life.
+// isMadeOnce reports whether an initial value is computed only once, for all incarnations.
 func (r *rewriter) isMadeOnce(value ast.Expr, mayRepeat func(*types.Func) bool) (is bool) {
 	ast.Inspect(value, func(n ast.Node) bool {
 		if call, ok := n.(*ast.CallExpr); ok {

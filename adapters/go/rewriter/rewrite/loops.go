@@ -1,7 +1,8 @@
-// The new text of loops. Each function gets the loop's label, since it may put a block around it.
+// This file rewrites loops. Each function takes the loop's label, since it may wrap the loop in a
+// block.
 //
-// Whether the turns of a loop share its variables cannot always be left to the compiler:
-//   - Go 1.22 to 1.25 forget a file's version behind a line directive, and we write one before each
+// The compiler cannot always decide whether the iterations of a loop share its variables:
+//   - Go 1.22 to 1.25 forget a file's version after a line directive, and we write one before each
 //     statement. They then renew the variables, whatever go.mod says.
 //   - The same compilers crash on some loops that renew several variables, if the body takes an
 //     address, as our frames do.
@@ -33,14 +34,16 @@ func (r *rewriter) enter(one analyse.Loop, position hiddenVariable) (leave func(
 	return func() { f.loops, f.positions = loops, positions }
 }
 
-// mustShare says whether we have to declare the variables outside of the loop. Behind a line
-// directive of the user's own, the compiler treats our loop as it treats the original.
+// mustShare reports whether we must declare the variables outside the loop, so that all iterations
+// share them. After a line directive in the original file, the compiler treats our loop like the
+// original one, so nothing is needed.
 func (r *rewriter) mustShare(n ast.Stmt) bool {
 	isBehindDirective := r.file.LineDirective.IsValid() && r.file.LineDirective < n.Pos()
 	return !r.file.RenewsVariables && workspace.Toolchain >= load.FirstRenewing && !isBehindDirective
 }
 
-// mustRenew says whether each turn has to copy the variables.
+// mustRenew reports whether we must copy the variables in each iteration, because the compiler is
+// too old to do it.
 func (r *rewriter) mustRenew() bool {
 	return r.file.RenewsVariables && workspace.Toolchain < load.FirstRenewing
 }
@@ -54,7 +57,7 @@ func (r *rewriter) names(declared ...ast.Expr) (names []string) {
 	return names
 }
 
-// forLoop returns a loop with a condition, or with three clauses.
+// forLoop rewrites a loop that has a condition or three clauses.
 //
 //	for i := 0; i < x; i++ { work(i) }
 //	=> for i := 0; i < x; i++ { { work(i) } }
@@ -99,7 +102,8 @@ func (r *rewriter) forLoop(n *ast.ForStmt, label string) string {
 	return fmt.Sprintf("%sfor %s; %s; %s { %s }", label, first, condition, post, body)
 }
 
-// As in Go, a turn copies the variables of the last one before the post statement runs.
+// renewingLoop returns a loop in which each iteration has its own variables. As in Go 1.22, they
+// are copied from the previous iteration before the post statement runs.
 //
 //	(go.mod 1.22, Go 1.19)
 //	for i := 0; i < x; i++ { work(i) }
@@ -115,7 +119,7 @@ func renewingLoop(names []string, first, label, post, body string) string {
 		first, boolText(false), label, boolText(true), copying, post, body)
 }
 
-// newRange returns a hidden variable, which body declares.
+// newRange adds a hidden variable to the current function, and returns its name.
 //
 //	for range m {}
 //	=> var __range0 __s.Range; ... range __s.RangeMap(&__range0, m)
@@ -124,7 +128,7 @@ func (r *rewriter) newRange() string {
 	return fmt.Sprint("__range", r.function.ranges-1)
 }
 
-// rangeBody renews the variables if the compiler is too old for that.
+// rangeBody rewrites the body of a range loop, and copies the variables first if mustRenew holds.
 //
 //	(go.mod 1.22, Go 1.19)
 //	for i := range s { work(i) }
@@ -143,7 +147,8 @@ func isBlank(e ast.Expr) bool {
 	return e == nil || ok && name.Name == "_"
 }
 
-// rangeLoop gives a map an order. If the body may wait, the state needs the loop's position.
+// rangeLoop rewrites a range loop. The runtime chooses the order of a map. If the body may wait, a
+// hidden variable puts the loop's position into the state.
 //
 //	for _, v := range s { c <- v }
 //	=> for _, v := range __s.Keep(&__range0, s) { __range0.Turn++; {...} }
@@ -165,14 +170,16 @@ func (r *rewriter) rangeLoop(n *ast.RangeStmt, label string) string {
 	over := r.moved(n.X)
 	isMap := query.Is[*types.Map](kind.Type)
 	isArray := query.Is[*types.Array](kind.Type) || query.Is[*types.Pointer](kind.Type)
-	// Go does not evaluate an array that gives only its length.
+	// Go does not evaluate an array if the loop needs only its length.
 	givesOnlyLength := isBlank(n.Value) && isArray
 	mustShare := n.Tok == token.DEFINE && r.mustShare(n)
-	if mustShare && givesOnlyLength { // the index is declared first, and must not hide a name
+	// The index will be declared before the loop, where it must not hide a name in the range
+	// expression.
+	if mustShare && givesOnlyLength {
 		r.IsShadowed[n.Key.Pos()] = true
 	}
 	hidden, before, first := "", "", ""
-	// The frame of an iterator has the position of a loop over a function.
+	// In a loop over a function, the iterator's own frame holds the position.
 	if isMap || r.Waits(n.Body) && !query.Is[*types.Signature](kind.Type) {
 		hidden = r.newRange()
 	}
@@ -191,7 +198,7 @@ func (r *rewriter) rangeLoop(n *ast.RangeStmt, label string) string {
 		over = fmt.Sprintf("__s.RangeMap(&%s, %s)", hidden, over)
 		variables, first = r.mapVariables(n, hidden, variables)
 	case hidden == "":
-	case givesOnlyLength || kind.Value != nil: // a constant has no type yet
+	case givesOnlyLength || kind.Value != nil: // Keep would fix the type of an untyped constant
 		before, first = hidden+".Turn = 0; ", hidden+".Turn++; "
 	default:
 		over, first = fmt.Sprintf("__s.Keep(&%s, %s)", hidden, over), hidden+".Turn++; "
@@ -203,12 +210,14 @@ func (r *rewriter) rangeLoop(n *ast.RangeStmt, label string) string {
 		return fmt.Sprintf("{ %s%s := 0; %sfor %[2]s = range %[4]s { %s } }", before, r.text(n.Key),
 			label, over, body)
 	}
-	// The types of the variables may have no name here, so an outer loop of one turn declares them.
+	// We may be unable to name the variables' types here, so an outer loop with one iteration
+	// declares them.
 	return fmt.Sprintf("{ %s__over := %s; for %s range __over { %sfor %s= range __over { %s }; "+
 		"break } }", before, over, variables, label, strings.TrimSuffix(variables, ":="), body)
 }
 
-// mapVariables returns the variables of the real loop, and the statements that overwrite them.
+// mapVariables returns the variables of a loop over a map, and the statements that overwrite them
+// with the entry that the runtime has chosen.
 //
 //	for _, x = range m {}
 //	=> for _, __entry1 := range ... {
@@ -234,7 +243,7 @@ func (r *rewriter) mapVariables(n *ast.RangeStmt, hidden, declared string) (stri
 		first + strings.Join(targets, ", ") + " = " + strings.Join(values, ", ") + "; "
 }
 
-// channelLoop returns a range loop over a channel.
+// channelLoop rewrites a range loop over a channel.
 //
 //	for v := range c { work(v) }
 //	=> { __channel0, v := __s.RangeChannel(c);

@@ -1,4 +1,5 @@
-// Receivers and arguments, above all those of a real type, where a stand-in has to take over.
+// This file rewrites method calls. Some types, like http.Server, stay real so that dependencies can
+// use them. Their methods are redirected through a stand-in's wrapper.
 
 package rewrite
 
@@ -12,8 +13,9 @@ import (
 	"scrutineer/rewriter/query"
 )
 
-// boundReceiver returns what a method value holds, which its variable may have lost by the time of
-// the call. It returns "" for any other expression, or if the receiver cannot be evaluated again.
+// boundReceiver returns an expression for the receiver that a method value like n.run binds. The
+// state needs it, since n may change before the call. The result is "" for any other expression, or
+// if evaluating the receiver again has side effects.
 func (r *rewriter) boundReceiver(e ast.Expr) string {
 	n, _ := query.Unparen(e).(*ast.SelectorExpr)
 	s := r.Info.Selections[n]
@@ -27,13 +29,14 @@ func (r *rewriter) boundReceiver(e ast.Expr) string {
 	return r.text(n.X)
 }
 
-// A transport that a real client gets hold of must not dial, and fail in silence.
+// makesTransport reports whether the expression is a literal &http.Transport{...}. The runtime must
+// route it, or a dependency's client would dial through it and fail silently.
 func (r *rewriter) makesTransport(n *ast.UnaryExpr) bool {
 	_, isLiteral := n.X.(*ast.CompositeLit)
 	return isLiteral && r.Info.TypeOf(n).String() == "*net/http.Transport"
 }
 
-// wrapperOf returns the stand-in's function OfT for a method of T; else "".
+// wrapperOf returns the stand-in's function OfT if it wraps this method of T, and otherwise "".
 //
 //	http.DefaultClient.Get("/vote")
 //	=> __net_http.OfClient(http.DefaultClient).Get("/vote")
@@ -46,7 +49,7 @@ func (r *rewriter) wrapperOf(method types.Object) string {
 	return r.file.standIn(method.Pkg().Path()) + ".Of" + typeName
 }
 
-// wrappedReceiver returns the operand of such a method inside its wrapper; else "".
+// wrappedReceiver returns the selector's receiver inside its wrapper, or "" if the method has none.
 func (r *rewriter) wrappedReceiver(n *ast.SelectorExpr) string {
 	s := r.Info.Selections[n]
 	if s == nil || s.Kind() != types.MethodVal || r.wrapperOf(s.Obj()) == "" {
@@ -55,7 +58,7 @@ func (r *rewriter) wrappedReceiver(n *ast.SelectorExpr) string {
 	return r.wrapped(r.text(n.X), s)
 }
 
-// wrapped spells out the way to the real value, and takes its address.
+// wrapped passes the address of the real value to its wrapper, and spells out any embedded fields.
 //
 //	func serve(api struct{ http.Server }) { api.ListenAndServe() }
 //	=> __net_http.OfServer(&api.Server).ListenAndServe()
@@ -73,8 +76,8 @@ func (r *rewriter) wrapped(text string, s *types.Selection) string {
 	return r.wrapperOf(s.Obj()) + "(" + text + ")"
 }
 
-// forwarders returns the file that gives the package's structs their own copy of each such method
-// that they have by embedding. A call through an interface would reach the real one.
+// forwarders returns a file that overrides each wrapped method which the package's structs inherit
+// by embedding. Without it, a call through an interface would reach the real method.
 //
 //	type api struct{ *http.Server }
 //	=> func (x api) Close() (error) { return __net_http.OfServer(x.Server).Close() }
@@ -118,7 +121,7 @@ func (r *rewriter) forwarders() string {
 		text)
 }
 
-// needsRealFile says whether this argument goes to a *os.File of a package that runs as it is.
+// needsRealFile reports whether the argument goes to a parameter of the real type *os.File.
 func (r *rewriter) needsRealFile(call *ast.CallExpr, argument ast.Node) bool {
 	f, ok := r.Named(call.Fun).(*types.Func)
 	if !ok || f.Pkg() == nil || r.IsSource[f.Pkg()] || !r.HasStandIn("os", "File") ||
@@ -134,8 +137,8 @@ func (r *rewriter) needsRealFile(call *ast.CallExpr, argument ast.Node) bool {
 	return false
 }
 
-// refusedMethods finds the methods that must not run as they are, of all types that the code has,
-// by their names. An interface may hide such a type.
+// refusedMethods finds the refused and the wrapped methods of all types that the code uses, and
+// groups them by name. A call through an interface may reach any of them.
 func (r *rewriter) refusedMethods() map[string][]*types.Func {
 	all, isSeen := map[string][]*types.Func{}, map[*types.Named]bool{}
 	for _, kind := range r.Info.Types {
@@ -156,7 +159,8 @@ func (r *rewriter) refusedMethods() map[string][]*types.Func {
 	return all
 }
 
-// receiver returns the operand of a selector.
+// receiver rewrites the operand of a selector. For an interface, it adds a run-time test for each
+// type whose method of that name is wrapped or refused.
 //
 //	io.Closer(&http.Server{}).Close()
 //	=> __s.Wrapped(io.Closer(&http.Server{}), __net_http.OfServer).Close()
@@ -182,7 +186,7 @@ func (r *rewriter) receiver(n *ast.SelectorExpr) string {
 	return text
 }
 
-// groupReceiver tells such a group what it is. It returns "" for any other operand.
+// groupReceiver marks a wait group that nothing waits for. It returns "" for any other operand.
 //
 //	var running sync.WaitGroup
 //	func begin() { running.Add(1) }

@@ -1,5 +1,5 @@
-// The new text of files and packages. A node starts thousands of times in one process, so each
-// package gets a function that initialises it anew.
+// This file assembles the rewritten files, and generates the files that register each package and
+// start the program.
 
 package rewrite
 
@@ -24,13 +24,13 @@ import (
 type file struct {
 	load.Language
 	isAdapter bool
-	// The messages of protocol buffers register themselves, which they can do only once. Their
-	// globals never change.
+	// isGenerated is set for the output of protoc. Its messages can register themselves only once,
+	// and its globals never change, so it is not initialised again.
 	isGenerated bool
-	isUsed      map[string]bool   // imports, by name and path
-	standIns    map[string]bool   // by the path of the real package
-	extra       string            // further declarations
-	counters    map[token.Pos]int // the numbers of its blocks; see block.counter
+	isUsed      map[string]bool   // the imports that are still needed, as "name path"
+	standIns    map[string]bool   // the real packages whose stand-ins the file uses
+	extra       string            // generated declarations for the end of the file
+	counters    map[token.Pos]int // maps block.counter to the block's number
 }
 
 // standInName returns the name under which a file imports a stand-in.
@@ -75,7 +75,8 @@ func (r *rewriter) functionName(f *ast.FuncDecl, steps *initialisation) string {
 	return f.Name.Name
 }
 
-// fileText keeps each import, even if only its stand-in is still used.
+// fileText rewrites a file. An import that is no longer used becomes a blank one, so the package is
+// still initialised.
 //
 //	var mutex sync.Mutex
 //	=> package main; import __s ...; import _ "sync"
@@ -90,12 +91,12 @@ func (r *rewriter) fileText(parsed *ast.File, steps *initialisation) string {
 	if r.source.IsOwn && !r.file.isAdapter && !r.file.isGenerated && !notOwn.MatchString(above) {
 		r.cover(parsed)
 	}
-	// The imports come last, since only then we know which ones are still used.
+	// The imports are written last, when we know which of them are still used.
 	done, text := parsed.Name.End(), ""
 	for _, declaration := range parsed.Decls {
 		group, _ := declaration.(*ast.GenDecl)
 		if group == nil || group.Tok != token.IMPORT {
-			// The comments in between may be directives.
+			// The comments between declarations stay, since they may be directives.
 			text += r.raw(done, declaration.Pos()) + r.line(declaration.Pos())
 		}
 		if f, ok := declaration.(*ast.FuncDecl); ok {
@@ -106,12 +107,12 @@ func (r *rewriter) fileText(parsed *ast.File, steps *initialisation) string {
 		}
 		done = declaration.End()
 	}
-	text = strings.TrimLeft(text, "; \t") // what ended the imports, if they share its line
+	text = strings.TrimLeft(text, "; \t") // a semicolon may have followed the last import
 	return fmt.Sprintf("%s\n//line %s:1:1\npackage %s; %s\n%s\n%svar _ = __s.Me\n", above,
 		r.CompiledPath(source.Name()), r.packageName(), r.importsText(parsed), text, r.file.extra)
 }
 
-// Go would not let the adapter import a package main.
+// packageName renames a package main that the adapter imports, since Go would refuse that import.
 func (r *rewriter) packageName() string {
 	if r.source.Name == "main" && r.source != r.Root {
 		return "main_"
@@ -176,7 +177,7 @@ func (r *rewriter) typeLists() (typeList, constants []string) {
 	return typeList, constants
 }
 
-// packageText returns the file that tells the runtime of a package.
+// packageText returns the file that registers the current package with the runtime.
 //
 //	var term int
 //	func vote() { term = ask() }
@@ -191,7 +192,8 @@ func (r *rewriter) packageText(steps *initialisation) string {
 		}
 	}
 	atLoad := ""
-	if r.source.IsRewrittenForIDs { // an old trace has the ids of that one run; see sched.RenewsIDs
+	// Old traces were recorded with the ids from a single initialisation, so that must still run.
+	if r.source.IsRewrittenForIDs {
 		atLoad = strings.Join(steps.functions, "; ")
 	}
 	typeList, constants := r.typeLists()
@@ -210,8 +212,9 @@ Constants: map[interface{}]__s.Name{%s}, Types: []interface{}{%s}})
 		list(constants), list(typeList), atLoad)
 }
 
-// A package main gets one more file. Any other gets a package inside it, which may import it even
-// if it is internal.
+// writeMain writes the program's main function, and returns the import path of its package. If the
+// root is not a package main, the new package lies below the root, so it may import even an
+// internal package.
 //
 //	func main() {}
 //	=> func main() { __s.SetBuild(__s.Facts{..., Language: 22, ..., Durations: __s.Durations{}});

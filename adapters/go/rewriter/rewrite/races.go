@@ -1,3 +1,5 @@
+// This file adds the calls that tell the scheduler where a preemption could change the outcome.
+
 package rewrite
 
 import (
@@ -7,7 +9,7 @@ import (
 	"path/filepath"
 )
 
-// racing adds the place for a preemption to the At of some code.
+// racing wraps a frame update in a preemption point if the code contains an analyse.Operation.
 //
 //	close(c)
 //	=> __s.Races(__f.At(&__sites[0], &c), "close at node.go:4", 1); __s.Close(c)
@@ -38,7 +40,7 @@ func (r *rewriter) racing(at string, place token.Pos, code ast.Node) string {
 	return r.racesCall(at, all[0], len(all)) + r.line(place)
 }
 
-// racesCall names the first of so many operations.
+// racesCall returns a preemption point for count operations, of which the call is the first.
 //
 //	work(len(c) + len(c))
 //	=> __s.Races(__f.At(...), "len at node.go:4", 2)
@@ -49,7 +51,8 @@ func (r *rewriter) racesCall(at string, call *ast.CallExpr, count int) string {
 	return fmt.Sprintf("%s__s.Races(%s, %q, %d)", r.line(call.Pos()), at, what, count)
 }
 
-// deferred returns a defer statement. A deferred cancel or Stop only tidies up.
+// deferred rewrites a defer statement. A deferred cancel or Stop only cleans up, so it gets no
+// preemption point.
 //
 //	defer close(c)
 //	=> defer __s.Close(c); defer __s.Races(__s.Yes, "close at node.go:4", 1)
@@ -72,7 +75,7 @@ func (r *rewriter) deferred(n *ast.DeferStmt) string {
 	return text
 }
 
-// before returns the text that precedes a statement.
+// touchCall returns the call that precedes a statement which touches shared memory, or "".
 //
 //	work(x); work(s[0])
 //	=> work(x); __s.Touch(); work(s[0])
@@ -83,7 +86,8 @@ func (r *rewriter) touchCall(n ast.Stmt) string {
 	return ""
 }
 
-// ofSite returns a further field of the site at this place of a function.
+// touchesLaterField returns the field that marks a site if its statement touches shared memory
+// after waiting, or "".
 //
 //	work(ask() + s[0])
 //	=> {Where: "node.go:4", ..., TouchesLater: __s.Yes}

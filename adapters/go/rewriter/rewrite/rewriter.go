@@ -1,3 +1,9 @@
+// Package rewrite writes the changed copy of the user's code into the workspace. It splices text,
+// so unchanged code stays as the user wrote it, and line directives keep the original positions.
+// Generated names begin with two underscores: __s is the runtime, and __f is the function's frame.
+//
+// Each rule has examples in its comment. An example shows some code, then `=>` and a part of the
+// output, in which `...` marks an omission. examples_test.go runs them all.
 package rewrite
 
 import (
@@ -13,23 +19,24 @@ import (
 
 type rewriter struct {
 	*analyse.Analysis
-	usedStandIns  map[string]bool // by the path of the real package
+	usedStandIns  map[string]bool // the real packages whose stand-ins are used
 	writesFiles   bool
 	coverage      coverage
 	sharing       *analyse.Sharing
 	hiddenMethods map[string][]*types.Func     // see refusedMethods
-	isUnawaited   map[ast.Expr]bool            // see unawaitedGroups
-	originals     map[*ast.SelectorExpr]string // see findOriginals
-	draws         *analyse.Draws               // see random
+	isUnawaited   map[ast.Expr]bool            // see Analysis.UnawaitedGroups
+	originals     map[*ast.SelectorExpr]string // see Analysis.FindOriginals
+	draws         *analyse.Draws               // computed on first use
 	siteCount     int
 	sitesPerLine  map[string]int // how many sites each line has
 
-	sites    []string // of the current package
+	// The remaining fields describe the code that is being rewritten.
+	sites    []string
 	source   *load.SourcePackage
 	file     *file
 	function *function
 	position token.Pos
-	kept     map[ast.Node]string // temporaries, with the hidden variables that they go into
+	kept     map[ast.Node]string // maps each temporary to the hidden variable that will hold it
 }
 
 func (r *rewriter) raw(from, to token.Pos) string {
@@ -37,13 +44,13 @@ func (r *rewriter) raw(from, to token.Pos) string {
 	return string(r.Texts[file][file.Offset(from):file.Offset(to)])
 }
 
-// line tells the compiler that the text which follows was here.
+// line returns a directive that gives the following text this position in the original file.
 func (r *rewriter) line(at token.Pos) string {
 	position := r.Fset.PositionFor(at, false)
 	return fmt.Sprintf("/*line :%d:%d*/", position.Line, position.Column)
 }
 
-// moved returns an expression that may stand on another line than it did.
+// moved rewrites an expression that may end up on another line, and keeps its original position.
 func (r *rewriter) moved(e ast.Expr) string { return r.line(e.Pos()) + r.text(e) }
 
 // splice returns the node's text, with each child replaced.
@@ -62,7 +69,8 @@ func (r *rewriter) splice(n ast.Node, child func(ast.Node) string) string {
 	return all.String() + r.raw(done, n.End())
 }
 
-// `isStandalone`: the root is a package main, which runs alone.
+// Program writes all rewritten packages, and returns the import path of the main package to build.
+// A standalone program runs the user's main function instead of an adapter.
 //
 //	func main() {}
 //	=> func ScrutineerMain() { __s.Run(__main) }
@@ -93,7 +101,8 @@ func Program(p *load.Project, isStandalone bool) (mainPath string) {
 	return r.writeMain()
 }
 
-// The user's package main may give its own meaning to true and false.
+// boolText returns a boolean constant. It avoids true and false, which the user's package may
+// redefine.
 //
 //	os.WriteFile("vote", nil, 0o600)
 //	=> HasFiles: __s.Yes, HasServers: !__s.Yes

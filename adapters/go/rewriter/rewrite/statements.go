@@ -1,4 +1,4 @@
-// The new text of statements.
+// This file rewrites statements.
 
 package rewrite
 
@@ -12,7 +12,7 @@ import (
 	"scrutineer/rewriter/query"
 )
 
-// statement returns a member of a list of statements, which may have others before and after it.
+// statement rewrites one element of a statement list. The result may be several statements.
 //
 //	x = <-c
 //	=> __f.At(&__sites[0], &c, &x); x = __s.Receive(c).Value()
@@ -26,7 +26,8 @@ func (r *rewriter) statement(n ast.Stmt) string {
 	gotoLabels, loopLabel := "", ""
 	for labelled, ok := n.(*ast.LabeledStmt); ok; labelled, ok = n.(*ast.LabeledStmt) {
 		gotoLabels += r.counter(n.Pos())
-		// A goto has to pass the At, but break and continue need a label on the statement itself.
+		// A goto must run the frame update, but break and continue need a label directly on the
+		// statement.
 		if n = labelled.Stmt; r.isTarget(labelled.Label, true) {
 			gotoLabels += labelled.Label.Name + ": "
 		}
@@ -56,7 +57,8 @@ func (r *rewriter) statement(n ast.Stmt) string {
 	return gotoLabels + before + loopLabel + r.line(n.Pos()) + r.text(n) + after
 }
 
-// head returns the part of a statement that runs before any part with an At of its own.
+// head returns the part of a statement that the frame update before it covers. Conditions and
+// bodies get their own updates.
 func head(n ast.Stmt) ast.Node {
 	switch n := n.(type) {
 	case *ast.BlockStmt:
@@ -85,7 +87,7 @@ func (r *rewriter) isTarget(label *ast.Ident, ofGoto bool) (is bool) {
 	return is
 }
 
-// mayRest keeps a busy wait from running for ever.
+// mayRest returns a statement that lets the scheduler suspend a busy wait.
 //
 //	for x > 0 { work(x) }
 //	=> for ; x > 0; { if __s.Spins() { __f.At(...); __s.Rest() }; { work(x) } }
@@ -96,7 +98,7 @@ func (r *rewriter) mayRest(at token.Pos) string {
 	return fmt.Sprintf("if __s.Spins() { %s; __s.Rest() }; ", r.frameUpdate(at, nil))
 }
 
-// `end` is the closing brace of the list, or the colon of its clause.
+// statements rewrites a list. The position end is its closing brace, or the colon of its clause.
 func (r *rewriter) statements(list []ast.Stmt, end token.Pos) string {
 	if len(list) == 0 {
 		return r.counter(end)
@@ -108,7 +110,8 @@ func (r *rewriter) statements(list []ast.Stmt, end token.Pos) string {
 	return all.String()
 }
 
-// opening returns what comes before the first statement of a block. The process ends with main.
+// opening returns the code that starts a block. Only main's body needs any, because returning from
+// main ends the process.
 //
 //	func main() { work(1) }
 //	=> func __main() { __s.Admit(); defer __s.MainReturns(); work(1) }
@@ -156,7 +159,8 @@ func (r *rewriter) statementAlone(n ast.Stmt) string {
 	//	defer recover()
 	//	=> defer recover()
 	case *ast.DeferStmt:
-		if r.Builtin(n.Call) == "recover" { // it recovers nothing, but Recovered around it would
+		// A deferred recover() has no effect, and wrapping it would change that.
+		if r.Builtin(n.Call) == "recover" {
 			return r.raw(n.Pos(), n.End())
 		}
 		return r.deferred(n)
@@ -164,7 +168,7 @@ func (r *rewriter) statementAlone(n ast.Stmt) string {
 	return r.splice(n, r.text)
 }
 
-// clauses returns the body of a switch.
+// clauses rewrites the body of a switch.
 //
 //	switch x { case 1, ask(): work(1); default: }
 //	=> switch ; x { case 1, __s.After(__f.At(...), ask()): work(1); default: }
@@ -186,7 +190,7 @@ func (r *rewriter) clauses(block *ast.BlockStmt) string {
 	return text + "}"
 }
 
-// typeGuard returns the head of a type switch.
+// typeGuard rewrites the header of a type switch.
 //
 //	switch v := any(ask()).(type) { case int: work(v) }
 //	=> switch ; v := __s.After(__f.At(...), any(ask())).(type) { case int: work(v) }
@@ -206,7 +210,7 @@ func (r *rewriter) sendCase(n *ast.SendStmt) string {
 	return fmt.Sprintf("__s.Out(%s)(%s)", r.moved(n.Chan), r.moved(n.Value))
 }
 
-// A select becomes a switch, so break and labels keep their meaning.
+// selection turns a select into a switch, so break and labels keep their meaning.
 //
 //	select { case v := <-c: work(v); case c <- x: }
 //	=> switch __case0, __case1 := __s.In(c), __s.Out(c)(x); __s.Select(__case0.Case, __case1) {
@@ -246,14 +250,15 @@ func (r *rewriter) selection(n *ast.SelectStmt) string {
 	if names != nil {
 		first = strings.Join(names, ", ") + " := " + strings.Join(cases, ", ")
 	}
-	if !hasDefault { // a switch ends a function only if it has a default
+	if !hasDefault { // only a switch with a default can be a function's final statement
 		function, clauses = "Select", clauses+"default: for {}\n"
 	}
 	return fmt.Sprintf("switch %s; %s__s.%s(%s) {\n%s}", first, r.line(n.Pos()), function,
 		strings.TrimPrefix(arguments, ", "), clauses)
 }
 
-// The function and its arguments are evaluated now, and the call is made later.
+// goStatement rewrites a go statement. As in Go, the function and its arguments are evaluated at
+// once, and only the call happens later.
 //
 //	go work(x)
 //	=> { var __argument0 = x; __s.Go(func() { work(__argument0) }, &__sites[0], &__argument0) }
@@ -312,7 +317,8 @@ func (r *rewriter) goStatement(n *ast.GoStmt) string {
 		r.site(n.Pos(), variables, more, hidden...))
 }
 
-// typeFromUse names the type that a comparison or a shift gets from the parameter; else "".
+// typeFromUse returns the type that an untyped comparison or shift takes from its parameter. It
+// returns "" if a variable would infer the right type anyway.
 //
 //	go func(flag) {}(x > 0)
 //	=> var __argument0 flag = x > 0

@@ -1,4 +1,4 @@
-// Hooks after assignments, by which a trace shows what each line has changed.
+// This file adds hooks after assignments, so that a trace can show what each line has changed.
 
 package rewrite
 
@@ -12,7 +12,8 @@ import (
 	"scrutineer/rewriter/query"
 )
 
-// afterWrites lets a trace show what a statement has written, unless only its function can see it.
+// afterWrites returns the hook that reports a statement's writes. It skips the function's own local
+// variables.
 //
 //	n.term = x
 //	=> n.term = x;
@@ -49,7 +50,7 @@ func (r *rewriter) afterWrites(n ast.Stmt) string {
 		strings.Join(shown, ", "), reader)
 }
 
-// writtenByCall knows delete, and the functions and methods of sync/atomic.
+// writtenByCall returns the expression that a call of delete or of package sync/atomic may write.
 //
 //	var votes map[int]bool
 //	func forget() { delete(votes, 1) }

@@ -40,7 +40,7 @@ type Workspace struct {
 	lock          *os.File // closing this file would release the workspace
 	compilerFlags []compilerFlags
 	overlay       map[string]string // maps a file outside the workspace to its replacement
-	written       Fingerprint       // of all files written since Clear
+	written       Fingerprint       // covers all files written since Clear
 }
 
 // Open locks the workspace for the package in typedDir until the process ends. It waits if another

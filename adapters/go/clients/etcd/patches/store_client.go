@@ -1,6 +1,6 @@
 //go:build scrutineer
 
-// The client and its connection. These patches fit clientv3 from 3.5.0 on.
+// This patch replaces the connection of a client. The patches fit clientv3 from 3.5.0 on.
 
 package clientv3
 
@@ -19,8 +19,8 @@ import (
 	"scrutineer/sim"
 )
 
-// A storeLink is a client's connection to our store. What it does not play goes to the generated
-// stubs, and so to a connection that refuses.
+// A storeLink is a client's connection to the simulated store. Unsupported calls fall through to
+// the embedded gRPC stubs, whose connection refuses them.
 type storeLink struct {
 	pb.KVClient    `state:"-"`
 	pb.LeaseClient `state:"-"`
@@ -30,10 +30,10 @@ type storeLink struct {
 	readsRenewals bool // somebody other than a session has called KeepAlive
 }
 
-// storeUsers has the calls or watches that a Close has to end.
+// storeUsers tracks the open calls or watches that Close must cancel.
 type storeUsers struct {
 	isClosed bool
-	cancels  []*context.CancelFunc `state:"-"` // their goroutines have them too
+	cancels  []*context.CancelFunc `state:"-"` // the state has them in their goroutines
 }
 
 func (u *storeUsers) join(ctx context.Context) (context.Context, *context.CancelFunc) {
@@ -103,7 +103,7 @@ func (c *Client) Close() error {
 func RetryKVClient(c *Client) pb.KVClient       { return c.link() }
 func RetryLeaseClient(c *Client) pb.LeaseClient { return c.link() }
 
-// ask returns the errors that gRPC would.
+// ask sends a call to the store, and translates a failure into the error that gRPC would return.
 func (l *storeLink) ask(ctx context.Context, call etcd.Call) (etcd.Reply, error) {
 	joined, cancel := l.users.join(ctx)
 	reply, err := etcd.Ask(joined, call)

@@ -1,6 +1,6 @@
 //go:build scrutineer
 
-// Requests for keys, and their responses.
+// This patch translates requests for keys, and their responses, between gRPC and the store.
 
 package clientv3
 
@@ -74,7 +74,7 @@ func txnCall(r *pb.TxnRequest) etcd.Call {
 	for _, c := range r.Compare {
 		call.If = append(call.If, etcd.Comparison{Span: spanOf(c.Key, c.RangeEnd),
 			Target: c.Target.String(), Is: c.Result.String(), Value: etcd.Text(c.GetValue()),
-			// At most one of them is set.
+			// At most one of these four numbers is not zero.
 			Number: c.GetVersion() + c.GetCreateRevision() + c.GetModRevision() + c.GetLease()})
 	}
 	return call

@@ -1,6 +1,6 @@
 //go:build scrutineer
 
-// Leases. The library's own loops decide when to renew one, and when to give it up.
+// This patch handles leases. The library's own loops decide when to renew or abandon a lease.
 
 package clientv3
 
@@ -54,7 +54,7 @@ func (l *storeLink) LeaseLeases(ctx context.Context, _ *pb.LeaseLeasesRequest,
 	return response, err
 }
 
-// renewals is a stream of keep-alives. Each is a call, and one that fails breaks the stream.
+// renewals simulates the keep-alive stream. Each keep-alive is a call; a failure ends the stream.
 type renewals struct {
 	grpc.ClientStream `state:"-"`
 
@@ -62,7 +62,7 @@ type renewals struct {
 	lessor  *lessor // nil for KeepAliveOnce
 	ctx     context.Context
 	cancel  context.CancelFunc `state:"-"`
-	isOpen  map[int64]bool     // by lease
+	isOpen  map[int64]bool     // the leases with a call in flight
 	replies chan *pb.LeaseKeepAliveResponse
 	err     error
 }
@@ -80,7 +80,7 @@ func (l *storeLink) LeaseKeepAlive(ctx context.Context, _ ...grpc.CallOption,
 func (s *renewals) Context() context.Context { return s.ctx }
 func (s *renewals) CloseSend() error         { return nil }
 
-// The library sends again twice a second until it has a reply, so its calls would pile up.
+// Send allows one open call per lease, since the library resends twice a second until a reply.
 func (s *renewals) Send(r *pb.LeaseKeepAliveRequest) error {
 	if s.err != nil {
 		return io.EOF
@@ -135,9 +135,9 @@ func (s *renewals) Recv() (*pb.LeaseKeepAliveResponse, error) {
 	return nil, status.FromContextError(s.ctx.Err()).Err()
 }
 
-// alignNextKeepAlive changes a time of which the library only asks whether it is past. A third of a
-// ttl is seldom whole ticks, but rounded down it is past at the same ticks. Once it is past, its
-// age does not matter. A real clock moves on within a step, so a first keep-alive leaves at once.
+// alignNextKeepAlive rounds the time of the next keep-alive down to whole ticks. The library only
+// asks whether that time has passed, and rounding keeps the answer at every tick. A time that is
+// due becomes zero: its age is irrelevant, and a real clock would pass it within the same step.
 func (l *lessor) alignNextKeepAlive(id LeaseID) {
 	if ka := l.keepAlives[id]; ka == nil {
 		return
@@ -158,7 +158,7 @@ func (l *lessor) KeepAlive(ctx context.Context, id LeaseID,
 	return responses, err
 }
 
-// A delay under the lock would put the time into the state before it is aligned.
+// recvKeepAlive forbids preemption, which would put the time into the state before it is rounded.
 func (l *lessor) recvKeepAlive(response *pb.LeaseKeepAliveResponse) {
 	sched.Me().Hurries = true
 	l.real_recvKeepAlive(response)

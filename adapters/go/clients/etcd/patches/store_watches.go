@@ -1,7 +1,7 @@
 //go:build scrutineer
 
-// Watches. A store sends nothing by itself, so a watch polls: the input `watch` may come at any
-// time, and asks for the events since the last. They keep their order, and none is lost.
+// This patch simulates watches by polling, since the store only answers calls. The input `watch`
+// may come at any time, and fetches the new events. They keep their order, and none is lost.
 
 package clientv3
 
@@ -42,7 +42,7 @@ type storeWatch struct {
 	out    chan WatchResponse
 
 	span                         etcd.Span
-	next                         int64 // revision
+	next                         int64 // the first revision that has not been delivered
 	withOld, noPuts, noDeletions bool
 }
 
@@ -91,7 +91,7 @@ func (w *storeWatch) connect(needsRevision bool) (revision int64, ok bool) {
 	}
 }
 
-// The real client connects again for ever, unless the context asks for a member with a leader.
+// triesAgain follows the real client, which always reconnects unless the context requires a leader.
 func (w *storeWatch) triesAgain() bool {
 	if w.ctx.Err() != nil {
 		return false
@@ -119,7 +119,7 @@ func (w *storeWatch) awaitPoll() {
 	sim.WaitFor(ctx, "watch")
 }
 
-// poll says whether the watch goes on.
+// poll fetches and delivers new events, and reports whether the watch continues.
 func (w *storeWatch) poll() bool {
 	reply, err := etcd.Ask(w.ctx, etcd.Call{Type: "Poll", Span: w.span, Revision: w.next,
 		WithOld: w.withOld, NoPuts: w.noPuts, NoDeletions: w.noDeletions})
@@ -130,7 +130,7 @@ func (w *storeWatch) poll() bool {
 	return true
 }
 
-// While the watch was away, others may have written, and etcd may have dropped its history.
+// resumes reconnects a watch. It fails if etcd has meanwhile compacted the events that it needs.
 func (w *storeWatch) resumes() bool {
 	revision, ok := w.connect(true)
 	if !ok {
@@ -138,14 +138,14 @@ func (w *storeWatch) resumes() bool {
 	} else if w.next > revision+1 || sim.Pick("watch_resumes", "watch_too_old") == "watch_resumes" {
 		return true
 	}
-	if revision <= w.next { // so no later event is skipped, and no earlier one comes again
+	if revision <= w.next { // restarting there neither skips nor repeats an event
 		revision++
 	}
 	w.send(WatchResponse{Canceled: true, CompactRevision: revision}, 0)
 	return false
 }
 
-// etcd sends each revision alone, but several at once to a watch that has fallen behind.
+// deliver sends one revision, or all of them at once, as etcd does if a watch has fallen behind.
 func (w *storeWatch) deliver(events []etcd.Event) {
 	if len(events) == 0 {
 		return

@@ -1,7 +1,7 @@
 //go:build scrutineer
 
-// A patch for go-redis, which runs as it is. Its commands, their parsers and the user's hooks stay;
-// the connections give way to package link. Our own names begin with sim, to keep them apart.
+// This patch replaces the connections of go-redis by package link. The commands, their parsers and
+// the user's hooks still run. Our names begin with sim, so they do not collide with the library's.
 
 package redis
 
@@ -41,7 +41,7 @@ func simBase(given *Options) *baseClient {
 		}
 	}
 	options := given.clone()
-	options.Addr = "127.0.0.1:6379" // init would look up a name
+	options.Addr = "127.0.0.1:6379" // init would resolve a host name
 	options.init()
 	if options.Addr = given.Addr; given.Addr == "" {
 		options.Addr = "localhost:6379"

@@ -1,6 +1,6 @@
 //go:build scrutineer
 
-// These are patches, so that a call through an interface or from NewUniversalClient is refused too.
+// This patch refuses unsupported features inside the library, so indirect calls are refused too.
 
 package redis
 

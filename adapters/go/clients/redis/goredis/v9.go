@@ -23,7 +23,7 @@ var simReader, simWriter = proto.NewReader(nil), proto.NewWriter
 
 var _, simNamesDeadline = reflect.TypeOf((*pool.Conn)(nil)).Elem().FieldByName("deadlineReader")
 
-// Each step writes the state, and these hooks are the same in each client.
+// These hooks are the same in every client, so leaving them out of the state saves time.
 func init() {
 	for _, field := range []string{"hooksMixin.initial", "hooksState.initial", "hooks.dial"} {
 		sched.LeftOut["github.com/redis/go-redis/v9."+field] = true

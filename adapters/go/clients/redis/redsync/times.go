@@ -16,10 +16,10 @@ import (
 func (r *Redsync) NewMutex(name string, options ...Option) *Mutex {
 	m := r.real_NewMutex(name, append([]Option{WithRetryDelayFunc(simDelay)}, options...)...)
 	expiry := float64(m.expiry)
-	// At each tick, now is before the rounded end exactly if it is before the true one.
+	// Rounding up does not change the ticks at which the lock is still valid.
 	validity := link.RoundedUp("redsync's validity", m.expiry-time.Duration(expiry*m.driftFactor))
 	timeout := link.RoundedUp("redsync's timeout", time.Duration(expiry*m.timeoutFactor))
-	// redsync cuts off the half nanosecond, and with it the error of the division.
+	// The extra half nanosecond absorbs the rounding error of the division when redsync truncates.
 	m.driftFactor = (float64(m.expiry-validity) + 0.5) / expiry
 	m.timeoutFactor = (float64(timeout) + 0.5) / expiry
 	return m

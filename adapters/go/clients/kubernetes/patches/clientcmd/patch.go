@@ -7,7 +7,7 @@ import (
 	"k8s.io/client-go/tools/clientcmd/api"
 )
 
-// The disk has no kubeconfig, so each one leads to the same cluster.
+// The simulated disk has no kubeconfig, so every way to load one yields the simulated cluster.
 
 func (*ClientConfigLoadingRules) Load() (*api.Config, error) { return api.NewConfig(), nil }
 

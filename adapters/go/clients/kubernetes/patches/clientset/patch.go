@@ -11,7 +11,7 @@ import (
 	"scrutineer/sched"
 )
 
-// The clients of all other groups stay nil, and their hollow methods refuse.
+// Only the client for Leases is in the state. The others stay nil, and their stubs refuse calls.
 func init() { sched.Accompany[Clientset]("coordinationV1") }
 
 func NewForConfig(c *rest.Config) (*Clientset, error) { return NewForConfigOrDie(c), nil }

@@ -19,7 +19,7 @@ import (
 
 func init() { sched.Accompany[rest.Config]("Timeout") }
 
-// noConnection gets the calls that playedLeases leaves to the real client.
+// noConnection refuses the calls that the simulated Leases leave to the real client.
 type noConnection struct {
 	rest.Interface
 	timeout time.Duration

@@ -4,7 +4,7 @@ package v1
 
 import "k8s.io/client-go/rest"
 
-// A lock and a recorder of events take these, and never call them.
+// A resource lock and an event recorder need these clients as arguments, but never call them.
 
 func NewForConfig(*rest.Config) (*CoreV1Client, error) { return &CoreV1Client{}, nil }
 func NewForConfigOrDie(*rest.Config) *CoreV1Client     { return &CoreV1Client{} }

@@ -6,7 +6,7 @@ package leaderelection
 
 import "time"
 
-// Only an elector with Recovery reads this time, and its age would multiply the states.
+// recordAttempt forgets the time unless Recovery needs it, since its age would multiply the states.
 func (le *LeaderElector) recordAttempt() {
 	if le.real_recordAttempt(); le.config.Recovery == nil {
 		le.lastAttemptTime = time.Time{}

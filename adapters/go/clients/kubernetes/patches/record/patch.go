@@ -8,7 +8,7 @@ import (
 	"k8s.io/klog/v2"
 )
 
-// Events go nowhere. The real broadcaster has goroutines, and the parameters differ by version.
+// This broadcaster drops all events. Variadic parameters fit the signatures of all versions.
 
 func NewBroadcaster(...interface{}) EventBroadcaster { return &eventBroadcasterImpl{} }
 func (*eventBroadcasterImpl) Shutdown()              {}

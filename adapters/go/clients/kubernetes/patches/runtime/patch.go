@@ -4,8 +4,8 @@ package runtime
 
 import "context"
 
-// The real ones log a panic and pass it on. The end of each life is a panic too, and its stack
-// would take longer than the life.
+// The real functions log a panic with its stack, and panic again. The runtime ends each incarnation
+// with a panic, and formatting that stack would take longer than running the incarnation.
 
 func HandleCrash(...func(interface{})) {
 	if !ReallyCrash {

@@ -9,8 +9,8 @@ import (
 	"scrutineer/sched"
 )
 
-// The loop that has got the lease draws one more wait, and never takes it. That draw would be a
-// step between the store's reply and the leader's callback.
+// After acquiring the lease, the loop draws one more delay that it never waits for. isLastDraw
+// skips that draw, which would add a step between the store's reply and the leader's callback.
 var isLastDraw bool
 
 func noteEnd(done <-chan struct{}, drawsNext bool) {
