@@ -195,6 +195,20 @@ foreach(name ${quick_names} ${long_names})
 endforeach()
 
 set(here ${CMAKE_CURRENT_SOURCE_DIR})
+file(GLOB scripts CONFIGURE_DEPENDS RELATIVE ${here} scripts/*.txt)
+list(TRANSFORM scripts REPLACE "[.]txt$" "")
+set(run_script ${here}/scripts/run.py)
+if(is_sanitized)
+  list(APPEND run_script --sanitized)
+  list(FILTER scripts EXCLUDE REGEX "_slow$")
+endif()
+if(SCRUTINEER_SANITIZE MATCHES "thread")
+  list(FILTER scripts INCLUDE REGEX "${with_threads}")
+endif()
+foreach(name ${scripts})
+  add_entry(${name} ${run_script} $<TARGET_FILE:scrutineer_program> ${here}/${name}.txt)
+endforeach()
+
 if(SCRUTINEER_SANITIZE MATCHES "thread")
   add_executable(scrutineer_racing racing_program.cpp)
   target_link_libraries(scrutineer_racing PRIVATE scrutineer_library scrutineer_needs)
@@ -206,6 +220,7 @@ if(is_sanitized)
   return()
 endif()
 
+add_entry(scripts/runner ${here}/scripts/runner_test.py $<TARGET_FILE:scrutineer_program>)
 # The program installed into a fresh folder, and projects outside of the tree built against it.
 add_entry(installed_package
   ${here}/installed_package.sh ${PROJECT_SOURCE_DIR} ${PROJECT_BINARY_DIR} ${CMAKE_COMMAND})

@@ -105,7 +105,7 @@ lint_js() {
 # The examples' files have equal names, so each example of ordinary Python is a run of its own.
 lint_python_types() {
   mypy --config-file examples/nodes/setup.cfg examples/nodes/pysyncobj examples/nodes/starter \
-    examples/nodes/wire "$1/tests/nodes/wire_test.py" "$1"/bench/*.py
+    examples/nodes/wire "$1/tests/nodes/wire_test.py" "$1"/bench/*.py "$1/tests/scripts"
   for example in redis-lock kubernetes sql peers heartbeats; do
     mypy --config-file examples/nodes/setup.cfg adapters/python "examples/nodes/$example"
   done
@@ -118,7 +118,8 @@ case $3 in
     lint_c "$1"
     lint_js "$1"
     flake8 --config examples/nodes/setup.cfg examples/nodes adapters "$1/tests/nodes" \
-      "$1"/bench/*.py "$1"/tests/go/*.py "$1/tests/green" "$1/tests/clients" "$1/tests/newest"
+      "$1"/bench/*.py "$1"/tests/go/*.py "$1/tests/green" "$1/tests/clients" "$1/tests/newest" \
+      "$1/tests/scripts"
     lint_python_types "$1"
     "$SCRUTINEER" init node --language go >node.go
     if gofmt -l node.go examples/nodes adapters "$1/tests/nodes" | grep .; then exit 1; fi
