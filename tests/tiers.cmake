@@ -1,5 +1,5 @@
-# Which tests run when. A name is an entry of ctest: the path of a file without `_test.cpp`, or a
-# script of CMakeLists.txt.
+# Which tests run when. A name is an entry of ctest: the path of a file without `_test.cpp` or
+# `.txt`, or a script of CMakeLists.txt.
 
 # `./bootstrap test` compiles and runs only these: every command and layer, the specification's
 # counts, the released files, and real code. It has ten minutes on two cores, with its build. So an
@@ -12,9 +12,12 @@ set(first_tier
   checks/counts checks/recovery/examiner checks/recovery/sampling
   checks/sweep/scheduler oracle/specification_slow
   audit/formats audit/runs
-  cli/audit cli/bad_input cli/completion cli/cover cli/explore cli/green cli/grow cli/hunt cli/init
-  cli/json cli/leases cli/list cli/node_programs cli/protocol_file cli/protocol_progress cli/recovery
-  cli/replay cli/show cli/simulate cli/suite cli/threads cli/verdicts cli/why_not
+  cli/audit cli/bad_input cli/completion cli/explore cli/grow cli/hunt cli/json cli/list cli/replay
+  cli/show cli/simulate cli/suite cli/verdicts cli/why_not
+  scripts/audit scripts/bad_input scripts/cover scripts/explore scripts/green scripts/hunt
+  scripts/init scripts/leases scripts/node_programs scripts/protocol_errors scripts/protocol_file
+  scripts/protocol_progress scripts/recovery scripts/replay scripts/show scripts/simulate
+  scripts/suite scripts/threads scripts/verdicts
   released/checkpoints released/files
   setup/bootstrap setup/skipping setup/version tidy
   go/first go/unit nodes/peers nodes/sql)
@@ -30,16 +33,17 @@ list(APPEND only_with_all clients/etcd go/hashicorp nodes/etcd nodes/pysyncobj g
 
 # The thread sanitizer runs the engine, and all else that has threads: node programs, the cover, the
 # sweep and suites.
-set(with_threads "^explorer/|^cli/(threads|cover)$")
+set(with_threads "^explorer/|^scripts/(threads|cover)$")
 # These compare many searches, whose threads the other tests have too. So they are long there.
 set(long_with_threads "explorer/(ranks|sleep_sets|word_store)")
 
-# The address sanitizer runs the engine, all that reads a user's input, the sweep and leases.
+# The address sanitizer runs the engine, all that reads a user's input, the sweep and leases. It
+# also runs the files in scripts/. No sanitizer runs a name that ends in `_slow`.
 set(with_addresses "^(explorer|model|audit|cli|traces)/|^checks/(subject$|sweep/)|^programs/")
 # These search much and read little. They would take a third of its time, so they are long there.
 string(JOIN "|" long_with_addresses explorer/sleep_sets
-  "cli/(forecast|honesty|large_protocols|long_job|proportion|simulate|worth)"
+  "(cli|scripts)/(forecast|honesty|large_protocols|long_job|proportion|simulate|worth)"
   "traces/explain/(history|prose|slice)" "model/(relative_terms|sleeping_model)")
 
 # The longest begin first, so that no processor is idle at the end.
-set(longest clients/kubernetes cli/sweep_slow docs/commands released/documents)
+set(longest clients/kubernetes scripts/sweep_slow docs/commands released/documents)

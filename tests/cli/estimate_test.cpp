@@ -1,22 +1,10 @@
-// `check --estimate`: what a check would take, and never what it would find.
+// Estimates that need a time limit which fits the machine.
 #include <doctest/doctest.h>
 
 #include "tests/cli/json_run.h"
 #include "tests/sizes.h"
 
 namespace scrutineer::test {
-
-TEST_CASE("estimate: a search that comes to its end gives exact numbers, and no verdict") {
-  for (const char* const variant : {"raft", "split-brain"}) {
-    const auto result = run_inside({"check", variant, "--estimate", "--continue"});
-    CHECK(result.exit_status == 0);
-    CHECK(has(result.out, "These numbers are exact"));
-    for (const char* const verdict : {"holds", "HOLDS", "iolated", "~"}) {
-      CHECK_FALSE(has(result.out, verdict));
-    }
-  }
-  CHECK(has(run_inside({"check", "raft", "--estimate"}).out, "states            161\n"));
-}
 
 TEST_CASE("estimate: a longer search is foreseen, with a range, and the limit that would end it" *
           doctest::test_suite("unsanitized")) {  // a sanitizer is too slow to see enough
@@ -42,18 +30,6 @@ TEST_CASE("estimate: a longer search is foreseen, with a range, and the limit th
   CHECK_FALSE(has(result.err, "holds"));
 }
 
-TEST_CASE("estimate: it says how many ranks would hold the search" *
-          doctest::test_suite("unsanitized")) {
-  const auto result = run_line(
-      "check --servers 5 --max-term 4 --estimate --time-limit 2s --max-memory 16M --json -");
-  const auto json = parse_json(result.out);
-  CHECK(json.at("ranks") ==
-        (json.at("expected").at("memory_bytes").get<std::uint64_t>() >> 24U) + 1);
-  CHECK(has(result.err, "\nranks "));
-  CHECK(has(result.err, "Each rank has 16.0 MiB."));
-  CHECK_FALSE(has(run_line("check --estimate").out, "rank"));
-}
-
 TEST_CASE("estimate: a bound is lowered only as far as the properties still say something") {
   // Without entries there is nothing that its properties of logs could hold of.
   // The time limit covers the tables, so one term keeps them small. Crashes keep the search large.
@@ -67,24 +43,6 @@ TEST_CASE("estimate: a bound is lowered only as far as the properties still say 
   });
   CHECK(result.exit_status == 0);
   CHECK(parse_json(result.out).at("smaller_searches") > 0);
-}
-
-TEST_CASE("estimate: what it cannot go together with is refused") {
-  const TemporaryFolder folder;
-  const std::vector<std::vector<std::string>> others = {
-      {"--dry-run"},
-      {"--checkpoint", folder.path() + "/job"},
-      {"--graph", folder.path() + "/a.dot", "--no-reduction"},
-      {"--trace", folder.path() + "/a.json"},
-      {"--format", "json"},
-      {"--another", "2"}};
-  for (std::vector<std::string> words : others) {
-    const std::string option = words.front();
-    words.insert(words.begin(), {"check", "raft", "--estimate"});
-    const auto result = run_inside(words);
-    CHECK(result.exit_status == 64);
-    CHECK(has(result.err, "--estimate and " + option + " cannot go together"));
-  }
 }
 
 }  // namespace scrutineer::test

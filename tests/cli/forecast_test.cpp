@@ -16,7 +16,7 @@ using cli::Forecast;
 using cli::Outlook;
 using cli::seconds_left;
 
-Progress at(double seconds, std::uint64_t distinct) {
+Progress progress_at(double seconds, std::uint64_t distinct) {
   Progress progress;
   progress.elapsed = std::chrono::duration<double>(seconds);
   progress.distinct = distinct;
@@ -37,7 +37,7 @@ TEST_CASE("forecast: rate and trend are of the last half minute and the one befo
   std::uint64_t distinct = 0;
   for (int second = 1; second <= 100; ++second) {
     distinct += second <= 60 ? 1000 : 800;
-    outlook = forecast.look(at(second, distinct));
+    outlook = forecast.look(progress_at(second, distinct));
     if (second == 1) {
       CHECK(outlook.states_per_second == doctest::Approx(1000));
       CHECK_FALSE(outlook.trend);
@@ -62,20 +62,20 @@ TEST_CASE("forecast: without a limit, without states, at one moment nothing is m
   CHECK_FALSE(begin.growth);
   CHECK_FALSE(begin.bytes_per_state);
   CHECK_FALSE(begin.seconds_left);
-  const Outlook later = forecast.look(at(10, 100));
+  const Outlook later = forecast.look(progress_at(10, 100));
   CHECK(later.states_per_second == doctest::Approx(10));
   CHECK_FALSE(later.seconds_to_memory_limit);
-  (void)forecast.look(at(10, 100));  // the same moment again
+  (void)forecast.look(progress_at(10, 100));  // the same moment again
 
   // What a checkpoint brought was not found by this run.
   Forecast resumed(std::nullopt);
-  Progress restoring = at(1, 500);
+  Progress restoring = progress_at(1, 500);
   restoring.is_restoring = true;
   CHECK(resumed.look(restoring).states_per_second == 0);
-  Progress progress = at(10, 1'000'000);
+  Progress progress = progress_at(10, 1'000'000);
   progress.restored = 999'000;
   CHECK(resumed.look(progress).states_per_second == 0);
-  progress = at(11, 1'001'000);
+  progress = progress_at(11, 1'001'000);
   progress.restored = 999'000;
   CHECK(resumed.look(progress).states_per_second == doctest::Approx(1000));
 }
@@ -108,7 +108,7 @@ TEST_CASE("forecast: the end is foreseen once the levels grow more slowly, and n
 }
 
 TEST_CASE("progress: a line has the outlook, and on a narrow terminal the parts that matter most") {
-  Progress progress = at(74, 212'345'678);
+  Progress progress = progress_at(74, 212'345'678);
   Outlook outlook;
   outlook.states_per_second = 2.61e6;
   outlook.trend = -0.042;
@@ -145,7 +145,7 @@ TEST_CASE("progress: spans have one unit and no false digits") {
 }
 
 TEST_CASE("progress: what is not known is null in JSON") {
-  const auto json = parse_json(cli::progress_json(at(1, 100), {}));
+  const auto json = parse_json(cli::progress_json(progress_at(1, 100), {}));
   CHECK(json.at("event") == "progress");
   CHECK(json.at("phase") == "search");
   CHECK(json.at("distinct") == 100);
@@ -156,7 +156,7 @@ TEST_CASE("progress: what is not known is null in JSON") {
   }
   Outlook outlook;
   outlook.seconds_left = {1, 2.5};
-  const auto known = parse_json(cli::progress_json(at(1, 100), outlook));
+  const auto known = parse_json(cli::progress_json(progress_at(1, 100), outlook));
   CHECK(known.at("seconds_left") == nlohmann::json::array({1.0, 2.5}));
   CheckpointNote note;
   note.states = 5;

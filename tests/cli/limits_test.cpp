@@ -1,4 +1,4 @@
-// Limits on states, memory and time: verdict incomplete, exit 2, and never a crash.
+// An exhausted address space never crashes a search, and no limit hides a violation.
 #include <doctest/doctest.h>
 
 #include <filesystem>
@@ -8,10 +8,6 @@
 
 namespace scrutineer::test {
 namespace {
-
-// 14,195 states.
-const std::string crashes =
-    "raft --max-term 1 --set max_crashes=1 --set network=at-most-once --no-reduction";
 
 // The program under a limit on the address space, in KiB.
 ProgramResult run_limited_to(int kib, const std::string& words) {
@@ -40,93 +36,6 @@ ProgramResult run_in_address_space(int kib, const std::string& words, const std:
 }
 
 }  // namespace
-
-TEST_CASE("cli: --max-states is exact") {
-  for (const int limit : {1, 2, 3, 64, 1000, 9999, 14194}) {
-    for (const int threads : {1, 3}) {
-      CAPTURE(limit);
-      CAPTURE(threads);
-      const std::string line = "check " + crashes + " --quiet --json - --max-states " +
-                               std::to_string(limit) + " --threads " + std::to_string(threads);
-      const ProgramResult result = run_line(line);
-      CHECK(result.exit_status == 2);
-      CHECK(result.err.starts_with("INCOMPLETE: the limit of "));
-      const auto json = parse_json(result.out);
-      CHECK(json.at("verdict") == "incomplete");
-      CHECK(json.at("distinct") == limit);
-      CHECK(json.at("limits").at("states_max") == limit);
-      CHECK(json.at("limits").at("reached") == "states");
-      CHECK(property_in(json, "election_safety").at("verdict") == "undecided");
-    }
-  }
-}
-
-TEST_CASE("cli: --max-states of exactly the size of the space does not stop the search") {
-  for (const std::string& line :
-       std::vector<std::string>{crashes + " --max-states 14195", crashes + " --max-states 1M"}) {
-    const auto json = check_json(line);
-    CHECK(json.at("verdict") == "holds");
-    CHECK(json.at("distinct") == 14195);
-    CHECK(json.at("generated") == 58470);
-    CHECK(json.at("limits").at("reached").is_null());
-  }
-  CHECK(run_line("check " + crashes + " --quiet --max-states 14195").exit_status == 0);
-}
-
-TEST_CASE("cli: a search that a limit ends says what it covered") {
-  const ProgramResult result = run_line("check raft --no-reduction --max-states 1000");
-  CHECK(result.exit_status == 2);
-  CHECK(has(result.out, "covered     "));
-  CHECK(has(result.out, " of the 1,000 states were expanded\n"));
-  CHECK(
-      has(result.out, "\nINCOMPLETE: the limit of 1,000 states was reached; nothing is proved\n"));
-  CHECK(has(run_line("check raft --servers 4 --no-reduction --max-memory 2M --quiet").out,
-            "INCOMPLETE: the memory limit of 2.0 MiB was reached; nothing is proved\n"));
-  CHECK(has(run_line(big + " --time-limit 50ms --quiet").out,
-            "INCOMPLETE: the time limit of 0.05 s was reached; nothing is proved\n"));
-}
-
-TEST_CASE("cli: --max-memory ends the search as incomplete, however small it is") {
-  for (const std::string& size :
-       std::vector<std::string>{"1", "100", "1K", "64K", "300K", "1M", "5M"}) {
-    CAPTURE(size);
-    const ProgramResult result = run_line(big + " --quiet --json - --max-memory " + size);
-    CHECK(result.exit_status == 2);
-    const auto json = parse_json(result.out);
-    CHECK(json.at("verdict") == "incomplete");
-    CHECK(json.at("limits").at("reached") == "memory");
-  }
-  // One that suffices does not end it.
-  CHECK(run_line("check " + crashes + " --quiet --max-memory 100M").exit_status == 0);
-}
-
-TEST_CASE("cli: the process stays near --max-memory, and uses it" *
-          doctest::test_suite("unsanitized")) {
-  for (const std::uint64_t mib : {std::uint64_t{32}, std::uint64_t{100}}) {
-    const ProgramResult result = run_scrutineer(big + " --quiet --json - --max-memory " +
-                                                std::to_string(mib) + "M --threads 2");
-    CHECK(result.exit_status == 2);
-    const auto json = parse_json(result.out);
-    const std::uint64_t used = json.at("memory_bytes");
-    CAPTURE(mib);
-    CHECK(used > mib * 1024 * 1024 * 3 / 4);
-    CHECK(used < (mib + 32) * 1024 * 1024);
-  }
-}
-
-TEST_CASE("cli: --time-limit ends the search as incomplete, and not before that time") {
-  for (const double limit : {0.001, 0.3, 1.0}) {
-    CAPTURE(limit);
-    const ProgramResult result = run_line(big + " --quiet --json - --time-limit " +
-                                          std::to_string(static_cast<int>(limit * 1000)) + "ms");
-    CHECK(result.exit_status == 2);
-    const auto json = parse_json(result.out);
-    CHECK(json.at("verdict") == "incomplete");
-    CHECK(json.at("limits").at("reached") == "time");
-    CHECK(json.at("seconds") >= limit);
-  }
-  CHECK(run_line("check " + crashes + " --quiet --time-limit 1h").exit_status == 0);
-}
 
 TEST_CASE("cli: an address space that is used up ends the search as incomplete" *
           doctest::test_suite("unsanitized")) {

@@ -19,13 +19,4 @@ inline ProgramResult check_node(const std::string& program, const std::string& o
   return run_scrutineer(fmt::format("check {} --progress none {}", node_option(program), options));
 }
 
-// The line of a report that has its counts.
-inline std::string counts_line(const ProgramResult& result) {
-  for (const std::string& line : lines_of(result.out)) {
-    if (line.starts_with("states  ")) return line;
-  }
-  FAIL("no counts: " << result.out << result.err);
-  return "";
-}
-
 }  // namespace scrutineer::test

@@ -38,7 +38,7 @@ TEST_CASE("docs: every suite of the examples passes a strict gate" *
   for (const char* folder : {"suites", "protocols"}) {
     for (const auto& entry : fs::directory_iterator(root / "examples" / folder)) {
       const std::string file = entry.path().string();
-      if (entry.path().filename() == "raft-members.lua") continue;  // cli/raft_members_test.cpp
+      if (entry.path().filename() == "raft-members.lua") continue;  // scripts/raft_members.txt
       if (large.contains(entry.path().filename().string()) && !runs_all()) continue;
       const auto result = run_inside({"suite", file, "--strict", "--no-cache", "--quiet"});
       CHECK_MESSAGE(result.exit_status == 0, file << "\n" << result.out << result.err);
