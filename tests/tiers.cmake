@@ -13,11 +13,11 @@ set(first_tier
   checks/sweep/scheduler oracle/specification_slow
   audit/formats audit/runs
   cli/audit cli/bad_input cli/completion cli/explore cli/grow cli/hunt cli/json cli/list cli/replay
-  cli/show cli/simulate cli/suite cli/verdicts cli/why_not
+  cli/show cli/simulate cli/suite cli/verdicts
   scripts/audit scripts/bad_input scripts/cover scripts/explore scripts/green scripts/hunt
   scripts/init scripts/leases scripts/node_programs scripts/protocol_errors scripts/protocol_file
   scripts/protocol_progress scripts/recovery scripts/replay scripts/show scripts/simulate
-  scripts/suite scripts/threads scripts/verdicts
+  scripts/suite scripts/threads scripts/verdicts scripts/json scripts/why_not
   released/checkpoints released/files
   setup/bootstrap setup/skipping setup/version tidy
   go/first go/unit nodes/peers nodes/sql)

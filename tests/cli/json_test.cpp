@@ -1,5 +1,4 @@
-// The JSON result: its members and types, what must agree within it, and that it is the same in
-// every run.
+// The members of the JSON result, their types, and what must agree within it.
 #include <doctest/doctest.h>
 
 #include <set>
@@ -12,10 +11,6 @@ namespace scrutineer::test {
 namespace {
 
 using Json = nlohmann::json;
-
-// Some 10^5 states of correct Raft with crashes and partitions.
-const std::string holding =
-    "raft --max-term 1 --set max_crashes=2 --set max_cuts=1 --set network=at-most-once";
 
 bool is_natural(const Json& value) { return value.is_number_unsigned(); }
 bool is_limit_value(const Json& value) { return value.is_null() || value.is_number(); }
@@ -159,13 +154,6 @@ void expect_result(const Json& result) {
   expect_properties(result);
 }
 
-// The text of the result without its costs, by the program in this process.
-std::string stable_text(const std::string& line, int threads) {
-  const ProgramResult result =
-      run_line("check " + line + " --quiet --json - --threads " + std::to_string(threads));
-  return without_costs(result.out);
-}
-
 }  // namespace
 
 TEST_CASE("cli: the JSON result has every member, of its type, for every kind of outcome") {
@@ -179,79 +167,6 @@ TEST_CASE("cli: the JSON result has every member, of its type, for every kind of
     CAPTURE(line);
     expect_result(check_json(line));
   }
-}
-
-TEST_CASE("cli: the JSON result tells what was asked") {
-  const Json json = check_json(
-      "write-up-fix --servers 2 --max-term 3 --set network=at-most-once --set "
-      "guards.quorum=half --set guards.clear_votes=true --max-states 50 --max-memory 1G "
-      "--time-limit 1.5h --property vote_once --property election_safety");
-  CHECK(json.at("model") == "raft");
-  CHECK(json.at("variant") == "write-up-fix");
-  const Json& settings = json.at("settings");
-  CHECK(settings.at("servers") == 2);
-  CHECK(settings.at("max_term") == 3);
-  CHECK(settings.at("network") == "at-most-once");
-  CHECK(settings.at("guards").at("quorum") == "half");
-  CHECK(settings.at("guards").at("clear_votes") == true);
-  CHECK(settings.at("guards").at("recheck_before_leading") == false);
-  CHECK(json.at("limits").at("states_max") == 50);
-  CHECK(json.at("limits").at("memory_bytes_max") == std::uint64_t{1} << 30U);
-  CHECK(json.at("limits").at("seconds_max") == 5400.0);
-  std::vector<std::string> names;
-  for (const Json& property : json.at("properties")) names.push_back(property.at("name"));
-  CHECK(names == std::vector<std::string>{"election_safety", "vote_once"});
-}
-
-TEST_CASE("cli: without --property the JSON result has the default properties in their order") {
-  std::vector<std::string> names;
-  const Json json = check_json("raft --servers 2");
-  for (const auto& property : json.at("properties")) {
-    names.push_back(property.at("name"));
-  }
-  CHECK(names == std::vector<std::string>{"election_safety", "leader_has_quorum", "term_monotonic",
-                                          "vote_once", "leader_elected"});
-}
-
-TEST_CASE("cli: the trace in the JSON result ends where a second leader of a term is elected") {
-  const Json json = check_json("write-up-fix");
-  CHECK(json.at("verdict") == "violated");
-  const Json property = property_in(json, "election_safety");
-  const Json& steps = property.at("trace").at("steps");
-  REQUIRE(steps.size() == 6);
-  const auto most_elected = [](const Json& state) {
-    std::size_t most = 0;
-    for (const Json& term : state.at("elected")) most = std::max(most, term.at("servers").size());
-    return most;
-  };
-  CHECK(most_elected(steps[4].at("state")) == 1);
-  CHECK(most_elected(steps[5].at("state")) == 2);
-}
-
-TEST_CASE("cli: the JSON result is the same for every number of threads and in every run") {
-  for (const std::string& line : std::vector<std::string>{
-           std::string("write-up-fix"), std::string("vote-twice --continue"), holding,
-           holding + " --no-reduction --max-states 20000",
-           std::string("write-up-fix --no-reduction --continue --max-states 9999"),
-           std::string("raft --no-reduction --max-memory 4M")}) {
-    CAPTURE(line);
-    const std::string first = stable_text(line, 1);
-    for (const int threads : {2, 3, 8, 2}) {
-      CAPTURE(threads);
-      CHECK(stable_text(line, threads) == first);
-    }
-  }
-  // The comparison sees a difference where there is one.
-  CHECK(stable_text("raft --max-states 20", 1) != stable_text("raft --max-states 21", 1));
-}
-
-TEST_CASE("cli: a JSON file and standard output get the same text") {
-  const TemporaryFolder folder;
-  const ProgramResult to_file =
-      run_line("check write-up-fix --quiet --json " + folder.path() + "/result.json");
-  CHECK(to_file.exit_status == 1);
-  const ProgramResult to_output = run_scrutineer("check write-up-fix --quiet --json -");
-  CHECK(without_costs(read_file(folder.path() + "/result.json")) == without_costs(to_output.out));
 }
 
 }  // namespace scrutineer::test

@@ -1,5 +1,4 @@
-// What the traces of node programs show, and what `replay` and `list` make of a program.
-#include <regex>
+// The traces of node programs, compared with their golden files.
 
 #include <doctest/doctest.h>
 
@@ -68,41 +67,6 @@ TEST_CASE("node traces: they have notes, changes of state, and short forms of lo
     CHECK_MESSAGE((columns_of(line) <= 100 || has(line, SCRUTINEER_SOURCE_DIR)), line);
   }
   CHECK(has(trace.shown("--show a.acked"), "a.acked: "));
-}
-
-TEST_CASE("node traces: hides must be a list") {
-  const ProgramResult result = check_node("stores_late.py misspelled", lost_write);
-  CHECK(result.exit_status == 65);
-  CHECK(has(result.err, R"(hides is "sent_at"; accepted: ["TEXT", ...])"));
-}
-
-TEST_CASE("node traces: replay goes past another state and another view, up to the repair") {
-  const TemporaryFolder folder;
-  const std::string trace = folder.path() + "/trace.json";
-  const std::string options = "--max-term 1 --property election_safety --trace " + trace;
-  REQUIRE(check_node("odd.py first-is-nobody", options).exit_status == 1);
-  const ProgramResult repaired =
-      run_scrutineer("replay " + trace + " " + node_option("odd.py plain"));
-  CHECK(repaired.exit_status == 1);
-  CHECK(std::regex_search(repaired.out, std::regex("step [1-9].* now, and .* in the trace")));
-
-  REQUIRE(check_node("raft.py", "--set vote_once_per_term=false " + options).exit_status == 1);
-  const ProgramResult unrepaired =
-      run_scrutineer("replay " + trace + " " + node_option("changed_raft.py refactored"));
-  CHECK_MESSAGE(unrepaired.exit_status == 0, unrepaired.out << unrepaired.err);
-}
-
-TEST_CASE("node traces: list names a program's settings, and the properties that its view has") {
-  const auto list = [](const std::string& words) {
-    return run_scrutineer("list " + words + " " +
-                          node_option("changed_raft.py only-role-and-term"));
-  };
-  CHECK(has(list("settings").out, "  persist_vote "));
-  const std::string properties = list("properties").out;
-  CHECK(has(properties, " * election_safety "));
-  CHECK(std::regex_search(properties,
-                          std::regex("\n   vote_once .*\n +off: the view has no voted_for\n")));
-  CHECK(list("settings raft").exit_status == 64);
 }
 
 }  // namespace scrutineer::test

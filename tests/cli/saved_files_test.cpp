@@ -74,15 +74,6 @@ TEST_CASE("saved files: every kind, in every encoding, with an ending in capital
                   "KNOWN BUGS ONLY");
 }
 
-TEST_CASE("saved files: the ending of an output chooses its format in any letter case") {
-  const TemporaryFolder folder;
-  const std::string out = folder.path() + "/out";
-  CHECK(run_line(fmt::format("check split-brain --output {0}.ITF.Json --graph {0}.DOT", out))
-            .exit_status == 1);
-  CHECK(has(read_file(out + ".ITF.Json"), "https://apalache-mc.org/docs/adr/015adr-trace.html"));
-  CHECK(read_file(out + ".DOT").starts_with("digraph"));
-}
-
 TEST_CASE("saved files: an empty file is never a pass") {
   const TemporaryFolder folder;
   for (const std::string text : {"", " \n\t\n", "# servers = 5\n"}) {

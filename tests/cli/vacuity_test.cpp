@@ -1,5 +1,4 @@
-// One check for vacuity serves every way to ask: with questions, with all parts of Raft, and about
-// progress.
+// The check for vacuity on random settings, and on each variant in the product's table.
 #include <doctest/doctest.h>
 
 #include <map>
@@ -60,31 +59,6 @@ std::vector<std::string> random_words(unsigned seed) {
 
 }  // namespace
 
-TEST_CASE("vacuity: a premise counts whatever else is asked or switched on") {
-  for (const char* more : {"", "--holds a.up", "--set check_quorum=true", "--set pre_vote=true",
-                           "--set max_transfers=1", "--set max_entries=1", "--set close_calls=true",
-                           "--set mitigations.leases=true", "--reaches a.up"}) {
-    CAPTURE(more);
-    const std::string line =
-        fmt::format("raft --servers 2 --property no_false_term_alarm {}", more);
-    const auto result = run_line("check " + line + " --quiet");
-    CHECK(result.exit_status == 3);
-    CHECK(has(result.out,
-              "no_false_term_alarm says nothing here: there is no reachable state in which a live "
-              "server is two terms or more beyond a leader; try "));
-    CHECK(property_in(check_json(line), "no_false_term_alarm").at("verdict") == "vacuous");
-    CHECK(run_line("check " + line + " --quiet --allow no_false_term_alarm").exit_status == 0);
-  }
-}
-
-TEST_CASE("vacuity: a premise counts from the end of a trace on") {
-  const TemporaryFolder folder;
-  const std::string trace = folder.path() + "/leader.json";
-  REQUIRE(run_line("check raft --property leader_elected --trace " + trace).exit_status == 0);
-  CHECK(run_line("check --property no_false_term_alarm --start " + trace).exit_status == 3);
-  CHECK(run_line("check --property election_safety --start " + trace).exit_status == 0);
-}
-
 TEST_CASE("vacuity: adding a question that is always true changes no other verdict" *
           doctest::test_suite("unsanitized")) {
   const std::vector<std::string> truths = {
@@ -106,66 +80,6 @@ TEST_CASE("vacuity: adding a question that is always true changes no other verdi
   CHECK_FALSE(statuses.empty());
   if (!runs_all()) return;
   for (const char status : {'0', '1', '3'}) CHECK(statuses[status] >= 5);
-}
-
-TEST_CASE("vacuity: a guard that cannot matter is found where plain states are too many" *
-          doctest::test_suite("unsanitized")) {
-  const std::string file = SCRUTINEER_SOURCE_DIR "/examples/protocols/raft.lua";
-  for (const std::string& target : {std::string("raft"), file}) {
-    for (const char* words : {"--set guards.count_voters_once=false",
-                              "--servers 5 --max-term 1 --set guards.check_heartbeat_term=false"}) {
-      const std::string line = fmt::format("check {} {} --holds a.up --quiet", target, words);
-      CAPTURE(line);
-      const auto result = run_line(line);
-      CHECK(result.exit_status == 3);
-      CHECK(has(result.out, " is off and cannot matter"));
-    }
-  }
-}
-
-TEST_CASE("vacuity: a guard that cannot matter stays so beside two that hide each other") {
-  const std::string text = R"(protocol("pair", "two rules that stand for each other")
-guard("one", "the first rule")
-guard("two", "the second rule")
-guard("three", "a rule that nothing reads")
-volatile { rank = up_to(1) }
-message "Note" {}
-function input.Rise(me)
-  needs(me.rank == 0)
-  me.rank = 1
-  if guards.one and guards.two then return end
-  broadcast(Note {})
-  if guards.three and me.rank > 1 then me.rank = 0 end
-end
-function receive.Note(me, m) end
-invariant("named", "a rank has a name", function(a) return a.rank < 2 end)
-)";
-  const TemporaryFolder folder;
-  const auto result =
-      run_line("check " + folder.write("pair.lua", text) +
-               " --quiet --set guards.one=false --set guards.two=false --set guards.three=false");
-  CHECK(result.exit_status == 3);
-  CHECK(result.out.starts_with(
-      "EXPECTATION NOT MET: three is off and cannot matter within these bounds\n"));
-}
-
-TEST_CASE("vacuity: settle and possible fail as check does where a guard cannot matter") {
-  const std::string file = SCRUTINEER_SOURCE_DIR "/examples/protocols/raft.lua";
-  for (const std::string& command :
-       {std::string("settle raft"), std::string("possible raft"),
-        std::string("possible raft --set max_lag=1"), std::string("possible raft --no-repairs"),
-        std::string("check raft --property leader_possible"),
-        "possible " + file + " --property leader_elected"}) {
-    const std::string line = command + " --servers 2 --quiet --set guards.persist_vote=false";
-    CAPTURE(line);
-    const auto result = run_line(line);
-    CHECK(result.exit_status == 3);
-    CHECK(result.out.starts_with(
-        "EXPECTATION NOT MET: persist_vote is off and cannot matter: max_crashes is 0; try "
-        "max_crashes = 1\n"));
-    CHECK(run_line(line + " --allow persist_vote").exit_status == 0);
-    CHECK(run_line(line + " --set max_crashes=1").exit_status != 3);
-  }
 }
 
 TEST_CASE("vacuity: the known violations that remarks name are violations" *

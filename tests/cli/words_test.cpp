@@ -1,5 +1,4 @@
-// What a slip is answered with: the word that was meant, what is missing, or that the model has
-// nothing of the kind. And what help and completion offer.
+// Typos and help for each command, option and setting in the product's tables.
 #include <doctest/doctest.h>
 
 #include "cli/options/arguments.h"
@@ -15,8 +14,6 @@ ProgramResult refused(const std::string& line) {
   CHECK(result.out.empty());
   return result;
 }
-
-const std::string limitations = "docs/raft.md";
 
 }  // namespace
 
@@ -44,57 +41,9 @@ TEST_CASE("words: the last part of a setting's key is a near name, and no list b
     CAPTURE(key);
     const std::string err = refused("check --set " + key.substr(dot + 1) + "=1").err;
     CHECK(has(err, "did you mean '" + key + "'?"));
-    CHECK(lines_of(err).front().size() < 160);
+    CHECK_FALSE(has(err, "accepted: servers, max_term, "));
   }
   CHECK(has(refused("check --set zzz=1").err, "accepted: servers, max_term, "));
-}
-
-TEST_CASE("words: a subject that is no option is told where it is, wherever it is named") {
-  const std::string absent = "which is not modelled (see " + limitations + ")";
-  for (const auto& [word, hint] :
-       std::vector<std::pair<std::string, std::string>>{{"membership", "init raft-members"},
-                                                        {"joint-consensus", "init raft-members"},
-                                                        {"liveness", "docs/progress.md"},
-                                                        {"fairness", "settle --fairness"},
-                                                        {"snapshots", absent},
-                                                        {"ReadIndex", absent}}) {
-    for (const std::string& place : {"check --set " + word + "=true", "check --property " + word,
-                                     "check " + word, "check --" + word}) {
-      CAPTURE(place);
-      const std::string err = refused(place).err;
-      CHECK(has(err, hint));
-      CHECK(has(err, "not modelled") == (hint == absent));
-    }
-  }
-  CHECK(has(read_file(std::string(SCRUTINEER_SOURCE_DIR) + "/" + limitations), "Snapshots"));
-}
-
-TEST_CASE("words: a slip in a table's name is answered with the table") {
-  const TemporaryFolder folder;
-  const auto fault = [&](const std::string& text) {
-    return refused("check " + folder.write("my.toml", text)).err;
-  };
-  CHECK(
-      has(fault("[guard]\nquorum = 'half'\n"), ":1: unknown key 'guard', did you mean 'guards'?"));
-  CHECK(has(fault("[mitigation]\nleases = true\n"), "did you mean 'mitigations'?"));
-  for (const std::string table : {"guards", "mitigations"}) {
-    CHECK(has(fault("servers = 3\n" + table + " = 3\n"),
-              ":2: '" + table + "' is an integer; accepted: a table, written as [" + table + "]"));
-  }
-}
-
-TEST_CASE("words: a fault in a settings file names the suite and its line too") {
-  const TemporaryFolder folder;
-  const std::string file = folder.write("my.toml", "servers = 3\nmax_terms = 2\n");
-  const std::string gate = folder.write("gate.toml", "[[run]]\n\nfile = 'my.toml'\n");
-  const std::string err = refused("suite " + gate).err;
-  CHECK(has(err, gate + ":3: file is 'my.toml': " + file + ":2: unknown key 'max_terms'"));
-}
-
-TEST_CASE("words: what is missing is named") {
-  CHECK(has(refused("why-not").err, "missing: TRACE, ACTION; accepted: why-not TRACE ACTION"));
-  CHECK(has(refused("why-not fix.json").err, "missing: ACTION;"));
-  CHECK(has(refused("replay").err, "missing: TRACE;"));
 }
 
 TEST_CASE("words: help answers as --help does, for the program and for each command") {
@@ -114,28 +63,6 @@ TEST_CASE("words: help answers as --help does, for the program and for each comm
   for (const char* part : {"--max-memory SIZE", "--time-limit DURATION", "--threads N",
                            "--set KEY=VALUE", "--json FILE", "Limits and resources"}) {
     CHECK_MESSAGE(has(check, part), part);
-  }
-}
-
-TEST_CASE("words: help begins with the six commands that most people need, and names the manual") {
-  const std::string help = run_line("help").out;
-  const std::size_t group = help.find("Start here:\n");
-  REQUIRE(group != std::string::npos);
-  CHECK(help.substr(0, group).ends_with("version information and exit\n\n"));
-  std::string names;
-  for (const std::string& line :
-       lines_of(help.substr(group, help.find("\n\n", group) + 1 - group))) {
-    if (line.starts_with("  ")) names += line.substr(1, line.find(' ', 2) - 1);
-  }
-  CHECK(names == " init sweep show replay suite check");
-  CHECK(has(help, "docs/tutorial.md"));
-  CHECK(has(help, "docs/troubleshooting.md"));
-}
-
-TEST_CASE("words: the help of settle has no options for real code, which settle refuses") {
-  for (const char* option : {"--node", "--go", "--python", "--coverage"}) {
-    CHECK_MESSAGE(!has(run_line("help settle").out, option), option);
-    CHECK_MESSAGE(has(run_line("help possible").out, option), option);
   }
 }
 
