@@ -4,7 +4,7 @@ import unittest
 
 import etcd_calls
 from client_project import Project
-from running import expect, only_with_all, run, sets
+from running import RUNS_ALL, expect, only_with_all, run, sets
 
 PROJECT = Project("etcd")
 RECOVERS = "--property", "recovers", "--situations", "100"
@@ -30,7 +30,18 @@ class Example(unittest.TestCase):
         PROJECT.take(PROJECT.example)
 
     def test_the_suite(self):
-        PROJECT.expect_suite()
+        if RUNS_ALL:
+            PROJECT.expect_suite()
+            return
+        # The two searches for fencing take a minute. The next test samples them instead.
+        for name in "two-leaders", "recovery":
+            expect(run("suite", PROJECT.folder / "suite.toml", "--only", name), 0, "1 passed")
+
+    def test_only_a_write_without_a_guard_lands_late(self):
+        for guarded, status, text in ("false", 1, "VIOLATED: fencing"), ("true", 2, "no violation"):
+            expect(run("hunt", "--go", PROJECT.folder, "--property", "fencing",
+                       *sets(guarded=guarded, max_pause="any", max_delay=0, max_failures=0,
+                             directed_runs=300)), status, text)
 
     def test_directed_runs_outlast_a_long_session_although_leaders_resign(self):
         expect(run("hunt", "--go", PROJECT.folder, "--property", "single_leader",
