@@ -84,7 +84,7 @@ rm $old
 mkdir -p $old/python/sim/__pycache__
 touch $old/python/sim/__pycache__/state.pyc $old/python/mine.py
 exits 0 env DPKG_ROOT="$scratch/deb" control/postinst configure 0.4.0
-[ -s $old/python/sim/state.py ] || fail "an upgrade leaves no adapters in $old"
+[ -s $old/python/sim/state/dump.py ] || fail "an upgrade leaves no adapters in $old"
 [ -e $old.old/python/mine.py ] || fail "an upgrade loses the user's file in $old"
 echo "ok: an upgrade of the .deb"
 

@@ -10,17 +10,18 @@ import sys
 if "PYTHONHASHSEED" not in os.environ:
     os.execve(sys.executable, sys.orig_argv, {**os.environ, "PYTHONHASHSEED": "0"})
 
-from .frames import obstacle
+from .state.frames import obstacle
 
 if reason := obstacle():
     sys.exit(f"sim: the frames of {sys.executable} cannot be read, since {reason}; set PYTHON to a "
              "usual build of CPython")
 
-from . import patches
-from .parties import Host, Node
-from .program import fill_in, main
-from .scheduler import pick, wait_for
-from .store import CallFailed, Store, acall, call
+from .sched.scheduler import pick, wait_for
+from .server.node import Host, Node
+from .server.program import fill_in, main
+from .standin import patches
+from .store import CallFailed, Store
+from .stores.calls import acall, call
 
 __all__ = ["CallFailed", "Host", "Node", "Store", "acall", "call", "fill_in", "main", "pick",
            "wait_for"]

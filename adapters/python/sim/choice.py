@@ -10,14 +10,14 @@ orders, since another one would be a false alarm. Preemptions vary who comes fir
 """
 import enum
 import sys
-from collections.abc import Iterable
+from collections.abc import Iterable, Sequence
 from typing import TypeVar
 
-from wire import Host, Json, WireStep
+import wire
+from wire import Json, WireStep
 
-from .clock import Clock
-from .exits import Life
-from .places import place_of
+from .base.places import line_of
+from .compat import editions
 
 Candidate = TypeVar("Candidate")
 EXPLORED, PREEMPTION, FIXED = "explored", "preemption", "fixed"
@@ -25,9 +25,6 @@ SETTINGS: Json = {"preempt_depth": {
     "default": 1, "min": 0, "max": 8, "optional": True,
     "sentence": "the messages, replies and timers that may come while a thread is preempted; all "
                 "but the last of them may be preempted too; with 0, no thread is"}}
-SETTINGS_OF_PEERS: Json = {"preempt_start": {
-    "default": False, "optional": True,
-    "sentence": "the threads that a start leaves behind begin in any order, and at any time"}}
 
 
 class Kind(enum.Enum):
@@ -38,13 +35,13 @@ class Kind(enum.Enum):
     PICK = "a lease's jitter, or a pick", EXPLORED
 
     NEXT_THREAD = "the next thread", PREEMPTION, "ready threads run in the order of their waking"
-    LATE_THREAD = "a late new or woken thread", PREEMPTION, "", 3
-    OPERATION = "a switch at an operation", PREEMPTION, "a thread runs until it waits", 3
+    LATE_THREAD = "a late new or woken thread", PREEMPTION
+    OPERATION = "a switch at an operation", PREEMPTION, "a thread runs until it waits"
     WAITER = ("the waiter of a lock, a queue or a semaphore", PREEMPTION,
-              "the longest waiter is served first", 3)
+              "the longest waiter is served first")
     BUSY_LOOP = ("an event at a busy event loop", PREEMPTION,
-                 "an event loop takes an event only when it is idle", 3)
-    START_ORDER = "the order within a start", PREEMPTION, "", 4
+                 "an event loop takes an event only when it is idle")
+    START_ORDER = "the order within a start", PREEMPTION
     END_OF_RANGE = ("an end of a random range", PREEMPTION,
                     "a random number is near the middle of its range")
 
@@ -71,14 +68,15 @@ class Kind(enum.Enum):
                   "worker thread is held up, and preempt_depth bounds those that pass a "
                   "preempted thread")
 
-    def __init__(self, text: str, treatment: str, assumes: str = "", edition: int = 1) -> None:
-        self.text, self.treatment, self.assumes, self.edition = text, treatment, assumes, edition
+    def __init__(self, text: str, treatment: str, assumes: str = "") -> None:
+        self.text, self.treatment, self.assumes = text, treatment, assumes
 
 
 class Step:
-    host: Host
+    host: wire.Host
+    untried: Sequence[Kind] = ()  # These kinds take their usual way, and are not reported.
     is_start = False
-    met: list[tuple[str, object]] = []  # the fixed choices, each with what `withdraw` knows it by
+    fixed: list[tuple[str, object]] = []  # the fixed choices, each with what `withdraw` knows it by
 
 
 def explore(kind: Kind, candidates: Iterable[Candidate]) -> Iterable[Candidate]:
@@ -92,9 +90,17 @@ def is_idle() -> bool:
     return WireStep.is_replay and not WireStep.choice and not Step.is_start
 
 
+def begin_incarnation(host: wire.Host) -> None:
+    Step.host, Step.untried = host, [Kind[name] for name in editions.Selected.untried_choices]
+
+
+def stop_choosing() -> None:
+    """Lets every choice take its usual way until the next start."""
+    Step.untried = list(Kind)
+
+
 def is_tried(kind: Kind) -> bool:
-    """An old trace has the numbers of its edition's choices, and real time has no choices."""
-    return Life.edition >= kind.edition and Clock.real_s is None
+    return kind not in Step.untried
 
 
 def choose(kind: Kind, count: int, place: str = "") -> int:
@@ -102,11 +108,11 @@ def choose(kind: Kind, count: int, place: str = "") -> int:
     if count < 2 or not is_tried(kind):
         return 0
     if kind.treatment == FIXED:
-        meet(kind, place)
+        note_fixed(kind, place)
     elif not Step.is_start:
         return Step.host.choose(count)
     elif kind is not Kind.END_OF_RANGE:  # the caller names its number
-        meet(Kind.START, place)
+        note_fixed(Kind.START, place)
         if kind in (Kind.NEXT_THREAD, Kind.WAITER, Kind.START_ORDER) and is_tried(Kind.START_ORDER):
             return Step.host.choose(count)
     return 0
@@ -117,26 +123,26 @@ def explain(text: str) -> None:
     WireStep.places.append({"text": text, "why": True})
 
 
-def meet(kind: Kind, place: str = "") -> None:
+def note_fixed(kind: Kind, place: str = "") -> None:
     """Notes that a fixed choice has several candidates, by default at the running line."""
     assert kind.treatment == FIXED
     if not WireStep.is_replay:
-        place = (place or place_of(sys._getframe(1))).rpartition("called from ")[2]
-        Step.met.append((f"{kind.text} at {place}" if place else kind.text, None))
+        place = place or line_of(sys._getframe(1))
+        Step.fixed.append((f"{kind.text} at {place}" if place else kind.text, None))
 
 
 def may_withdraw(key: object) -> None:
     """The choice that was met last may turn out to be explored after all."""
-    if Step.met:
-        Step.met[-1] = Step.met[-1][0], key
+    if Step.fixed:
+        Step.fixed[-1] = Step.fixed[-1][0], key
 
 
 def withdraw(key: object) -> None:
-    Step.met = [one for one in Step.met if one[1] is not key]
+    Step.fixed = [one for one in Step.fixed if one[1] is not key]
 
 
 def report() -> list[str]:
-    return list(dict.fromkeys(text for text, _ in Step.met))
+    return list(dict.fromkeys(text for text, _ in Step.fixed))
 
 
 def assumptions() -> list[str]:

@@ -12,8 +12,9 @@ A Read leaves no orphan, whose bit would make the client take its old copy for t
 from wire import Json
 
 from . import store
-from .kubernetes_calls import holder_in
-from .kubernetes_connection import connect_clients
+from .stores import calls
+from .stores.kubernetes.connection import connect_clients
+from .stores.kubernetes.requests import LAST_SEEN, NO_VERSION, STALE, holder_in
 
 
 class Store(store.Store):
@@ -27,14 +28,14 @@ class Store(store.Store):
     def __init__(self, stamps: bool = False, connection_errors: bool = True) -> None:
         self.has_stamps = stamps
         self.settings = {"connection_errors": {"default": connection_errors},
-                         **store.ERROR_SETTINGS}
+                         **calls.ERROR_SETTINGS}
 
     def assumes(self, settings: Json) -> list[str]:
         return ["clients compare versions, and dates in texts, only for equality",
                 "each write changes the version, and all dates in texts that others read",
                 "a stale version is refused, except that an orphan's may be accepted",
                 "to connect takes no time",
-                store.assumption_on_errors(settings, "the status 429 or 500, or a reset"),
+                calls.assumption_on_errors(settings, "the status 429 or 500, or a reset"),
                 *([] if settings["connection_errors"] else
                   ["a failed call is an HTTP error, never a connection error (connection_errors)"])]
 
@@ -43,7 +44,7 @@ class Store(store.Store):
 
     def serve(self, src: str, body: Json) -> Json:
         found = self.data.get(body["name"])
-        if reason := objection(found, src, body):
+        if reason := rejection_reason(found, src, body):
             return {"type": reason}
         renews = bool(found and "record" in body and is_renewal(found["record"], body["record"]))
         if body["type"] != "Read":
@@ -56,15 +57,15 @@ class Store(store.Store):
         return {"holder": next(filter(None, holders), None)}
 
 
-def objection(found: Json | None, src: str, call: Json) -> str | None:
+def rejection_reason(found: Json | None, src: str, call: Json) -> str | None:
     """Unlike that of a ConfigMap, the Replace of a Lease needs a version, or creates the Lease."""
     verb, version, spec = call["type"], call.get("version"), call.get("record", {}).get("spec")
     if not found and verb != "Create" and not spec:
         return "NotFound"
     if found and verb == "Replace":
-        if version == "none" and spec:
+        if version == NO_VERSION and spec:
             return "Invalid"
-        if version == "stale" or version == "last seen" and found["bits"].get(src) != call["bit"]:
+        if version == STALE or version == LAST_SEEN and found["bits"].get(src) != call["bit"]:
             return "Conflict"
     if spec and isinstance(seconds := spec["lease_duration_seconds"], int) and seconds <= 0:
         return "Invalid"

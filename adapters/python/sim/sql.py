@@ -1,7 +1,7 @@
 """An SQL database as the store, on SQLite. Importing this file connects `sqlite3.connect` to it.
 
 Each statement is one call, and commits at once. The rows are kept as Python values between two
-calls, so that their time stamps are relative like all others. sql_client.py has the other side.
+calls, so that their time stamps are relative like all others. driver.py has the other side.
 """
 import functools
 import sqlite3
@@ -10,13 +10,15 @@ from typing import Any
 
 from wire import Json, WireStep
 
-from . import sql_client, sql_clock
-from .clock import Clock, duration_text
-from .places import refuse
-from .sql_client import AsyncConnection, Connection, Cursor, connect, each, packed, unpacked
-from .sql_clock import TimeNumber, from_database, tick_ms, to_database
-from .sql_engine import Database, Result, Rows
-from .store import Calls, Unsupported
+from .base import patching
+from .base.failures import refuse
+from .clock.interface import Time, duration_text
+from .compat.editions import Quirks
+from .store import Unsupported
+from .stores.sql import driver, times
+from .stores.sql.database import Database, Result, Rows
+from .stores.sql.driver import AsyncConnection, Connection, Cursor, connect, each, packed, unpacked
+from .stores.sql.times import TimeNumber, from_database, tick_ms, to_database
 
 __all__ = ["AsyncConnection", "Connection", "Cursor", "Store", "connect"]
 
@@ -25,7 +27,7 @@ ROUNDS_DOWN = ("the database's clock rounds down: this call comes at the very en
                "it reads almost 1 s too little")
 
 
-class Store(sql_client.Store):
+class Store(driver.Store):
     """`schema` makes the tables. The query `holder` gives the lease's row, or none if it is free.
 
     The view shows the first column of that row. With `protects`, writes to that table are fenced,
@@ -49,8 +51,8 @@ class Store(sql_client.Store):
                              + ", ".join(self.database.columns))
         try:
             self.last = self.execute(self.database.first_rows, holder)
-        except Unsupported as gap:
-            raise SystemExit("sim.sql.Store: " + "; ".join(gap.args))
+        except Unsupported as unsupported:
+            raise SystemExit("sim.sql.Store: " + "; ".join(unsupported.args))
         self.lease_tables = self.last.read & self.database.columns.keys()
         self.results.clear()
 
@@ -60,11 +62,11 @@ class Store(sql_client.Store):
     @functools.cache
     def may_round(self, sql: str, has_now: bool = False) -> bool:
         text = self.database.with_schema(sql) + " 'now'" * has_now
-        if 1000 % tick_ms() and sql_clock.reads_whole_seconds(text) and sql != self.holder:
+        if 1000 % tick_ms() and times.reads_whole_seconds(text) and sql != self.holder:
             refuse("the database's clock is read in whole seconds, which a tick of "
-                   f"{duration_text(Clock.tick_s)} cannot show",
+                   f"{duration_text(Time.tick_s)} cannot show",
                    "give sim.main a tick that divides a second, or read unixepoch('subsec')")
-        return sql_clock.may_round(text)
+        return times.may_round(text)
 
     def start(self) -> None:
         self.data = {"phase_ms": 0, "second_will_turn": None}
@@ -95,16 +97,18 @@ class Store(sql_client.Store):
 
     @functools.cache
     def counts_milliseconds(self, sql: str) -> bool:
-        return sql_clock.counts_milliseconds(self.database.with_schema(sql))
+        return times.counts_milliseconds(self.database.with_schema(sql))
 
     def offset_ms(self, sql: str, is_early: bool) -> int:
-        return -1 if is_early else int(not Calls.is_first_edition and self.counts_milliseconds(sql))
+        if is_early:
+            return -1
+        return int(not Quirks.has_exact_store_clock and self.counts_milliseconds(sql))
 
     def execute(self, rows: Rows, sql: str, arguments: Any = (), offset_ms: int = 0) -> Result:
-        moment_s = sql_clock.MOMENT_S
-        if Calls.is_first_edition:
-            moment_s = Clock.stride_s - Clock.tick_s
-        key = repr((rows, Clock.ticks, offset_ms, moment_s, sql, arguments))
+        moment_s = times.MOMENT_S
+        if Quirks.has_exact_store_clock:
+            moment_s = Time.stride_s - Time.tick_s
+        key = repr((rows, Time.ticks, offset_ms, moment_s, sql, arguments))
         if key not in self.results:
             if len(self.results) == RESULTS_MAX:
                 self.results.clear()
@@ -123,7 +127,7 @@ class Store(sql_client.Store):
         self.keep(result.rows, offset_ms)
         if self.protects in result.written:
             reply["write"] = reply["type"] == "Done" and result.changes > 0
-        if not Calls.is_first_edition:
+        if not Quirks.has_short_sql_replies:
             is_unseen = result.changes > 0 and reply.get("count", -1) < 0
             more = {"rowid": result.rowid, "error": result.error or None,
                     "has_changed": is_unseen or None}
@@ -175,14 +179,16 @@ class Store(sql_client.Store):
 
 def column(value: Any, sql: str, offset_ms: int) -> Any:
     """Makes a value of a result fit for the reply."""
-    stamp = from_database(value, offset_ms)
-    if isinstance(stamp, TimeNumber) and stamp.form == "julian day":
+    timestamp = from_database(value, offset_ms)
+    if isinstance(timestamp, TimeNumber) and timestamp.form == "julian day":
         raise Unsupported("a result has a Julian day", "let the statement compare or subtract it")
-    if stamp is value and type(value) is float and "julianday" in sql.lower() and "86400" in sql:
+    if timestamp is value and type(value) is float and (
+            "julianday" in sql.lower() and "86400" in sql):
         return round(value, 3) + 0.0  # the noise of a Julian day depends on the absolute time
-    return packed(value if isinstance(stamp, TimeNumber) else stamp)
+    return packed(value if isinstance(timestamp, TimeNumber) else timestamp)
 
 
 for module in sqlite3, sqlite3.dbapi2:
-    vars(module).update(connect=sql_client.connect_to_sqlite, Connection=Connection, Cursor=Cursor,
-                        Row=sql_client.Row)
+    patching.replace(module, "connect", driver.connect_to_sqlite)
+    for stand_in in Connection, Cursor, driver.Row:
+        patching.replace(module, stand_in.__name__, stand_in)

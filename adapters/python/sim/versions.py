@@ -9,7 +9,7 @@ from typing import NamedTuple
 
 from wire import Json
 
-from .places import refuse
+from .base.failures import refuse
 
 SETTING = "untested_versions"
 SETTINGS: Json = {SETTING: {

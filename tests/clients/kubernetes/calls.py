@@ -3,7 +3,7 @@ import json
 
 import sim.kubernetes
 from kubernetes import client
-from sim.scheduler import pick
+from sim import pick
 
 
 def start(_):

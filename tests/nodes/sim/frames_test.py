@@ -2,17 +2,13 @@
 import asyncio
 import contextlib
 import gc
-import importlib.util
-import os
 import threading
 import types
 import unittest
 
-# An import of the package would replace the clock and the threads of the tests.
-SPEC = importlib.util.spec_from_file_location("frames", os.path.join(
-    os.path.dirname(importlib.util.find_spec("sim").origin), "frames.py"))
-frames = importlib.util.module_from_spec(SPEC)
-SPEC.loader.exec_module(frames)
+from player import import_alone
+
+frames = import_alone("state.frames")
 
 
 class Mark(contextlib.nullcontext):

@@ -1,4 +1,5 @@
 """Plays Scrutineer's side of the wire, for tests that look at single answers."""
+import importlib.util
 import json
 import subprocess
 import sys
@@ -86,6 +87,13 @@ class Player:
         answer = self.ask("deliver", src=src, body=body, **members)
         assert "send" in answer, answer
         return answer["send"][0]["body"]
+
+
+def import_alone(name):
+    """Imports a module of sim without sim/__init__.py, which would replace the tests' threads."""
+    if "sim" not in sys.modules:
+        sys.modules["sim"] = importlib.util.module_from_spec(importlib.util.find_spec("sim"))
+    return importlib.import_module(f"sim.{name}")
 
 
 def line_of(script, text):

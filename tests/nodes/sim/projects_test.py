@@ -232,7 +232,7 @@ class Versions(Case):
         for code, text in (
                 ("import sysconfig; sysconfig.get_config_vars()['Py_GIL_DISABLED'] = 1; import sim",
                  "free-threaded"),
-                ("from sim import frames; frames.SLOTS_AT -= 8; exit(frames.obstacle())",
+                ("from sim.state import frames; frames.SLOTS_AT -= 8; exit(frames.obstacle())",
                  "layout")):
             done = subprocess.run([sys.executable, "-Bc", code], capture_output=True, text=True)
             self.assertEqual(done.returncode, 1)

@@ -5,32 +5,23 @@ import os
 import sys
 import traceback
 from collections.abc import Iterable, Iterator
-from types import FrameType
-from typing import NoReturn
-
-import greenlet
+from types import FrameType, ModuleType
+from typing import Literal
 
 import wire
 
-RUNTIME = (os.path.dirname(__file__) + os.sep, wire.__file__, "<")
+from .pins import ROOT
+
+Owner = Literal["runtime", "library", "user"]
+PACKAGE = __name__.partition(".")[0]  # It is not "sim" if the user has a module of that name.
+RUNTIME = (ROOT, wire.__file__, "<")
 STANDARD_LIBRARY = os.path.dirname(os.__file__) + os.sep
 # The runtime adapts these packages. Loggers run only for traces, so nothing may depend on them.
 SERVICES = {"logging", "loguru", "structlog", "redis", "fakeredis", "kubernetes", "urllib3"}
 
 
-class Stop(KeyboardInterrupt):
-    """Unwinds a thread that must not go on. asyncio lets only this kind of exception through."""
-
-
-class Failure:
-    """The first thing that went wrong in this step. The code under test cannot catch it."""
-
-    answer: wire.Json | None = None
-    stack: list[tuple[FrameType, int]] = []  # of a panic, the innermost call first
-
-
 @functools.cache
-def owner_of(file: str) -> str:
+def owner_of(file: str) -> Owner:
     """Returns "runtime" for this package and Python's own library, else "library" or "user"."""
     if file.startswith(RUNTIME):
         return "runtime"
@@ -65,8 +56,8 @@ def line_of_function(function: object) -> str:
     return f"{os.path.basename(code.co_filename)}:{code.co_firstlineno}"
 
 
-def place_in(stack: Iterable[tuple[FrameType, int]]) -> str:
-    """Names the innermost line outside the runtime, and the user's line if that is a library's."""
+def lines_in(stack: Iterable[tuple[FrameType, int]]) -> list[str]:
+    """Returns the innermost line outside the runtime. A library's line is followed by the user's."""
     places: list[str] = []
     for frame, line in stack:
         file = frame.f_code.co_filename
@@ -76,7 +67,18 @@ def place_in(stack: Iterable[tuple[FrameType, int]]) -> str:
             places.append(f"{os.path.basename(file)}:{line}")
         if owner_of(file) == "user":
             break
-    return ", called from ".join(places)
+    return places
+
+
+def place_in(stack: Iterable[tuple[FrameType, int]]) -> str:
+    """Returns a text such as "lock.py:80, called from election.py:12"."""
+    return ", called from ".join(lines_in(stack))
+
+
+def line_of(frame: FrameType | None) -> str:
+    """Returns the user's innermost line, or else a library's, or else ""."""
+    lines = lines_in(traceback.walk_stack(frame)) if frame else []
+    return lines[-1] if lines else ""
 
 
 def place_of(frame: FrameType | None) -> str:
@@ -96,19 +98,8 @@ def here() -> str:
     return place and f" at {place}"
 
 
-def refuse(what: str, advice: str, asks: wire.Json | None = None) -> NoReturn:
-    """`asks` has the least value of each setting that the advice names."""
-    text = f"{what}{here()}; {advice}"
-    if Failure.answer and (scheduler := greenlet.getcurrent().parent):
-        scheduler.switch()  # a loop that catches everything would try again for ever
-    Failure.answer = Failure.answer or {"unsupported": text, **({"asks": asks} if asks else {})}
-    raise Stop(text)
-
-
-def panic(error: BaseException, advice: str = "") -> None:
-    if not Failure.answer:
-        Failure.stack = list(traceback.walk_tb(error.__traceback__))[::-1]
-        place = place_in(Failure.stack)
-        place = place and f" at {place}"
-        Failure.answer = {"panic": f"{type(error).__name__}: {error}{place}{advice}"}
-        traceback.print_exception(error, file=sys.stdout)
+def user_modules() -> list[ModuleType]:
+    # multiprocessing keeps the first import of the adapter under a second name.
+    files = [(module, vars(module).get("__file__")) for name, module in list(sys.modules.items())
+             if isinstance(module, ModuleType) and name != "__mp_main__"]
+    return [module for module, file in files if file and owner_of(file) == "user"]

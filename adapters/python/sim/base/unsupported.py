@@ -6,7 +6,7 @@ for, although the real thing has no such error.
 from collections.abc import Callable
 from typing import Any, NoReturn, TypeVar
 
-from .places import refuse
+from .failures import refuse
 
 Kind = TypeVar("Kind", bound=type)
 PROTOCOLS = {f"__{name}__" for name in (
@@ -14,7 +14,7 @@ PROTOCOLS = {f"__{name}__" for name in (
 ).split()}
 
 
-class Gap:
+class MissingMember:
     """A member that only the real class has. To read, set or delete it is refused."""
 
     def __init__(self, name: str, advice: str) -> None:
@@ -38,12 +38,12 @@ def stands_in_for(real: type, advice: str) -> Callable[[Kind], Kind]:
 
     An attribute that only its objects have must be annotated in the class.
     """
-    def close_gaps(kind: Kind) -> Kind:
+    def add_refusals(kind: Kind) -> Kind:
         annotated = {name for base in kind.__mro__ for name in getattr(base, "__annotations__", ())}
         for name in public_names(real) - public_names(kind) - annotated:
-            setattr(kind, name, Gap(f"{real.__name__}.{name}", advice))
+            setattr(kind, name, MissingMember(f"{real.__name__}.{name}", advice))
         return kind
-    return close_gaps
+    return add_refusals
 
 
 def refusal(what: str, advice: str) -> Callable[..., NoReturn]:

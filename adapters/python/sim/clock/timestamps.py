@@ -11,14 +11,15 @@ import math
 import re
 from typing import Any
 
-from .clock import MONOTONIC_EPOCH, WALL_EPOCH, Clock, Datetime, RealDatetime
-from .places import refuse
+from ..base.failures import refuse
+from .interface import Time
+from .readings import MONOTONIC_EPOCH, WALL_EPOCH, Datetime, RealDatetime
 
 WINDOW_S = 1_000_000  # a number this close to a clock's epoch, or to its reading, is a stamp
 UNITS = {"s": 1, "ms": 10**3, "us": 10**6, "ns": 10**9}
 # The wall clock's window as digits, or as a date.
 IN_TEXT = re.compile(r"(?<![0-9a-f])177[67]\d{6}(\d{3}){0,3}(?![0-9a-f])|2026-0[45]-\d\d[ T]\d\d:")
-Stamp = tuple[float, Any, str]  # the distance from now in seconds, the object, and its name
+Timestamp = tuple[float, Any, str]  # the distance from now in seconds, the object, and its name
 
 
 def scale_of(number: float, elapsed_s: float | None = None) -> tuple[int, str] | None:
@@ -27,7 +28,7 @@ def scale_of(number: float, elapsed_s: float | None = None) -> tuple[int, str] |
     Among peers each timer takes an hour, so a long run leaves the window around the epoch.
     """
     if 1e9 < number < 9e18:
-        elapsed_s = Clock.elapsed_s() if elapsed_s is None else elapsed_s
+        elapsed_s = Time.clock.elapsed_s() if elapsed_s is None else elapsed_s
         for unit, factor in UNITS.items():
             for epoch in (WALL_EPOCH, MONOTONIC_EPOCH):
                 since = number / factor - epoch
@@ -43,19 +44,19 @@ def distance_of(value: Any) -> float | None:
     scale = scale_of(value) if type(value) in (int, float) else None
     if scale is None:
         return None
-    distance: float = value / UNITS[scale[1]] - scale[0] - Clock.elapsed_s()
+    distance: float = value / UNITS[scale[1]] - scale[0] - Time.clock.elapsed_s()
     return distance
 
 
 def rounded(distance: float) -> float:
     """Takes away the noise of floats, and the microseconds by which a stride exceeds a tick."""
-    return round(distance / Clock.stride_s * Clock.tick_s, 3) + 0.0
+    return round(distance / Time.stride_s * Time.tick_s, 3) + 0.0
 
 
-def to_wire(value: Any, may_have_stamps: bool, where: str) -> Any:
+def to_wire(value: Any, allows_timestamps: bool, where: str) -> Any:
     """Copies a body, with each stamp as its distance from now."""
     try:
-        return copy_of(value, may_have_stamps, where)
+        return copy_of(value, allows_timestamps, where)
     except RecursionError:
         pass
     refuse(f"{where} has a cycle in `{cycle_in(value, [], '').lstrip('.')}`",
@@ -73,13 +74,13 @@ def cycle_in(value: Any, outer: list[Any], path: str) -> str:
     return next(filter(None, paths), "")
 
 
-def copy_of(value: Any, may_have_stamps: bool, where: str) -> Any:
+def copy_of(value: Any, allows_timestamps: bool, where: str) -> Any:
     if value is None or value is True or value is False:
         return value
     if isinstance(value, dict):
-        return {key: copy_of(part, may_have_stamps, where) for key, part in value.items()}
+        return {key: copy_of(part, allows_timestamps, where) for key, part in value.items()}
     if isinstance(value, (list, tuple)):
-        return [copy_of(part, may_have_stamps, where) for part in value]
+        return [copy_of(part, allows_timestamps, where) for part in value]
     if isinstance(value, str):
         if len(value) > 9 and IN_TEXT.search(value):
             refuse(f"{where} has a timestamp inside a text",
@@ -91,7 +92,7 @@ def copy_of(value: Any, may_have_stamps: bool, where: str) -> Any:
             refuse(f"{where} has an object of the class {type(value).__name__}",
                    "give it only what JSON has: dicts, lists, texts, numbers and truth values")
         return getattr(value, "plain")() if hasattr(value, "draw") else value  # see jitter.py
-    if not may_have_stamps:
+    if not allows_timestamps:
         refuse(f"{where} has a timestamp",
                "only the calls and replies of a store that is made with stamps=True can have one")
     if isinstance(value, RealDatetime):
@@ -110,23 +111,23 @@ def from_wire(value: Any, age_ticks: int) -> Any:
         return value
     if value.keys() != {"now", "form"}:
         return {key: from_wire(part, age_ticks) for key, part in value.items()}
-    seconds = WALL_EPOCH + (Clock.ticks - age_ticks + value["now"] / Clock.tick_s) * Clock.stride_s
+    seconds = WALL_EPOCH + (Time.ticks - age_ticks + value["now"] / Time.tick_s) * Time.stride_s
     kind, _, unit = value["form"].partition(" ")
     if not unit:
         return Datetime.fromtimestamp(seconds, datetime.timezone.utc if kind == "aware" else None)
     return round(seconds * UNITS[unit]) if kind == "int" else seconds * UNITS[unit]
 
 
-def wide_gaps(stamps: list[Stamp], span_ticks: int) -> list[tuple[Stamp, int]]:
+def wide_gaps(timestamps: list[Timestamp], span_ticks: int) -> list[tuple[Timestamp, int]]:
     """Returns the stamps behind a gap of at least the span, each with its ticks beyond the span."""
     found, younger, excess, is_behind = [], 0.0, 0, False
-    for stamp in sorted((one for one in stamps if one[0] < 0), key=lambda one: -one[0]):
-        gap = math.floor((younger - stamp[0] + 5e-4) / Clock.stride_s)
+    for timestamp in sorted((one for one in timestamps if one[0] < 0), key=lambda one: -one[0]):
+        gap = math.floor((younger - timestamp[0] + 5e-4) / Time.stride_s)
         if gap >= span_ticks:
             excess, is_behind = excess + gap - span_ticks, True
         if is_behind:
-            found.append((stamp, excess))
-        younger = stamp[0]
+            found.append((timestamp, excess))
+        younger = timestamp[0]
     return found
 
 
@@ -143,7 +144,7 @@ class Moved:
 
     @classmethod
     def move(cls, value: Any, ticks: int) -> None:
-        seconds = ticks * Clock.stride_s
+        seconds = ticks * Time.stride_s
         if isinstance(value, RealDatetime):
             moved = value + datetime.timedelta(seconds=seconds)
         else:
@@ -160,3 +161,25 @@ class Moved:
         for value, old in cls.originals.values():
             ctypes.memmove(id(value) + object.__basicsize__, old, len(old))
         cls.originals = {}
+
+
+def digits_of(value: int) -> str:
+    return str(abs(value)) if value.bit_length() < 4096 else ""  # Python refuses far longer ones
+
+
+def narrow_gaps(old: list[tuple[Timestamp, int]]) -> bool:
+    """Narrows each gap to the span. Returns whether one was wider."""
+    for (_, value, _), excess in old:
+        if excess:
+            Moved.move(value, excess)
+    return any(excess for _, excess in old)
+
+
+def without_past(value: Any) -> Any:
+    if isinstance(value, list):
+        return [without_past(part) for part in value]
+    if not isinstance(value, dict):
+        return value
+    if value.keys() == {"now", "form"}:
+        return max(value["now"], 0)
+    return {key: without_past(part) for key, part in value.items()}

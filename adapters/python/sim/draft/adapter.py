@@ -7,117 +7,14 @@ import ast
 import json
 import keyword
 import math
-import os
 import re
-import sys
-from collections.abc import Iterable, Iterator
-from pathlib import Path
 
-if sys.version_info < (3, 11):
-    sys.exit(f"{sys.executable} is Python {sys.version.split()[0]}; accepted: 3.11 to 3.15")
-
-Function = ast.FunctionDef | ast.AsyncFunctionDef
-ADAPTER = "scrutineer_adapter.py"
-# Patterns for names without their leading underscores, the likeliest first.
-RUN = ["run|run_forever", "start", r"(run|start)_\w*(elect|lead)\w*|campaign|elect|main|serve",
-       r"\w*loop"]
-LEADS = ["leads|(is_?|am_|i_am_|am_i_)(leader|leading|master|primary|elected)|leading",
-         "(has|have|holds)_(lock|lease|leadership)|elected|leadership"]
-ROLE = ["(current_)?role", "(current_)?state", "status"]
-TERM = ["(current_?)?term", "(current_)?epoch"]
-VOTE = ["voted_?for|vote"]
-RECEIVE = ["(on|handle|receive|process)_(message|msg)|receive|deliver|handle"]
-OWN_NAME = (r"me|name|identity|identifier|owner|holder|hostname|id|"
-            r"(my|own|node|instance|worker|pod|server|candidate|client|owner|holder)_?(id|name)")
-KEY_NAME = r"(\w+_)?key(_name)?|(lock|lease|election|resource)_name|resource"
-KEY_CALLS = ("lock", "setnx", "set", "setex", "psetex", "watch", "expire", "pexpire", "get")
+from .scopes import (KEY_CALLS, KEY_NAME, OWN_NAME, RECEIVE, ROLE, RUN, TERM, VOTE, Scope,
+                     assignments, best, calls_in, parameters)
 
 
 def fill_in(what: str) -> str:
     return f"sim.fill_in({json.dumps(what)})"
-
-
-def best(names: Iterable[str], patterns: list[str]) -> str:
-    candidates = sorted((one for one in names if not one.startswith("__")),
-                        key=lambda name: name.startswith("_"))
-    return next((name for pattern in patterns for name in candidates
-                 if re.fullmatch(pattern, name.lstrip("_"), re.I)), "")
-
-
-def assignments(nodes: Iterable[ast.AST]) -> Iterator[tuple[str, ast.expr]]:
-    for node in nodes:
-        if isinstance(node, ast.AnnAssign) and node.value:
-            yield ast.unparse(node.target), node.value
-        elif isinstance(node, ast.Assign):
-            for target in node.targets:
-                parts = getattr(target, "elts", None)
-                values = parts and getattr(node.value, "elts", [node.value] * len(parts))
-                yield from zip(map(ast.unparse, parts or [target]), values or [node.value])
-
-
-def calls_in(tree: ast.AST) -> list[tuple[str, ast.Call]]:
-    return [(ast.unparse(one.func).rpartition(".")[2], one) for one in ast.walk(tree)
-            if isinstance(one, ast.Call)]
-
-
-def parameters(function: Function) -> list[tuple[ast.arg, ast.expr | None]]:
-    """Returns each with its default, but not `self`."""
-    given = function.args
-    ordered = given.posonlyargs + given.args
-    defaults = [*[None] * (len(ordered) - len(given.defaults)), *given.defaults, *given.kw_defaults]
-    return [one for one in zip(ordered + given.kwonlyargs, defaults) if one[0].arg != "self"]
-
-
-class Scope:
-    """A class with its bases in the same file, or the module itself: what may be the node."""
-
-    def __init__(self, tree: ast.ClassDef | ast.Module, known: dict[str, "Scope"]) -> None:
-        self.name: str = getattr(tree, "name", "")
-        self.functions: dict[str, Function] = {}
-        self.fields: dict[str, ast.expr] = {}  # with their first values
-        for base in map(ast.unparse, getattr(tree, "bases", ())):
-            if base in known:
-                self.functions.update(known[base].functions)
-                self.fields.update(known[base].fields)
-        self.functions.update({one.name: one for one in tree.body
-                               if isinstance(one, (ast.FunctionDef, ast.AsyncFunctionDef))})
-        self.fields.update(assignments(tree.body))
-        for name, value in assignments(ast.walk(tree) if self.name else ()):
-            if name.startswith("self."):
-                self.fields.setdefault(name[5:], value)
-        self.parameters = [(ast.arg(ast.unparse(one.target), one.annotation), one.value)
-                           for one in tree.body if isinstance(one, ast.AnnAssign)
-                           and getattr(tree, "decorator_list", None)]  # of a dataclass
-        if "__init__" in self.functions:
-            self.parameters = parameters(self.functions["__init__"])
-
-    def reading(self, patterns: list[str]) -> str:
-        """Returns what follows the dot in an expression that reads such a member, or ""."""
-        getters = [name for name, one in self.functions.items() if is_getter(one)]
-        name = best([*getters, *self.fields], patterns)
-        if name in getters:
-            marks = " ".join(map(ast.unparse, self.functions[name].decorator_list))
-            return name if re.search("property|setter", marks) else name + "()"
-        is_event = name and ast.unparse(self.fields[name]).endswith("Event()")
-        return name + ".is_set()" if is_event else name
-
-    def leadership(self) -> str:
-        flags = [name for name, one in self.fields.items() if ast.unparse(one) == "False"]
-        return self.reading(LEADS) or best(flags, [r"\w*(lead|master|primary)\w*"])
-
-    def score(self) -> int:
-        return (4 * bool(self.leadership()) + 2 * bool(self.reading(ROLE))
-                + 2 * bool(best(self.functions, RUN)) + bool(self.reading(TERM))
-                + bool(re.search("elect|lead|candidate|node|raft", self.name, re.I)))
-
-
-def is_getter(function: Function) -> bool:
-    """A view must not wait, so a function that seems to ask the store will not do."""
-    if any(ast.unparse(one).endswith(".setter") for one in function.decorator_list):
-        return True
-    return (isinstance(function, ast.FunctionDef)
-            and all(default for _, default in parameters(function))
-            and not any(name in (*KEY_CALLS, "execute", "owned") for name, _ in calls_in(function)))
 
 
 class Draft:
@@ -299,8 +196,8 @@ class Draft:
         if len(names) == 1:
             handler = f"lambda src, body: {owner}.{name}(body)"
         elif len(names) == 2:
-            is_turned = re.search("message|msg|body", names[0])
-            handler = (f"lambda src, body: {owner}.{name}(body, src)" if is_turned
+            is_reversed = re.search("message|msg|body", names[0])
+            handler = (f"lambda src, body: {owner}.{name}(body, src)" if is_reversed
                        else f"{owner}.{name}")
         return [guessed(f"on_message={handler},")]
 
@@ -362,24 +259,3 @@ def guessed(line: str) -> str:
 
 def indented(lines: list[str]) -> list[str]:
     return ["    " + line for line in lines]
-
-
-def main(typed: str) -> None:
-    file = Path(os.path.abspath(typed))
-    if file.suffix != ".py" or file.is_dir():
-        sys.exit(f"{typed} is not a file *.py; accepted: the file that has your election")
-    try:
-        tree = ast.parse(file.read_bytes(), typed)
-    except OSError as error:
-        sys.exit(f"{typed} cannot be read: {error.strerror}")
-    except (SyntaxError, ValueError) as error:
-        sys.exit(f"{typed} is not valid Python: {error}")
-    # The adapter lies above the file's packages, where their absolute and relative imports work.
-    root = next((one for one in file.parents if not (one / "__init__.py").exists()), file.parent)
-    module = ".".join(file.relative_to(root).with_suffix("").parts).removesuffix(".__init__")
-    path = str(root / ADAPTER) if os.path.isabs(typed) else os.path.relpath(root / ADAPTER)
-    print(json.dumps([path, Draft(tree, module).text()]))
-
-
-if __name__ == "__main__":
-    main(sys.argv[1])

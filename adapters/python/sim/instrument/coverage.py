@@ -16,15 +16,16 @@ from typing import Any
 
 from wire import Json
 
+from ..base import patching
+from ..base.pins import codes_in
+from ..base.places import adapter_frame, owner_of
+from ..state.registry import UNWATCHED
 from . import set_order
 from .outline import Outline
-from .places import adapter_frame, owner_of
 
 MARKS = "__sim_ran__"
 RAN: dict[int, None] = {}  # the marks of this step
 WRITES: dict[int, str] = {}  # by mark, the place where a block first changes shared data
-# A state has the checksum of a function without set_order.py's calls, as released checkpoints do.
-UNWATCHED: dict[int, CodeType] = {}  # by address
 FUNCTIONS = (ast.FunctionDef, ast.AsyncFunctionDef)
 BRANCHES = (ast.If, ast.For, ast.AsyncFor, ast.While, ast.With, ast.AsyncWith, ast.Try, ast.TryStar,
             ast.Match)
@@ -84,13 +85,6 @@ class File:
                 for owner, member in branches_of(statement):
                     setattr(owner, member, self.marked(getattr(owner, member), function, entry))
         return result
-
-
-def codes_in(code: CodeType) -> Iterable[CodeType]:
-    for one in code.co_consts:
-        if isinstance(one, CodeType):
-            yield one
-            yield from codes_in(one)
 
 
 def branches_of(statement: ast.stmt) -> list[tuple[ast.AST, str]]:
@@ -166,7 +160,7 @@ def install() -> None:
 
     setattr(builtins, MARKS, RAN)
     set_order.install()
-    loader.get_code = get_code
+    patching.replace(loader, "get_code", get_code)
     mark_adapter()
 
 

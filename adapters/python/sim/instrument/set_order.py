@@ -8,8 +8,8 @@ import builtins
 import weakref
 from typing import Any
 
-from . import choice
-from .scheduler import Scheduler
+from .. import choice
+from ..sched.scheduler import Scheduler
 
 # The results of these functions and methods depend on the order of their arguments.
 WALKERS = {"list", "tuple", "iter", "enumerate", "zip", "map", "filter", "dict", "fromkeys", "join",

@@ -6,21 +6,15 @@ from collections.abc import Callable, Sequence
 
 import wire
 
-from .places import panic, place_in
+from ..base.failures import panic
+from ..base.places import place_in
+from ..compat.editions import Quirks
 
 ADVICE = "if this exit is meant, give sim.main may_exit=True"
-# A trace names the edition that wrote it, and its replay behaves as that edition did.
-#   1: release 0.3.0.
-#   2: adds tokens, jitter, held workers, signals and exits.
-#   3: adds preemptions inside a thread, exits at a store's error, and the clients' own retries.
-#   4: adds a preemption in a start, an environment for each process, times in stored texts, ids
-#      from a seed of whole seconds, and any exit after a failed call in a constructor.
-EDITION = 4
 
 
-class Life:
+class Incarnation:
     may_exit: bool | Sequence[str] = False  # the adapter's word
-    edition = 1  # until hello names one
     may_return = False  # whether the end of `run` can end the process without a signal or a failure
     is_first_step = True
     is_constructing = False  # whether the adapter's `start` has yet to return
@@ -41,7 +35,8 @@ class Life:
 
     @classmethod
     def note_call(cls, has_failed: bool) -> None:
-        cls.start_has_failure |= has_failed and cls.is_constructing and cls.edition >= 4
+        if has_failed and cls.is_constructing and not Quirks.ignores_failure_in_start:
+            cls.start_has_failure = True
 
     @classmethod
     def state(cls) -> wire.Json:
@@ -58,7 +53,7 @@ class Writes:
 def begin_write() -> None:
     Writes.count += 1
     if Writes.count == Writes.failing:
-        Life.has_failure = True
+        Incarnation.has_failure = True
         error = OSError(errno.ENOSPC, os.strerror(errno.ENOSPC))
         setattr(error, "_is_injected", True)
         raise error
@@ -72,18 +67,19 @@ def is_injected(error: BaseException | None, depth: int = 0) -> bool:
     return hasattr(error, "_is_injected") or any(is_injected(one, depth + 1) for one in causes)
 
 
-def is_meant(status: object, text: str) -> bool:
-    if Life.edition == 1:
+def is_intended(status: object, text: str) -> bool:
+    if Quirks.never_exits:
         return False
-    if status in (0, None) or Life.has_signal or Life.has_failure or Life.start_has_failure:
+    if (status in (0, None) or Incarnation.has_signal or Incarnation.has_failure
+            or Incarnation.start_has_failure):
         return True
     return may_exit(text)
 
 
 def may_exit(text: str) -> bool:
-    if isinstance(Life.may_exit, bool):
-        return Life.may_exit
-    return any(part in text for part in Life.may_exit)
+    if isinstance(Incarnation.may_exit, bool):
+        return Incarnation.may_exit
+    return any(part in text for part in Incarnation.may_exit)
 
 
 def text_of(error: BaseException) -> str:
@@ -94,19 +90,19 @@ def text_of(error: BaseException) -> str:
     return f"uncaught {type(error).__name__}{place}"
 
 
-def excuse_of(error: BaseException) -> str:
+def describe_expected(error: BaseException) -> str:
     """Describes an uncaught exception that is no bug. Returns "" for any other."""
     text = text_of(error)
     if isinstance(error, SystemExit):
-        return text if is_meant(error.code, f"{text} {error.code}") else ""
-    if is_injected(error) or isinstance(error, KeyboardInterrupt) and Life.has_signal:
+        return text if is_intended(error.code, f"{text} {error.code}") else ""
+    if is_injected(error) or isinstance(error, KeyboardInterrupt) and Incarnation.has_signal:
         return text
     return ""
 
 
-def judge(error: BaseException) -> str:
+def describe_or_panic(error: BaseException) -> str:
     """Returns the excuse of an uncaught exception. If it has none, the step is a panic."""
-    excuse = excuse_of(error)
-    if not excuse:
+    description = describe_expected(error)
+    if not description:
         panic(error, f"; {ADVICE}" if isinstance(error, SystemExit) else "")
-    return excuse
+    return description

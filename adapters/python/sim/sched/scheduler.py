@@ -3,54 +3,23 @@ import asyncio
 import collections
 import itertools
 import sys
-from collections.abc import Callable, Iterable, Sequence
+from collections.abc import Callable, Iterable, Iterator, Sequence
 from typing import Any
 
 import greenlet
 
 import wire
 
-from . import choice
-from .choice import Kind
-from .clock import Clock, whole_ticks
-from .exits import Life, judge
-from .places import Failure, Stop, line_of_function, place_of, refuse
+from .. import choice
+from ..base.failures import Failure, Stop, refuse
+from ..base.pins import pinned
+from ..base.places import line_of, line_of_function, place_of
+from ..choice import Kind
+from ..clock.interface import Alarm, LongWait, Time
+from .exits import Incarnation, describe_or_panic
 
-STRANDS_MAX = 32
-REAL_STRANDS_MAX = 1000  # in real time
-SHORTEST_S = 1e-4  # in real time; a timer may always be late, and a loop must not stop the clock
-TURNS_MAX = 10_000  # in one step
+SWITCHES_MAX = 10_000  # in one step
 STOPS_MAX = 20
-
-
-class Alarm:
-    """A timer. The state has the ticks that it has left."""
-
-    def __init__(self, seconds: float, handle: Any = None) -> None:
-        self.tick = Clock.ticks + whole_ticks(max(seconds, 0), "a wait", may_round_up=True)
-        self.handle, self.seconds = handle, max(seconds, 0 if Clock.real_s is None else SHORTEST_S)
-        self.due_s = Clock.elapsed_s() + self.seconds
-
-
-class Never(list[Alarm]):
-    """The alarms of a wait of over an hour. It has none, but real time may ask for this one."""
-
-    in_loops: list[Alarm] = []  # an event loop does not keep them
-
-    def __init__(self, alarm: Alarm) -> None:
-        self.alarm = alarm
-        if alarm.handle:
-            Never.in_loops = [*(one for one in Never.in_loops if not one.handle.cancelled()), alarm]
-
-
-def alarms_after(seconds: float | None, handle: Any = None) -> list[Alarm]:
-    if seconds is None or seconds == float("inf"):
-        return []
-    if Clock.jumps and seconds > Clock.tick_s:
-        if Clock.real_s is None:
-            wire.bound("a timer of more than an hour never fires")
-        return Never(Alarm(seconds, handle))
-    return [Alarm(seconds, handle)]
 
 
 def lowest_free(taken: Iterable[int]) -> int:
@@ -84,9 +53,13 @@ class Strand:
         self.withs = 0  # how many of these by a `with`, which follows from its frames
 
     def place(self) -> str:
-        """Returns the line where it waits, or where it will begin."""
+        """Says where the thread waits or will begin, including a library's line."""
+        return place_of(self.green.gr_frame) or self.line()
+
+    def line(self) -> str:
+        """Returns only the user's line, if the place has one."""
         functions = (getattr(self.thread, name, None) for name in ("_target", "function", "run"))
-        return place_of(self.green.gr_frame) or max(map(line_of_function, functions))
+        return line_of(self.green.gr_frame) or max(map(line_of_function, functions))
 
 
 class Scheduler:
@@ -97,7 +70,7 @@ class Scheduler:
     strands: dict[int, Strand] = {}
     ready: collections.deque[tuple[Strand, Any]] = collections.deque()
     ran: list[Any] = []  # the strands and tasks of this step
-    born: list[Any] = []  # the strands, tasks and timers of event loops that this step has made
+    created: list[Any] = []  # the strands, tasks and timers of event loops that this step has made
     woken: list[Strand] = []  # whom the running strand has started or woken in this turn
     served: Strand | None = None  # the client to which it has handed its work back in this turn
     has_held = False  # whether any strand has ever been held; most programs need not look for one
@@ -105,34 +78,34 @@ class Scheduler:
     interrupted: Strand | None = None  # it stands still while a signal's handler runs
     overtakers = 0  # the messages, replies and timers since no strand was held
     has_resumed = False  # whether a preempted strand has gone on in this step
-    is_hurrying = False  # whether the held strands are finishing their work, with no further delay
+    is_draining = False  # whether the held strands are finishing their work, with no further delay
     takes_messages = False
     preempts_start = False  # the setting, once the node is made
     has_open_call: Callable[[], bool]
-    before_turn: Callable[[], None]
-    after_turn: Callable[[Strand], None]
-    turns = 0
+    before_slice: Callable[[], None]
+    after_slice: Callable[[Strand], None]
+    switches = 0
     abandons = False  # whether this step has dropped a message that real code would handle
     is_viewing = False
     is_dropping = False
     cleanups: list[Callable[[], object]] = []
-    stubborn: list[Strand] = []  # they catch every Stop, so they are kept and never run again
+    unstoppable: list[Strand] = []  # they catch every Stop, so they are kept and never run again
 
 
 def spawn(work: Callable[[], object], label: str) -> Strand:
-    most = STRANDS_MAX if Clock.real_s is None else REAL_STRANDS_MAX
+    most = Time.clock.threads_max
     if len(Scheduler.strands) == most:
         refuse(f"more than {most} threads pile up", "let the old ones end")
     strand = Strand(lowest_free(Scheduler.strands), label)
-    strand.work, strand.green = work, greenlet.greenlet(live, Scheduler.main)
+    strand.work, strand.green = work, greenlet.greenlet(run_strand, Scheduler.main)
     Scheduler.strands[strand.number] = strand
     Scheduler.ready.append((strand, None))
-    Scheduler.born.append(strand)
+    Scheduler.created.append(strand)
     Scheduler.woken.append(strand)
     return strand
 
 
-def live(_: object) -> None:
+def run_strand(_: object) -> None:
     strand = Scheduler.current
     work, strand.work = strand.work, None
     assert work
@@ -143,7 +116,7 @@ def live(_: object) -> None:
             raise
         except BaseException as error:
             if not Scheduler.is_dropping:
-                judge(error)
+                describe_or_panic(error)
         if strand.thread and not Scheduler.is_dropping and not strand.is_main:
             strand.thread._wake_joiners()
     except Stop:
@@ -199,14 +172,14 @@ def races() -> bool:
 
 def is_preempted(kind: Kind, place: str = "") -> bool:
     # A signal's handler that has no main thread to interrupt would get no input.
-    if Scheduler.is_hurrying or Scheduler.is_dropping or not choice.is_tried(kind) or (
+    if Scheduler.is_draining or Scheduler.is_dropping or not choice.is_tried(kind) or (
             Scheduler.interrupted not in (None, Scheduler.main_strand)):
         return False
     if choice.Step.is_start and (Scheduler.preempts_start or not Scheduler.ready):
         return bool(Scheduler.ready)
     # Scrutineer lists a node's states whatever its budget, so nested preemptions multiply them.
     if Scheduler.overtakers >= Scheduler.host.settings["preempt_depth"]:
-        kind, place = Kind.LONG_DELAY, Scheduler.ready[0][0].place() if Scheduler.ready else ""
+        kind, place = Kind.LONG_DELAY, Scheduler.ready[0][0].line() if Scheduler.ready else ""
     return choice.choose(kind, 2, place) == 1
 
 
@@ -217,6 +190,7 @@ def hold_ready() -> None:
         strand.held, strand.preempted, strand.must_be_held = [value], True, False
 
 
+@pinned("preempt:220")
 def preempt(pending: object = True, alarms: Sequence[Alarm] = ()) -> None:
     """Holds the running strand and all that are ready, which ends the step."""
     hold_ready()
@@ -224,6 +198,7 @@ def preempt(pending: object = True, alarms: Sequence[Alarm] = ()) -> None:
     block(alarms, is_held=True)
 
 
+@pinned("give_way:227")
 def give_way() -> None:
     """Lets the ready strands run first, within this step."""
     if Scheduler.ready and not Scheduler.interrupted:
@@ -232,17 +207,17 @@ def give_way() -> None:
         Scheduler.current.is_waiting = False
 
 
-def count_turn() -> None:
-    Scheduler.turns += 1
-    if Scheduler.turns > TURNS_MAX:
+def count_switch() -> None:
+    Scheduler.switches += 1
+    if Scheduler.switches > SWITCHES_MAX:
         refuse("threads or tasks wake each other without end", "let them sleep for some time")
 
 
 def run_ready() -> None:
     is_named = choice.Step.is_start and not wire.WireStep.is_replay
-    while Scheduler.ready and not Failure.answer and not Life.exit:
-        count_turn()
-        place = Scheduler.ready[-1][0].place() if is_named else ""
+    while Scheduler.ready and not Failure.answer and not Incarnation.exit:
+        count_switch()
+        place = Scheduler.ready[-1][0].line() if is_named else ""
         # The first strand of a step needs no delay, since its event may come later.
         if Scheduler.ran and races() and not all(one.must_be_held for one, _ in Scheduler.ready):
             if is_preempted(Kind.LATE_THREAD, place):
@@ -257,9 +232,9 @@ def run_ready() -> None:
             continue
         Scheduler.current, Scheduler.woken, Scheduler.served = strand, [], None
         Scheduler.ran.append(strand)
-        Scheduler.before_turn()
+        Scheduler.before_slice()
         strand.green.switch(value)
-        Scheduler.after_turn(strand)
+        Scheduler.after_slice(strand)
         asyncio._set_running_loop(None)
         Scheduler.current = Scheduler.outside
         if strand.green.dead:
@@ -274,19 +249,18 @@ def offers(timer: str) -> dict[str, tuple[Strand, Any, bool]]:
     """Returns each input with the strand that it wakes, its value, and whether it is due."""
     found: dict[str, tuple[Strand, Any, bool]] = {}
 
-    def add(word: str, strand: Strand, value: Any, is_due: bool) -> None:
+    def add(word: str, strand: Strand, value: Any, is_urgent: bool) -> None:
         names = itertools.chain([word], (f"{word}_{k}" for k in itertools.count(2)))
-        found[next(name for name in names if name not in found)] = strand, value, is_due
+        found[next(name for name in names if name not in found)] = strand, value, is_urgent
 
     for _, strand in sorted(Scheduler.strands.items()):
-        for alarm in choice.explore(Kind.TIMER, strand.alarms[:None if Clock.jumps else 1]):
-            if Clock.jumps or alarm.tick <= Clock.ticks:
-                add(timer, strand, alarm, not Clock.jumps)
+        for alarm in choice.explore(Kind.TIMER, Time.clock.ready_alarms(strand.alarms)):
+            add(timer, strand, alarm, True)
         if strand is not Scheduler.interrupted:
             for _ in choice.explore(Kind.HELD_THREAD, strand.held):
-                add("resume" if strand.preempted else "worker", strand, None, not Clock.jumps)
+                add("resume" if strand.preempted else "worker", strand, None, True)
         for word in choice.explore(Kind.PICK, strand.inputs):
-            add(word, strand, word, strand.are_inputs_due and not Clock.jumps)
+            add(word, strand, word, strand.are_inputs_due)
     return found
 
 
@@ -300,23 +274,29 @@ def drop_all() -> None:
                 strand.green.throw(Stop)
                 asyncio._set_running_loop(None)
         if strand.green:
-            Scheduler.stubborn.append(strand)
+            Scheduler.unstoppable.append(strand)
     Scheduler.current = Scheduler.outside
     for cleanup in Scheduler.cleanups:
         cleanup()
     Scheduler.strands, Scheduler.cleanups, Scheduler.is_dropping = {}, [], False
     Scheduler.main_strand = Scheduler.interrupted = Scheduler.served = None
     Scheduler.ready.clear()
-    Scheduler.takes_messages = Scheduler.preempts_start = Scheduler.is_hurrying = False
-    Never.in_loops = []
+    Scheduler.takes_messages = Scheduler.preempts_start = Scheduler.is_draining = False
+    LongWait.in_loops = []
 
 
+@pinned("wait_for:219")
 def wait_for(name: str) -> None:
     """Waits until Scrutineer chooses the input of this name, which may be never."""
     block(inputs=[name])
 
 
+@pinned("pick:224")
 def pick(*names: str) -> str:
     """Returns one of the names, before time goes on. Scrutineer tries each, as an input."""
     name: str = block(inputs=names, is_due=True)
     return name
+
+
+def running_alarms() -> Iterator[tuple[Alarm, Strand]]:
+    return ((alarm, strand) for strand in Scheduler.strands.values() for alarm in strand.alarms)

@@ -5,8 +5,10 @@ handed over some work. The worker is then held twice: before it begins, and befo
 client. Each time the step ends, and the input `worker` lets it go on. Beside a store that input is
 due, so time passes there only in a pause.
 """
-from . import choice, scheduler
-from .exits import Life
+from .. import choice
+from ..base.pins import pinned
+from . import scheduler
+from .exits import Incarnation
 from .scheduler import Scheduler, Strand
 
 # Queues would grow without end if any number of events could pass a worker that is held.
@@ -23,9 +25,10 @@ def hand_over() -> None:
         for worker in Scheduler.woken:
             if not worker.is_timer:
                 worker.client = Scheduler.current.number
-                worker.must_be_held = not Life.is_first_step  # there it may set the node up
+                worker.must_be_held = not Incarnation.is_first_step  # there it may set the node up
 
 
+@pinned("hand_back:30")
 def hand_back(client: Strand | None) -> None:
     """The running thread is about to wake another. This may end the step."""
     worker = Scheduler.current
@@ -47,7 +50,7 @@ def only_preempted() -> Strand | None:
     return strands[0] if len(strands) == 1 and strands[0].preempted else None
 
 
-def has_no_room() -> bool:
+def is_delay_used_up() -> bool:
     if Scheduler.overtakers < OVERTAKERS_MAX:
         return False
     return Scheduler.overtakers >= Scheduler.host.settings["preempt_depth"] or not any(
@@ -55,22 +58,23 @@ def has_no_room() -> bool:
 
 
 def note_end_of_delay() -> None:
-    choice.meet(choice.Kind.LONG_DELAY, max((strand.place() for strand in held()), default=""))
+    strand = max(held(), key=Strand.place, default=None)
+    choice.note_fixed(choice.Kind.LONG_DELAY, strand.line() if strand else "")
 
 
 def finish() -> None:
     note_end_of_delay()
-    may_be_held, Workers.may_be_held, Scheduler.is_hurrying = Workers.may_be_held, False, True
+    may_be_held, Workers.may_be_held, Scheduler.is_draining = Workers.may_be_held, False, True
     for strand in held():
         scheduler.resume(strand)
     scheduler.run_ready()
     Workers.may_be_held |= may_be_held  # the node may have been made meanwhile
-    Scheduler.overtakers, Scheduler.is_hurrying = 0, False
+    Scheduler.overtakers, Scheduler.is_draining = 0, False
 
 
 def overtake() -> None:
     """An event comes. If too many have passed the held workers, these finish first."""
-    if has_no_room():
+    if is_delay_used_up():
         finish()
     elif Scheduler.has_held and held():
         Scheduler.overtakers += 1

@@ -13,8 +13,8 @@ from typing import Any
 
 ROOT = os.path.abspath(os.path.join(__file__, "../../..")) + os.sep
 FILES = {"sim": ROOT + "sim/__init__.py", "wire": ROOT + "wire.py"}
-# By these words we know another copy of ours, as on PYTHONPATH. The one here takes its place.
-OUR_BEGINNINGS = (b'"""Runs ordinary Python as a node program', b"# Scrutineer's wire for Python")
+# A file that has these names is another copy of ours, as on PYTHONPATH. This copy replaces it.
+OUR_NAMES = {"sim": (b"CallFailed", b"acall", b"wait_for"), "wire": (b"unmangled", b"members_of")}
 
 
 def is_taken(name: str) -> bool:
@@ -22,7 +22,8 @@ def is_taken(name: str) -> bool:
     if spec is None or not os.path.isfile(spec.origin or ""):
         return spec is not None
     with open(str(spec.origin), "rb") as file:
-        return not file.readline().startswith(OUR_BEGINNINGS)
+        source = file.read()
+    return not all(one in source for one in OUR_NAMES[name])
 
 
 class Finder:

@@ -16,10 +16,10 @@ from typing import Any, NoReturn
 
 from wire import Json
 
-from . import shutdown
-from .coverage import Coverage
-from .places import owner_of
-from .scheduler import Scheduler
+from ..base.places import owner_of
+from ..instrument.coverage import Coverage
+from ..sched.scheduler import Scheduler
+from ..standin import shutdown
 from .server import Adapter, Server
 
 Line = tuple[str, int]
@@ -67,11 +67,11 @@ class Debugger(Server):
             self.pdb = Pdb(nosigint=True)
         self.pdb.reset()
         self.reached: dict[Line, None] = {}  # in the order of the step
-        self.aim: Line | None = None
+        self.target: Line | None = None
         self.is_in_step = self.has_stopped = False
 
     def set_logging(self, is_on: bool) -> None:
-        is_shown = self.is_in_step and self.aim is not None and self.party is not None
+        is_shown = self.is_in_step and self.target is not None and self.party is not None
         sys.stdout = TERMINAL if is_shown else self.silence
         logging.disable(logging.NOTSET if is_shown else logging.CRITICAL)
 
@@ -101,11 +101,11 @@ class Debugger(Server):
             return
         line = real_path(frame.f_code.co_filename), frame.f_lineno
         self.reached[line] = None
-        if line == self.aim:
+        if line == self.target:
             self.has_stopped, self.pdb.botframe = True, sys._getframe()
             self.pdb.interaction(frame, None)
 
-    def play(self) -> Json:
+    def run_requests(self) -> Json:
         answer: Json = {}
         for text in (self.folder / "requests").read_bytes().splitlines():
             request = json.loads(text)
@@ -114,7 +114,7 @@ class Debugger(Server):
 
     def run(self) -> NoReturn:
         file, line = json.loads((self.folder / "place").read_bytes())
-        self.play()
+        self.run_requests()
         own = [one for one in self.reached if owner_of(one[0]) == "user"]
         lines = [one for one in own if one[0] != real_path(Coverage.adapter)] or own
         if (file, line) in self.reached:
@@ -125,7 +125,7 @@ class Debugger(Server):
             self.outcome_file.write("1" if lines else "0")
         if not lines:
             leave()
-        self.aim = lines[0]
-        answer = self.play()
+        self.target = lines[0]
+        answer = self.run_requests()
         ends = [answer[name] for name in ("panic", "exit", "unsupported") if name in answer]
         leave(" ".join(["The step is over.", *ends]) + "\n")

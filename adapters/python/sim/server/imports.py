@@ -17,17 +17,24 @@ from typing import Any
 
 import wire
 
-from . import choice, coverage, import_draws, patches
-from .chance import SHARED, Chance
-from .clock import Clock
-from .exits import Life
-from .import_draws import ImportDraws
+from .. import choice
+from ..base.failures import Stop, refuse
+from ..base.places import adapter_frame
+from ..clock.interface import Time
+from ..compat import editions
+from ..compat.editions import Quirks
+from ..instrument import coverage
+from ..sched.exits import Incarnation
+from ..standin import isolation
+from ..standin.chance import import_draws
+from ..standin.chance.generators import SHARED
+from ..standin.chance.import_draws import ImportDraws
+from ..standin.chance.sources import Draws
+from ..standin.chance.tokens import Tokens
+from ..standin.signals import Signals
+from ..standin.threads import EarlyThreads
+from ..state.registry import shape_of
 from .module_globals import ModuleGlobals
-from .places import Stop, adapter_frame, refuse
-from .signals import Signals
-from .state import shape_of
-from .threads import EarlyThreads
-from .tokens import Tokens
 
 CLASSES_MAX = 2000
 
@@ -37,7 +44,7 @@ INHERITED = dict(ENVIRONMENT)
 
 def set_environment(variables: dict[bytes, bytes]) -> None:
     """Each process has its own variables, which may have its id."""
-    if Life.edition >= 4 and ENVIRONMENT != variables:
+    if not Quirks.shares_environment and ENVIRONMENT != variables:
         ENVIRONMENT.clear()
         ENVIRONMENT.update(variables)
 
@@ -52,12 +59,12 @@ class Import:
         self.globals = ModuleGlobals(is_used_once=bool(self.threads))
         self.modules = own_modules(self.globals.modules)
         self.libraries = import_draws.libraries()
-        self.handlers, self.at_exit = dict(Signals.handlers), list(Life.at_exit)
+        self.handlers, self.at_exit = dict(Signals.handlers), list(Incarnation.at_exit)
         self.seed = SHARED.getstate()
         self.tokens = list(Tokens.drawn)
-        self.draws = [(draw, dict(vars(draw))) for draw in Chance.open_draws]
+        self.draws = [(draw, dict(vars(draw))) for draw in Draws.open_draws]
         self.locks = [(weakref.ref(lock), dict(vars(lock))) for lock in EarlyThreads.locks]
-        self.met = list(choice.Step.met)
+        self.fixed = list(choice.Step.fixed)
         self.environment = dict(ENVIRONMENT)
 
     def restore_locks(self) -> None:
@@ -67,8 +74,8 @@ class Import:
     def restore(self) -> None:
         self.globals.reset()
         set_environment(self.environment)
-        choice.Step.met = list(self.met)
-        Signals.handlers, Life.at_exit = dict(self.handlers), list(self.at_exit)
+        choice.Step.fixed = list(self.fixed)
+        Signals.handlers, Incarnation.at_exit = dict(self.handlers), list(self.at_exit)
         SHARED.setstate(self.seed)
         for draw, members in self.draws:
             vars(draw).update(members)
@@ -78,7 +85,8 @@ class Import:
 
     def state(self, leave_out: Collection[str]) -> wire.Json:
         """Globals that never change are no part of the state, but their tokens still exist."""
-        changed = ENVIRONMENT.items() ^ self.environment.items() if Life.edition >= 4 else ()
+        changed = (() if Quirks.shares_environment else
+                   ENVIRONMENT.items() ^ self.environment.items())
         return {"globals": self.globals.state(leave_out), "seed": SHARED.getstate(),
                 "imported": [texts[0] for _, texts in self.tokens if texts],
                 "environment": sorted(os.fsdecode(b"=".join(one)) for one in changed),
@@ -102,7 +110,7 @@ def own_modules(modules: list[types.ModuleType]) -> dict[str, types.ModuleType]:
 
 class Imports:
     def __init__(self, start: Callable[[Any], Any]) -> None:
-        Chance.is_importing = False
+        Draws.is_importing = False
         self.first = self.current = Import(start)
         frame = adapter_frame()
         self.code = frame and frame.f_code
@@ -111,9 +119,9 @@ class Imports:
         self.can_repeat_libraries = bool(self.first.libraries)
 
     def repeats_libraries(self) -> bool:
-        return self.can_repeat_libraries and Life.edition >= 3
+        return self.can_repeat_libraries and not Quirks.shares_library_imports
 
-    def begin_life(self) -> Import:
+    def begin_incarnation(self) -> Import:
         self.current.restore_locks()
         chosen = self.for_node()
         if chosen is not self.first:
@@ -124,17 +132,17 @@ class Imports:
         chosen.restore()
         for package, place in ImportDraws.by_libraries.items():
             if not (self.repeats_libraries() and package in chosen.libraries):
-                choice.meet(choice.Kind.SHARED_ID, place)
+                choice.note_fixed(choice.Kind.SHARED_ID, place)
         return chosen
 
     def for_node(self) -> Import:
-        has_drawn = ImportDraws.by_user and Life.edition > 1 or self.repeats_libraries()
-        if has_drawn or self.first.threads:
+        has_drawn = ImportDraws.by_user and not Quirks.shares_user_imports
+        if has_drawn or self.repeats_libraries() or self.first.threads:
             return self.again.get(self.key()) or self.repeat()
         return self.first
 
     def key(self) -> tuple[Any, ...]:
-        return Life.edition, Tokens.node, *Tokens.free()[:self.token_count]
+        return editions.Selected.quirks, Tokens.node, *Tokens.free()[:self.token_count]
 
     def keep(self, made: Import) -> None:
         if len(made.threads) < len(self.first.threads):
@@ -153,15 +161,15 @@ class Imports:
         main = sys.modules["__main__"] = types.ModuleType("__main__")
         vars(main).update({name: one for name, one in vars(self.first.modules["__main__"]).items()
                            if name in ("__file__", "__package__", "__spec__", "__loader__")})
-        ticks, ran, failure = Clock.ticks, dict(coverage.RAN), "it does not reach sim.main"
-        Signals.handlers, Life.at_exit, Chance.open_draws, Clock.ticks = {}, [], [], 0
+        ticks, ran, failure = Time.ticks, dict(coverage.RAN), "it does not reach sim.main"
+        Signals.handlers, Incarnation.at_exit, Draws.open_draws, Time.ticks = {}, [], [], 0
         SHARED.setstate(None)
         set_environment(INHERITED)
-        Import.is_repeating = Chance.is_importing = True
+        Import.is_repeating = Draws.is_importing = True
         EarlyThreads.waiting = []
         is_replay, wire.WireStep.is_replay = wire.WireStep.is_replay, False  # later starts use it
         try:
-            with patches.open_for_imports():
+            with isolation.open_for_imports():
                 exec(self.code or "", vars(main))
         except Repeated as repeated:
             made: Import = repeated.args[0]
@@ -174,13 +182,13 @@ class Imports:
         except BaseException as error:
             failure = f"{type(error).__name__}: {error}"
         finally:
-            Import.is_repeating = Chance.is_importing = False
-            Clock.ticks, EarlyThreads.waiting, wire.WireStep.is_replay = ticks, None, is_replay
+            Import.is_repeating = Draws.is_importing = False
+            Time.ticks, EarlyThreads.waiting, wire.WireStep.is_replay = ticks, None, is_replay
             coverage.RAN.clear()
             coverage.RAN.update(ran)
             sys.modules.update(self.current.modules | libraries)
         if libraries:
-            self.can_repeat_libraries, self.again, choice.Step.met = False, {}, []
+            self.can_repeat_libraries, self.again, choice.Step.fixed = False, {}, []
             Tokens.begin_step(Tokens.taken)
             return self.for_node()
         if self.first.threads:

@@ -10,11 +10,16 @@ import os
 from collections.abc import Callable
 from typing import Any
 
-from . import exits, fatal_errors, shutdown, threads
-from .event_loop import Task
-from .exits import Life
-from .places import Stop, owner_of
-from .scheduler import Alarm, Scheduler, Strand
+from ..base.failures import Stop
+from ..base.pins import pinned
+from ..base.places import owner_of
+from ..clock.interface import Alarm
+from ..compat.editions import Quirks
+from ..sched import exits
+from ..sched.exits import Incarnation
+from ..sched.scheduler import Scheduler, Strand
+from ..standin import fatal_errors, shutdown, threads
+from ..standin.event_loop import Task
 
 Test = Callable[[], bool]
 
@@ -31,12 +36,14 @@ def run(function: Callable[[], Any] | None, needs_loop: bool, has_just_won: Test
     return ""
 
 
+@pinned("serve:34")
 def serve(loop: Any) -> str:
     """Runs the tasks and the handlers that outlive `run`."""
     loop.run_forever()
-    return "the event loop stops" if Life.has_signal else ""
+    return "the event loop stops" if Incarnation.has_signal else ""
 
 
+@pinned("run_task:40")
 def run_task(loop: Any, work: Any, has_just_won: Test) -> str:
     task = loop.create_task(work)
     task.add_done_callback(stop_loop)
@@ -49,10 +56,11 @@ def run_task(loop: Any, work: Any, has_just_won: Test) -> str:
     except Stop:
         raise
     except BaseException as error:
-        if not Scheduler.is_dropping and (exits.excuse_of(error) or fatal_errors.excuse_of(error)):
+        if not Scheduler.is_dropping and (
+                exits.describe_expected(error) or fatal_errors.describe_expected(error)):
             loop.cancel_tasks()
         raise
-    Life.is_ending = True
+    Incarnation.is_ending = True
     loop.cancel_tasks()
     return returning(work.cr_code)
 
@@ -68,9 +76,9 @@ def returning(code: Any) -> str:
 
 
 def is_end(task: Task | None, has_just_won: Test) -> bool:
-    if Life.edition == 1 or Scheduler.is_dropping:
+    if Quirks.never_exits or Scheduler.is_dropping:
         return False
-    if Life.has_signal:
+    if Incarnation.has_signal:
         return True
     if Scheduler.has_resumed:  # what `run` has just done lies in an earlier step
         return False
@@ -79,14 +87,14 @@ def is_end(task: Task | None, has_just_won: Test) -> bool:
         one for one in Scheduler.strands.values() if one is not Scheduler.current]
     if task and loop:
         others += [*(one for one in loop.tasks if not one.done()), *loop.alarms]
-    if any(one is new for one in others for new in Scheduler.born):
+    if any(one is new for one in others for new in Scheduler.created):
         return False  # `run` has just set them going
-    if Life.has_failure and not Life.is_first_step:
+    if Incarnation.has_failure and not Incarnation.is_first_step:
         return True
-    if not Life.may_return or Life.has_loose_thread:
+    if not Incarnation.may_return or Incarnation.has_loose_thread:
         return False
-    if Life.is_first_step:
-        return Life.has_failure
+    if Incarnation.is_first_step:
+        return Incarnation.has_failure
     if not all(map(threads.is_pooled, shutdown.awaited())) or others and not was_awaiting_end(task):
         return False
     return not has_just_won()
@@ -103,7 +111,8 @@ def was_awaiting_end(task: Task | None) -> bool:
 
 def has_last_thread_ended() -> bool:
     """After `run` has left the node to its threads, a signal may end them and so the process."""
-    if Scheduler.main_strand or Scheduler.interrupted or not Life.may_return or shutdown.awaited():
+    if (Scheduler.main_strand or Scheduler.interrupted or not Incarnation.may_return
+            or shutdown.awaited()):
         return False
     return any(isinstance(one, Strand) and not (one.is_daemon or one.is_main or one.is_timer)
                for one in Scheduler.ran)

@@ -10,9 +10,9 @@ from typing import Any
 
 import wire
 
-from .patches import user_modules
-from .places import refuse
-from .state import shape_of
+from ..base.failures import refuse
+from ..base.places import user_modules
+from ..state.registry import OPAQUE, shape_of
 
 MISSING = object()
 CONSTANTS = (str, bytes, int, float, bool, type(None))
@@ -36,7 +36,7 @@ def is_data(name: str, value: Any) -> bool:
         return False  # as after `from random import choice`; a copy would miss a later seed
     return not (is_pythons(name) or isinstance(value, (type, types.ModuleType))
                 or hasattr(kind, "__get__") and kind is not functools.partial
-                or shape_of(kind) == "opaque"
+                or shape_of(kind) is OPAQUE
                 or kind.__module__ in ("typing", "types", "__future__")
                 and not isinstance(value, types.SimpleNamespace))
 

@@ -10,22 +10,25 @@ import greenlet
 
 from wire import Json, WireStep
 
-from .deeds import Snapshot, deed_at, users_deeds, users_lines
-from .parties import NodeParty
-from .places import Failure, owner_of, place_in, place_of
-from .scheduler import Scheduler, Strand
-from .state import Plumbing
+from ..base.failures import Failure
+from ..base.places import owner_of, place_in, place_of
+from ..sched.scheduler import Scheduler, Strand
+from ..state.registry import ClientFrames
+from ..stores import calls
+from .node_party import NodeParty
+from .source_events import Snapshot, event_at, users_events, users_lines
 
 
-def whereabouts(runner: Any) -> str:
+def status_of(runner: Any) -> str:
     if isinstance(runner, Strand):
         who, has_ended = f"thread {runner.label}", runner.green.dead
         if runner.preempted:
-            return f"{who} is preempted at {runner.place()}".removesuffix(" at ")
+            place = runner.place()
+            return f"{who} is preempted at {place}" if place else f"{who} is preempted"
         place = place_of(runner.green.gr_frame)
     else:
         who, has_ended = f"task {runner.get_name()}", runner.done()
-        if runner.get_name() == "acall":  # asyncio.wait_for has made it
+        if getattr(runner.get_coro(), "cr_code", None) is calls.acall.__code__:  # asyncio.wait_for has made it
             return ""
         stack, waiter = [], runner.get_coro()
         while frame := getattr(waiter, "cr_frame", None):
@@ -43,11 +46,11 @@ class Narrator:
         self.is_leader = False
         self.view: dict[str, str] = {}
         self.lines: list[Json] = []  # the stack of the line that runs
-        self.deeds: list[Json] = []
+        self.events: list[Json] = []
         self.before: Snapshot | None = None  # that line
 
     def begin_step(self) -> None:
-        self.lines, self.deeds = [], []
+        self.lines, self.events = [], []
         sys.settrace(self.trace)
         greenlet.settrace(self.switch)
 
@@ -55,7 +58,7 @@ class Narrator:
         if Scheduler.is_viewing or owner_of(frame.f_code.co_filename) == "runtime":
             return None
         module = frame.f_globals.get("__name__", "")
-        if module.startswith(Plumbing.modules) or module in Plumbing.variables:
+        if module.startswith(ClientFrames.modules) or module in ClientFrames.variables:
             return None  # A store's client runs thousands of lines, and none changes the view.
         # After a return, the rest of the caller's line runs.
         self.come_to(frame.f_back if event == "return" else frame)
@@ -82,10 +85,10 @@ class Narrator:
         before, self.before = self.before, Snapshot(self.party.host, self.view, owner)
         if not (before and self.lines):
             return
-        for text, changes in before.deeds_until(self.before):
-            self.deeds.append(deed_at(self.lines, text, changes))
+        for text, changes in before.events_until(self.before):
+            self.events.append(event_at(self.lines, text, changes))
         for point in WireStep.crash_points[before.crash_points:]:
-            point["note"] = deed_at(self.lines, "the crash comes before this line is done")
+            point["note"] = event_at(self.lines, "the crash comes before this line is done")
 
     def note_role(self) -> None:
         self.is_leader = not self.is_leader
@@ -99,17 +102,17 @@ class Narrator:
         sys.settrace(None)
         greenlet.settrace(None)
         self.look()
-        if self.lines and not self.deeds:
-            self.deeds.append(deed_at(self.lines, "the step ends here"))
-        WireStep.places += users_deeds(self.deeds)
-        WireStep.places += [{"text": whereabouts(one), "why": True, "quiet": one in Scheduler.ran}
+        if self.lines and not self.events:
+            self.events.append(event_at(self.lines, "the step ends here"))
+        WireStep.places += users_events(self.events)
+        WireStep.places += [{"text": status_of(one), "why": True, "quiet": one in Scheduler.ran}
                             for one in Scheduler.strands.values()
                             if one.preempted and WireStep.choice]
         runners = {id(one): one for one in Scheduler.ran}.values()
-        WireStep.notes[:0] = filter(None, map(whereabouts, runners))
+        WireStep.notes[:0] = filter(None, map(status_of, runners))
 
 
 def with_place(failure: Json) -> Json:
     """Adds the line of a panic to its answer."""
     lines = users_lines(Failure.stack) if "panic" in failure else []
-    return {**failure, "note": deed_at(lines, "the exception comes")} if lines else failure
+    return {**failure, "note": event_at(lines, "the exception comes")} if lines else failure

@@ -12,21 +12,21 @@ from typing import Any, NoReturn
 import wire
 from wire import Json
 
-from . import choice, coverage, patches, shutdown, versions
-from .clock import Clock
-from .exits import Life
+from .. import choice, clock, versions
+from ..base import patching
+from ..base.failures import Failure, refuse
+from ..base.places import adapter_frame
+from ..clock.interface import Time
+from ..instrument import coverage
+from ..sched.exits import Incarnation
+from ..standin import isolation, shutdown
+from ..store import Store
+from ..stores.calls import Calls
 from .imports import Import, Repeated
-from .parties import Host, Node
-from .places import Failure, adapter_frame, refuse
+from .node import Host, Node
 from .server import Adapter, Server
-from .store import Calls, Store
 
-HOUR_S = 3600
 TOKENS: dict[str, dict[str, object]] = {"tokens": {"default": 1, "min": 1, "max": 16}}
-MEMORY = {"memory": {
-    "default": 0, "min": 0, "max": 10_000,
-    "sentence": "the gap in ticks up to which timestamps are told apart; with 4, gaps of 5 and 9 "
-                "ticks count as the same; 0 derives it from your settings"}}
 
 
 def seconds_of(tick: str) -> float:
@@ -75,8 +75,9 @@ def main(name: str, start: Callable[[Host], Node], *, store: Store | None = None
         sys.exit("sim.main: assumes, hides, leave_out and may_exit must be lists of texts")
     own = {key: one if isinstance(one, dict) else {"default": one}
            for key, one in (settings or {}).items()}
-    ours = {**TOKENS, **({**MEMORY, **store.settings} if store else choice.SETTINGS_OF_PEERS),
-            **choice.SETTINGS, **versions.SETTINGS}
+    clock.configure(seconds_of(tick or "1s") if store else None, round_up)
+    ours = {**TOKENS, **Time.clock.settings, **(store.settings if store else {}), **choice.SETTINGS,
+            **versions.SETTINGS}
     for key in own.keys() & ours.keys():
         sys.exit(f"sim.main: the setting {key} exists already; give yours another name")
     hello: Json = {"name": name, "sentence": sentence or name, "settings": {**own, **ours},
@@ -86,30 +87,29 @@ def main(name: str, start: Callable[[Host], Node], *, store: Store | None = None
         bounds = {"servers": 2, "max_term": 3} if store.is_fenced else {"servers": 2}
         hello.update(service="store", tick=tick or "1s", usual={**bounds, **(usual or {})},
                      hides=[*hides, *store.hides, "form", "grant"])
-    Clock.configure(seconds_of(hello["tick"]) if store else HOUR_S, store is None, round_up)
-    Calls.store, Life.may_exit = store, may_exit
+    Calls.store, Incarnation.may_exit = store, may_exit
     coverage.end_imports()
     adapter = Adapter(start, store, leave_out, list(own))
     if folder := os.environ.get("SCRUTINEER_DEBUG"):
         from .debugger import Debugger  # pdb takes long to import
         debugger = Debugger(hello, adapter, folder)
-        seclude()
+        isolate()
         debugger.run()
     serve(Server(hello, adapter))
 
 
-def seclude() -> None:
+def isolate() -> None:
     warnings.simplefilter("ignore")  # a dropped node leaves coroutines that never ran
     sys.unraisablehook = lambda _: None
     gc.disable()
     gc.freeze()
-    patches.close_the_world()
+    isolation.end_imports()
 
 
 def serve(server: Server) -> NoReturn:
-    seclude()
+    isolate()
     # wire.serve has the loop of requests, but no parameter for its server.
-    setattr(wire, "WireServer", lambda *_, **__: server)
+    patching.replace(wire, "WireServer", lambda *_, **__: server)
     unused: Any = None
     wire.serve(wire.Program(server.hello["name"], unused))
     sys.stderr.flush()

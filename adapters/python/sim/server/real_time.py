@@ -5,25 +5,23 @@ electing a leader, so only a run in real time may say that none comes. Nobody st
 a run. What it cannot imitate is a `bound`, which voids it.
 """
 import math
-from collections.abc import Iterator
 
 from wire import Json, WireStep
 
-from . import scheduler, stamps, waits, workers
-from .clock import Clock
-from .exits import Life
-from .parties import NodeParty
-from .places import Failure, Stop, panic
-from .real_chance import RealChance
-from .scheduler import Alarm, Never, Scheduler, Strand
-from .workers import Workers
+from .. import choice, clock
+from ..base.failures import Failure, Stop, panic
+from ..clock import timestamps
+from ..clock.interface import Alarm, LongWait, Time
+from ..sched import scheduler, workers
+from ..sched.exits import Incarnation
+from ..sched.scheduler import Scheduler, Strand, running_alarms
+from ..sched.workers import Workers
+from ..standin.chance.sources import Draws, RealSource
+from . import waits
+from .node_party import NodeParty
 
 FIRINGS_MAX = 100_000  # in one request
 MICROSECOND_S = 1e-6
-
-
-def running_alarms() -> Iterator[tuple[Alarm, Strand]]:
-    return ((alarm, strand) for strand in Scheduler.strands.values() for alarm in strand.alarms)
 
 
 def earliest() -> tuple[Alarm, Strand] | None:
@@ -38,8 +36,8 @@ def microseconds(seconds: float) -> int:
 class RealTime:
     """Answers the requests from `real_time` until the next `start`."""
 
-    def __init__(self, party: NodeParty) -> None:
-        self.party, self.begin_s = party, Clock.elapsed_s()
+    def __init__(self, party: NodeParty, real_clock: clock.RealClock) -> None:
+        self.party, self.clock, self.begin_s = party, real_clock, real_clock.begin_s
         self.ending: Json = {}  # the answer, once the run is over or void
 
     def answer(self, request: Json) -> Json:
@@ -47,7 +45,8 @@ class RealTime:
             return self.ending
         try:
             more = self.take(request)
-            view = None if Life.exit else stamps.to_wire(self.party.view(), False, "the view")
+            view = None if Incarnation.exit else timestamps.to_wire(
+                self.party.view(), False, "the view")
         except Stop:
             pass
         except Exception as error:
@@ -57,8 +56,8 @@ class RealTime:
             self.ending = {"bound": refusal} if refusal else Failure.answer
         elif WireStep.bounds:
             self.ending = {"bound": "; ".join(dict.fromkeys(WireStep.bounds))}
-        elif Life.exit:
-            self.ending = {"exit": Life.exit}
+        elif Incarnation.exit:
+            self.ending = {"exit": Incarnation.exit}
             return {**self.ending, "send": WireStep.sent}
         return self.ending or {"view": view, "send": WireStep.sent, **self.outlook(), **more}
 
@@ -78,18 +77,19 @@ class RealTime:
         return {}
 
     def begin(self, seed: int) -> None:
-        Clock.real_s, Workers.may_be_held, Scheduler.overtakers = 0.0, False, 0
-        RealChance.begin(seed, self.party.host.name)
+        self.clock.passed_s, Workers.may_be_held, Scheduler.overtakers = 0.0, False, 0
+        choice.stop_choosing()
+        Draws.source = RealSource(seed, self.party.host.name, Draws.source.counted_draws)
         for strand in workers.held():
             scheduler.resume(strand)
         self.settle()
 
     def is_over(self) -> bool:
-        return bool(Failure.answer or Life.exit or WireStep.bounds)
+        return bool(Failure.answer or Incarnation.exit or WireStep.bounds)
 
     def settle(self, request: Json | None = None) -> None:
         """Takes one event, as a step would. Chance decides each sim.pick on the way."""
-        Scheduler.ran, Scheduler.born, Scheduler.turns, Clock.readings = [], [], 0, 0
+        Scheduler.ran, Scheduler.created, Scheduler.switches, Time.readings = [], [], 0, 0
         while not self.is_over():
             self.party.handle(request or {"type": "wait"})
             request, waiting = None, [one for one in Scheduler.strands.values() if one.inputs]
@@ -98,31 +98,28 @@ class RealTime:
                 WireStep.bounds += [f"the input {one.inputs[0]} has no real time"
                                     for one in waiting if "write" not in one.inputs]
                 return
-            scheduler.wake(picker, picker.inputs[RealChance.below(None, len(picker.inputs))])
+            scheduler.wake(picker, picker.inputs[Draws.source.below(None, len(picker.inputs))])
 
     def pass_until(self, now: int) -> None:
         for _ in range(FIRINGS_MAX):
             first = earliest()
             if self.is_over() or not first or microseconds(first[0].due_s - self.begin_s) > now:
-                return self.advance_to(now * MICROSECOND_S)
+                return self.clock.advance_to(now * MICROSECOND_S)
             # No real timer is punctual, and code may count on that: monotonic() - start > timeout.
-            late_s = (1 + RealChance.fraction(None)) * MICROSECOND_S
-            self.advance_to(first[0].due_s - self.begin_s + late_s)
+            late_s = (1 + Draws.source.fraction(None)) * MICROSECOND_S
+            self.clock.advance_to(first[0].due_s - self.begin_s + late_s)
             scheduler.wake(first[1], first[0])
             self.settle()
         WireStep.bounds.append("timers fire too often to follow them in real time")
 
-    def advance_to(self, seconds: float) -> None:
-        Clock.real_s = max(Clock.real_s or 0.0, seconds)
-
     def fire_long_timers(self) -> list[str]:
         fired = []
         for strand, waited in [(one, one.alarms) for one in Scheduler.strands.values()]:
-            if isinstance(waited, Never) and strand.alarms is waited and not self.is_over():
+            if isinstance(waited, LongWait) and strand.alarms is waited and not self.is_over():
                 fired.append(waits.timer_text(waits.place_of_strand(strand), waited.alarm))
                 scheduler.wake(strand, waited.alarm)
                 self.settle()
-        alarms, Never.in_loops = Never.in_loops, []
+        alarms, LongWait.in_loops = LongWait.in_loops, []
         for alarm in alarms:
             handle = alarm.handle
             if not handle.cancelled() and handle._loop.is_running() and not self.is_over():

@@ -13,25 +13,32 @@ from typing import Any, NamedTuple
 import wire
 from wire import Json, WireStep
 
-from . import choice, coverage, foresight, scheduler, stamps, versions, waits
-from .chance import Chance
-from .clock import Clock, duration_text
-from .event_loop import Unread
-from .exits import EDITION, Life, Writes
+from .. import choice, clock, versions
+from ..base.failures import Failure, Stop, panic
+from ..clock import timestamps
+from ..clock.interface import Time, duration_text
+from ..clock.timestamps import without_past
+from ..compat import editions
+from ..compat.plain_tokens import PlainTokens
+from ..instrument import coverage
+from ..sched import scheduler
+from ..sched.exits import Incarnation, Writes
+from ..sched.scheduler import Scheduler
+from ..standin.chance.sources import Draws, SearchSource
+from ..standin.chance.tokens import Tokens
+from ..standin.event_loop import Unread
+from ..state.dump import Dumper
+from ..store import Store
+from ..stores.calls import Calls, is_ignored
+from . import unread_errors, waits
 from .imports import Imports
+from .node import Host, Node
+from .node_party import NodeParty
 from .notes import Narrator, with_place
-from .parties import Host, Node, NodeParty
-from .places import Failure, Stop, panic
-from .real_chance import RealChance
 from .real_time import RealTime
-from .scheduler import Scheduler
-from .state import Dumper
-from .store import Calls, Store, is_ignored
 from .store_party import StoreParty
-from .tokens import Tokens
 
 ANCIENT_S = 100_000
-MEMORY_TICKS_MIN = 4
 STARTS_PER_COLLECTION = 100
 ASSUMES = [
     *choice.assumptions(),
@@ -51,7 +58,7 @@ class Adapter:
     durations: Sequence[str]  # the adapter's own settings, from which `memory` is derived
 
 
-class Place(NamedTuple):
+class StateSummary(NamedTuple):
     """What the server remembers of a state."""
 
     digest: int
@@ -75,8 +82,8 @@ class Server(wire.WireServer):
         self.memory = 0  # in ticks
         self.starts = 0
         self.history: list[Json] = []
-        self.place = Place(0, False, False)
-        self.places: dict[int, Place] = {}  # where each step leads; this saves a replay its dumps
+        self.summary = StateSummary(0, False, False)
+        self.summaries: dict[int, StateSummary] = {}  # where each step leads; this saves a replay its dumps
         self.tried: set[int] = set()  # the steps that do the same with far older stamps
         self.state: Any = None  # of the last step, if it needed a dump
         self.remarks: tuple[list[str], set[tuple[str, str]]] = [], set()  # of that dump
@@ -84,12 +91,12 @@ class Server(wire.WireServer):
 
     def greet(self, request: Json) -> Json:
         self.nodes, self.explains = request["nodes"], request.get("explain", False)
-        self.places, self.tried = {}, set()
+        self.summaries, self.tried = {}, set()
         defaults = {name: one["default"] for name, one in self.hello["settings"].items()}
         self.settings = {**defaults, **request.get("settings", {})}
-        Chance.cycle, Life.edition = self.settings["tokens"], request.get("edition", EDITION)
-        Calls.is_first_edition = Life.edition == 1
-        answer: Json = {"version": 1, **self.hello, "events": True, "edition": EDITION,
+        PlainTokens.cycle_length = self.settings["tokens"]
+        editions.select(request)
+        answer: Json = {"version": 1, **self.hello, "events": True, "edition": editions.CURRENT,
                         "waits": True, "coverage": "lcov",
                         "assumes": [*self.hello["assumes"], *ASSUMES]}
         if warns := versions.warnings(self.settings):
@@ -98,24 +105,19 @@ class Server(wire.WireServer):
             answer["assumes"].append("the code does not depend on the members that are left out "
                                      f"({', '.join(self.adapter.leave_out)})")
         store = self.adapter.store
-        if store is None:
-            self.memory = 1
-            answer["assumes"].append("a node pauses for an hour before each timer fires")
-            return {**answer, "real_time": True}
         numbers = [self.settings[name] for name in self.adapter.durations]
         longest = max((one for one in numbers if type(one) in (int, float)), default=0)
-        self.memory = self.settings["memory"] or max(math.ceil(longest / Clock.tick_s) + 1,
-                                                     MEMORY_TICKS_MIN)
-        answer["assumes"] += [*store.assumes(self.settings),
-                              "all events fall on whole ticks",
-                              f"a timestamp may stop ageing after {self.memory_text()} "
-                              "(each step is also tried with a far older one)"]
-        if store.read_types:
+        self.memory = Time.clock.memory_ticks(self.settings, longest)
+        answer["assumes"] += [*(store.assumes(self.settings) if store else ()),
+                              *Time.clock.assumptions(self.memory_text())]
+        if store and store.read_types:
             answer["reads"] = store.read_types
-        return {**answer, "ages": self.memory} if store.has_stamps else answer
+        if store and store.has_stamps:
+            answer["ages"] = self.memory
+        return {**answer, **Time.clock.abilities}
 
     def memory_text(self) -> str:
-        return duration_text(self.memory * Clock.tick_s)
+        return duration_text(self.memory * Time.tick_s)
 
     def span_ticks(self) -> int:
         """A store compares its stamps with those in calls, which have aged on their way."""
@@ -130,20 +132,20 @@ class Server(wire.WireServer):
         if request["type"] == "blocks":
             return coverage.blocks()
         if request["type"] == "waits":
-            return {"waits": [] if Life.exit else waits.all_waits()}
+            return {"waits": [] if Incarnation.exit else waits.all_waits()}
         if request["type"] == "real_time" or self.real_time and request["type"] != "start":
             return self.answer_in_real_time(request)
         try:
-            if Life.exit and request["type"] != "start":
-                return {"exit": Life.exit, "disk": Scheduler.host.load()}
+            if Incarnation.exit and request["type"] != "start":
+                return {"exit": Incarnation.exit, "disk": Scheduler.host.load()}
             if request.get("replay"):
                 self.take(request, is_replay=True)
                 return {}
             if self.state is not None and is_ignored(request):  # spot checks send thousands
                 begin_step({}, is_replay=False)
                 return self.full_report()
-            if request["type"] != "start" and self.place.has_old:
-                answer = self.answer_with_old_stamps(request)
+            if request["type"] != "start" and self.summary.has_old:
+                answer = self.answer_with_old_timestamps(request)
             else:
                 self.take(request, is_replay=False)
                 answer = self.full_report(request["type"] == "start")
@@ -158,9 +160,10 @@ class Server(wire.WireServer):
         return with_place(failure) if self.explains else failure
 
     def answer_in_real_time(self, request: Json) -> Json:
-        if not (Clock.jumps and isinstance(self.party, NodeParty)):
-            return {"unsupported": "only a node without a store has real time"}
-        self.real_time = self.real_time or RealTime(self.party)
+        if self.real_time is None:
+            if not (isinstance(self.party, NodeParty) and (real_clock := clock.begin_real_time())):
+                return {"unsupported": "only a node without a store has real time"}
+            self.real_time = RealTime(self.party, real_clock)
         self.set_logging(False)
         begin_step({}, is_replay=False)
         return self.real_time.answer(request)
@@ -169,7 +172,7 @@ class Server(wire.WireServer):
         """A task's exception is a panic unless the node will read it."""
         if isinstance(self.party, NodeParty) and Unread.remaining():
             history = list(self.history)
-            error = foresight.unread_error(
+            error = unread_errors.unread_error(
                 self.party, lambda request: self.run_step(request, is_replay=True))
             if error:
                 Failure.answer = None
@@ -180,8 +183,8 @@ class Server(wire.WireServer):
 
     def full_report(self, is_start: bool = False) -> Json:
         assert self.party
-        members: Json = {"exit": Life.exit}
-        if not Life.exit:
+        members: Json = {"exit": Incarnation.exit}
+        if not Incarnation.exit:
             WireStep.bounds += self.remarks[0]
             WireStep.gaps |= self.remarks[1]
             members = {"state": self.state, **self.party.report()}
@@ -197,13 +200,13 @@ class Server(wire.WireServer):
         node: Any = types.SimpleNamespace(report=lambda: members)
         return self.report(Scheduler.host, node)
 
-    def dump(self, hides_past: bool = False) -> tuple[Any, list[tuple[stamps.Stamp, int]]]:
+    def dump(self, hides_past: bool = False) -> tuple[Any, list[tuple[timestamps.Timestamp, int]]]:
         """Returns the state, and the stamps in it that have stopped ageing."""
         assert self.party
         store = self.adapter.store
         dumper = Dumper(self.adapter.leave_out, bool(store and store.numbers_dates), hides_past)
         state = self.party.state(dumper)
-        return state, stamps.wide_gaps(list(dumper.stamps.values()), self.span_ticks())
+        return state, timestamps.wide_gaps(list(dumper.timestamps.values()), self.span_ticks())
 
     def start_party(self, name: str, disk: Any) -> None:
         self.set_logging(False)
@@ -213,12 +216,13 @@ class Server(wire.WireServer):
         self.starts += 1
         if self.starts % STARTS_PER_COLLECTION == 0:
             gc.collect()  # here, because what finalizers do in a step would count
-        stamps.Moved.restore()
-        Clock.ticks, Clock.real_s, Chance.turn, self.real_time = 0, None, 0, None
-        RealChance.end()
-        Life.begin()
+        timestamps.Moved.restore()
+        clock.restart()
+        Draws.source, PlainTokens.position, self.real_time = SearchSource(), 0, None
+        Incarnation.begin()
         Calls.open, Calls.heard, Calls.kept = {}, 0, {}
-        Scheduler.host = choice.Step.host = host = wire.Host(name, self.nodes, self.settings, disk)
+        Scheduler.host = host = wire.Host(name, self.nodes, self.settings, disk)
+        choice.begin_incarnation(host)
         self.history = []
         if self.adapter.store and name == "store":
             Tokens.node, self.party = 0, StoreParty(self.adapter.store)
@@ -244,7 +248,7 @@ class Server(wire.WireServer):
         self.state = None
         self.set_logging(self.explains and not is_replay and not is_trial)
         if request["type"] == "tick":
-            Clock.ticks += 1
+            Time.ticks += 1
         if request.get("age", 0) >= self.memory:
             wire.bound(f"a call that takes more than {self.memory_text()} counts as that long for "
                        "its time stamps; raise `memory` to go further")
@@ -262,37 +266,37 @@ class Server(wire.WireServer):
         """Runs a step, and then keeps the gaps between its stamps within the span."""
         request.pop("replay", None)
         is_idle = request["type"] == "tick" and isinstance(self.party, NodeParty)
-        if self.place.must_move and not is_idle and request["type"] != "start":
-            move(self.dump()[1])
+        if self.summary.must_move and not is_idle and request["type"] != "start":
+            timestamps.narrow_gaps(self.dump()[1])
         step = self.step_of(request)
-        state, known = self.state, self.places.get(step)
+        state, known = self.state, self.summaries.get(step)
         self.run_step(request, is_replay)
         self.history.append(request)
-        if Life.exit:
-            self.place = Place(0, False, False)
+        if Incarnation.exit:
+            self.summary = StateSummary(0, False, False)
             return
         # A tick runs no code of a node, so one that has left this state as it was will do so again.
-        if is_idle and known and known.digest == self.place.digest:
+        if is_idle and known and known.digest == self.summary.digest:
             self.state = state
         if known and (is_replay or self.state is not None):
-            is_pending = is_idle and self.place.must_move  # a move can wait until some code runs
-            self.place = known._replace(must_move=True) if is_pending else known
+            is_pending = is_idle and self.summary.must_move  # a move can wait until some code runs
+            self.summary = known._replace(must_move=True) if is_pending else known
         else:
-            self.places[step] = self.settle()
+            self.summaries[step] = self.settle()
 
     def step_of(self, request: Json) -> int:
-        return hash((request["type"] != "start" and self.place.digest, repr(request)))
+        return hash((request["type"] != "start" and self.summary.digest, repr(request)))
 
-    def settle(self) -> Place:
+    def settle(self) -> StateSummary:
         """Moves the stamps and dumps the state. Returns what a replay of the step must know."""
         earlier, WireStep.bounds = WireStep.bounds, []
         self.state, old = self.dump()
         self.remarks, WireStep.bounds = (WireStep.bounds, set(WireStep.gaps)), earlier
-        if has_moved := move(old):
+        if has_moved := timestamps.narrow_gaps(old):
             self.state = self.dump()[0]
         digest = hash(marshal.dumps((Scheduler.host.name, Scheduler.host.load(), self.state), 2))
-        self.place = Place(digest, bool(old), must_move=False)
-        return self.place._replace(must_move=has_moved)
+        self.summary = StateSummary(digest, bool(old), must_move=False)
+        return self.summary._replace(must_move=has_moved)
 
     def replay(self, history: list[Json]) -> None:
         for request in history:
@@ -301,8 +305,8 @@ class Server(wire.WireServer):
     def outcome(self) -> Any:
         """Returns all that the last step has done, but not how old its past stamps are."""
         assert self.party
-        if Life.exit:
-            return without_past(WireStep.sent), Life.exit, Scheduler.host.load()
+        if Incarnation.exit:
+            return without_past(WireStep.sent), Incarnation.exit, Scheduler.host.load()
         return (without_past(WireStep.sent), self.party.report(), Scheduler.host.load(),
                 self.dump(hides_past=True)[0])
 
@@ -311,10 +315,10 @@ class Server(wire.WireServer):
         history = list(self.history)
         old, gaps, last = self.dump()[1], 0, 0.0
         for (distance, value, _), excess in old:
-            gaps += gaps == 0 or last - distance > (self.span_ticks() - 0.001) * Clock.stride_s
+            gaps += gaps == 0 or last - distance > (self.span_ticks() - 0.001) * Time.stride_s
             last = distance
-            further = min(ticks * gaps, int(8 * ANCIENT_S / Clock.stride_s))
-            stamps.Moved.move(value, excess - further)
+            further = min(ticks * gaps, int(8 * ANCIENT_S / Time.stride_s))
+            timestamps.Moved.move(value, excess - further)
         try:
             self.run_step(request, is_replay=False, is_trial=True)
             outcome = self.outcome()
@@ -323,12 +327,12 @@ class Server(wire.WireServer):
         self.replay(history)
         return outcome
 
-    def answer_with_old_stamps(self, request: Json) -> Json:
+    def answer_with_old_timestamps(self, request: Json) -> Json:
         step = self.step_of(request)
         if step in self.tried:
             self.take(request, is_replay=False)
             return self.full_report()
-        history, far = list(self.history), math.ceil(ANCIENT_S / Clock.stride_s)
+        history, far = list(self.history), math.ceil(ANCIENT_S / Time.stride_s)
         ancient = self.outcome_if_older(request, far)
         self.take(request, is_replay=False)
         if self.outcome() == ancient:
@@ -345,37 +349,19 @@ class Server(wire.WireServer):
                 too_few = middle
         text = (f"the timestamp in {names} still affects the code when it is older than "
                 f"{self.memory_text()}; ")
-        if Clock.jumps or enough > far // 2:
+        asks = Time.clock.larger_memory(self.memory + enough)
+        if not asks or enough > far // 2:
             return {"unsupported": text + "if the code only keeps a statistic of it, name that in "
                                           "leave_out"}
-        return {"unsupported": text + f"try --set memory={self.memory + enough}",
-                "asks": {"memory": self.memory + enough}}
+        return {"unsupported": text + f"try --set memory={self.memory + enough}", "asks": asks}
 
 
 def begin_step(request: Json, is_replay: bool) -> None:
     WireStep.begin(is_replay, request.get("choice", 0))
     Tokens.begin_step(request.get("taken", ()))
     coverage.RAN.clear()
-    Failure.answer, Scheduler.ran, Scheduler.born, Scheduler.served = None, [], [], None
-    Clock.readings = Scheduler.turns = Chance.tokens_in_step = Writes.count = 0
+    Failure.answer, Scheduler.ran, Scheduler.created, Scheduler.served = None, [], [], None
+    Time.readings = Scheduler.switches = PlainTokens.drawn_in_step = Writes.count = 0
     Scheduler.abandons = Scheduler.has_resumed = False
-    choice.Step.is_start, choice.Step.met = request.get("type") == "start", []
+    choice.Step.is_start, choice.Step.fixed = request.get("type") == "start", []
     Writes.failing = request["at"] if request.get("fail") == "write" else 0
-
-
-def move(old: list[tuple[stamps.Stamp, int]]) -> bool:
-    """Narrows each gap to the span. Returns whether one was wider."""
-    for (_, value, _), excess in old:
-        if excess:
-            stamps.Moved.move(value, excess)
-    return any(excess for _, excess in old)
-
-
-def without_past(value: Any) -> Any:
-    if isinstance(value, list):
-        return [without_past(part) for part in value]
-    if not isinstance(value, dict):
-        return value
-    if value.keys() == {"now", "form"}:
-        return max(value["now"], 0)
-    return {key: without_past(part) for key, part in value.items()}

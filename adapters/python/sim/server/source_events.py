@@ -9,7 +9,7 @@ from typing import Any
 import wire
 from wire import Json, WireStep
 
-from .places import owner_of
+from ..base.places import owner_of
 
 
 @functools.cache
@@ -19,9 +19,9 @@ def part_of(file: str) -> str:
     return "adapter" if os.path.abspath(file) == os.path.abspath(adapter) else owner_of(file)
 
 
-def users_deeds(deeds: list[Json]) -> list[Json]:
+def users_events(events: list[Json]) -> list[Json]:
     """Drops the deeds of the adapter and of libraries, unless the step has no others."""
-    return [one for one in deeds if part_of(one["file"]) == "user"] or deeds
+    return [one for one in events if part_of(one["file"]) == "user"] or events
 
 
 def users_lines(stack: Iterable[tuple[FrameType, int]]) -> list[Json]:
@@ -36,7 +36,7 @@ def users_lines(stack: Iterable[tuple[FrameType, int]]) -> list[Json]:
     return lines["user"] or lines["adapter"] or lines["library"]
 
 
-def deed_at(lines: list[Json], text: str, changes: Iterable[str] = ()) -> Json:
+def event_at(lines: list[Json], text: str, changes: Iterable[str] = ()) -> Json:
     """Returns a note with a place, as the wire has it."""
     first, *callers = [{**one, "file": os.path.abspath(one["file"])} for one in lines]
     return {"text": text, **first, "callers": callers, "changes": [*changes], "quiet": True}
@@ -60,7 +60,7 @@ class Snapshot:
         self.disk: Any = host.load()
         self.sent, self.crash_points = len(WireStep.sent), len(WireStep.crash_points)
 
-    def deeds_until(self, now: "Snapshot") -> Iterator[tuple[str, list[str]]]:
+    def events_until(self, now: "Snapshot") -> Iterator[tuple[str, list[str]]]:
         """Yields the text of each deed, and what it has changed."""
         members = [name for name, value in now.view.items() if value != self.view.get(name)]
         names = [name for name, one in outline_of(self.owner).items()

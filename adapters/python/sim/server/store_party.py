@@ -4,10 +4,12 @@ from typing import Any
 import wire
 from wire import Json
 
-from . import stamps
-from .fencing import Fencing
-from .state import Dumper
-from .store import REFUSED, Calls, Store, Unsupported
+from ..clock import timestamps
+from ..compat.editions import Quirks
+from ..state.dump import Dumper
+from ..store import Store, Unsupported
+from ..stores.calls import REFUSED
+from ..stores.fencing import Fencing
 
 
 class StoreParty:
@@ -25,7 +27,7 @@ class StoreParty:
             self.store.tick()
         else:
             return self.serve(request["src"],
-                              stamps.from_wire(request["body"], request.get("age", 0)))
+                              timestamps.from_wire(request["body"], request.get("age", 0)))
         if self.fencing:
             self.fencing.follow(self.store.grant(), None)
 
@@ -34,27 +36,29 @@ class StoreParty:
         try:
             reply = (self.serve_fenced(self.fencing, src, body) if self.fencing
                      else dict(self.store.serve(src, body)))
-        except Unsupported as gap:
-            reply = {"type": "Refused", REFUSED: gap.args}
+        except Unsupported as unsupported:
+            reply = {"type": "Refused", REFUSED: unsupported.args}
         if self.store.tells_renewals and reply.pop("renews", False):
             self.renews = True
         if not wire.WireStep.is_replay:
-            wire.wire_send(src, stamps.to_wire(reply, self.store.has_stamps, "the store's reply"))
+            reply = timestamps.to_wire(reply, self.store.has_stamps, "the store's reply")
+            wire.wire_send(src, reply)
 
     def serve_fenced(self, fencing: Fencing, src: str, body: Json) -> Json:
-        store, heard, is_old = self.store, body.pop("grant"), Calls.is_first_edition
+        store, heard = self.store, body.pop("grant")
         fencing.follow(store.grant(), None)
         counters = store.counters() if fencing.may_have_tokens() else {}
         reply = dict(store.serve(src, body))
-        has_won = fencing.follow(store.grant(), src) and not is_old
+        has_won = fencing.follow(store.grant(), src) and not Quirks.fences_by_last_reply
         if has_won:
             fencing.note_tokens(counters, store.counters(), src)
         if reply.get("write"):
             fencing.write_term = (fencing.term if has_won else
                                   fencing.term_of_write(src, heard, store.values_in(body)))
         # The reply to a write, or to a call about other data, says nothing of the lease.
-        tells = "write" not in reply and (is_old or store.is_about_lease(body))
-        if has_won or tells and src == fencing.holder:
+        shows_lease = "write" not in reply and (
+            Quirks.fences_by_last_reply or store.is_about_lease(body))
+        if has_won or shows_lease and src == fencing.holder:
             reply["grant"] = fencing.term
         return reply
 

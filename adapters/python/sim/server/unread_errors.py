@@ -7,13 +7,13 @@ from collections.abc import Callable
 
 from wire import Json
 
-from .clock import Clock
-from .event_loop import Unread
-from .exits import Life
-from .parties import NodeParty
-from .places import Stop
-from .scheduler import Scheduler
-from .store import Calls
+from ..base.failures import Stop
+from ..clock.interface import Time
+from ..sched.exits import Incarnation
+from ..sched.scheduler import running_alarms
+from ..standin.event_loop import Unread
+from ..stores.calls import Calls
+from .node_party import NodeParty
 
 ROUNDS_MAX = 200
 
@@ -32,20 +32,18 @@ def unread_error(party: NodeParty, step: Callable[[Json], None]) -> BaseExceptio
 
 def run_round(party: NodeParty, step: Callable[[Json], None]) -> bool:
     """Returns whether anything has happened."""
-    if not Clock.jumps and not Calls.open and not party.offers():
-        Clock.ticks = next_tick()
+    if not Calls.open and not party.offers():
+        skip_to_next_timer()
     names, calls = list(party.offers()), list(Calls.open)
     for name in names:
-        if not Life.exit and name in party.offers():
+        if not Incarnation.exit and name in party.offers():
             step({"type": "input", "name": name})
     for number in calls:
-        if not Life.exit:
+        if not Incarnation.exit:
             step({"type": "deliver", "src": "store", "call": f"c{number}", "body": None})
-    if not Clock.jumps:  # a loop that never sleeps must not stop the clock
-        Clock.ticks = next_tick()
-    return bool(names or calls) and not Life.exit
+    skip_to_next_timer()  # A loop that never sleeps must not stop the clock.
+    return bool(names or calls) and not Incarnation.exit
 
 
-def next_tick() -> int:
-    ticks = [alarm.tick for strand in Scheduler.strands.values() for alarm in strand.alarms]
-    return max(min(ticks, default=0), Clock.ticks)
+def skip_to_next_timer() -> None:
+    Time.clock.skip_to_next(alarm for alarm, _ in running_alarms())

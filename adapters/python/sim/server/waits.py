@@ -7,13 +7,14 @@ from collections.abc import Iterator
 from types import FrameType
 from typing import Any
 
-from . import store, threads
-from .clock import duration_text
-from .event_loop import Loop
-from .frames import read_frame
-from .places import line_of_function, outward, owner_of
-from .scheduler import Alarm, Never, Scheduler, Strand
-from .state import wrapper_codes
+from ..base.places import line_of_function, outward, owner_of
+from ..clock.interface import Alarm, LongWait, duration_text
+from ..sched.scheduler import Scheduler, Strand
+from ..standin import threads
+from ..standin.event_loop import Loop
+from ..state.frames import read_frame
+from ..state.registry import wrapper_codes
+from ..stores import calls
 
 TEXTS_MAX = 6
 FOR_LOCK, FOR_CALL, FOR_OTHERS, FOR_TIMER = range(4)  # the most telling first
@@ -98,7 +99,7 @@ def for_timer(seconds: float) -> Wait:
 
 
 def for_store(stack: Stack) -> Wait | None:
-    if any(one.f_code in (store.call.__code__, store.acall.__code__) for one in stack):
+    if any(one.f_code in (calls.call.__code__, calls.acall.__code__) for one in stack):
         return FOR_CALL, "waits for the reply from the store"
     return None
 
@@ -124,7 +125,7 @@ def wait_of_strand(strand: Strand, stack: Stack) -> Wait:
     lock = owner_in(stack[:3], threads.Lock.acquire)
     if lock and stack[3].f_code is not threading.Condition.wait.__code__:
         return FOR_LOCK, f"waits for {lock_text(lock, strand)}"
-    alarms = [strand.alarms.alarm] if isinstance(strand.alarms, Never) else strand.alarms
+    alarms = [strand.alarms.alarm] if isinstance(strand.alarms, LongWait) else strand.alarms
     what = "" if strand.is_timer and not user_line(stack) else awaited_object(stack)
     if not alarms:
         return FOR_OTHERS, f"waits for {what}" if what else "waits"

@@ -18,11 +18,14 @@ from typing import Any, NoReturn, TypeVar, cast
 
 import wire
 
-from . import choice, stamps
-from .clock import WALL_EPOCH, Datetime, RealDatetime
-from .exits import Life
-from .places import package_of, refuse
-from .state import PARTS, see_through
+from .. import choice
+from ..base import patching
+from ..base.failures import refuse
+from ..base.places import package_of
+from ..clock import timestamps
+from ..clock.readings import WALL_EPOCH, Datetime, RealDatetime
+from ..compat.editions import Quirks
+from ..state.registry import PARTS, hide_wrapper
 
 Method = TypeVar("Method", bound=Callable[..., None])
 MARKS = {float: "(a time)", int: "(a whole time)", str: "(a time as a text)"}
@@ -88,8 +91,8 @@ def guarded(real: Any) -> Any:
 def guard_parsers() -> None:
     """These would raise a TypeError, which the code might catch or be blamed for."""
     for name in ("fromisoformat", "strptime"):
-        setattr(Datetime, name, classmethod(guarded(vars(RealDatetime)[name])))
-    setattr(json.JSONEncoder, "default", guarded(json.JSONEncoder.default))
+        patching.replace(Datetime, name, classmethod(guarded(vars(RealDatetime)[name])))
+    patching.wrap(json.JSONEncoder, "default", guarded)
 
 
 define_operators()
@@ -101,24 +104,24 @@ PARTS[StoredTime] = vars
 def is_time(value: object) -> bool:
     if type(value) is str and DATE.fullmatch(value):
         try:
-            return stamps.distance_of(RealDatetime.fromisoformat(value)) is not None
+            return timestamps.distance_of(RealDatetime.fromisoformat(value)) is not None
         except ValueError:
             return False
-    return type(value) in MARKS and stamps.distance_of(value) is not None
+    return type(value) in MARKS and timestamps.distance_of(value) is not None
 
 
 def long_ago(match: re.Match[str]) -> str:
     """Returns the match as it is, unless it is a timestamp."""
     moved = ""
-    if match[1].isdigit() and (scale := stamps.scale_of(int(match[1]))):
-        moved = str((scale[0] - DOWNTIME_S) * stamps.UNITS[scale[1]])
+    if match[1].isdigit() and (scale := timestamps.scale_of(int(match[1]))):
+        moved = str((scale[0] - DOWNTIME_S) * timestamps.UNITS[scale[1]])
     for layout in () if match[1].isdigit() else LAYOUTS:
         with contextlib.suppress(ValueError):
-            if stamps.distance_of(RealDatetime.strptime(match[1], layout)) is not None:
+            if timestamps.distance_of(RealDatetime.strptime(match[1], layout)) is not None:
                 moved = RealDatetime.fromtimestamp(WALL_EPOCH - DOWNTIME_S).strftime(layout)
     if not moved:
         return match[0]
-    choice.meet(choice.Kind.STORED_TEXT)
+    choice.note_fixed(choice.Kind.STORED_TEXT)
     return moved + ".0" * bool(match[2])
 
 
@@ -131,7 +134,9 @@ def with_marks(value: Any) -> Any:
         return [with_marks(part) for part in value]
     if is_time(value):
         return MARKS[type(value)]
-    return IN_TEXT.sub(long_ago, value) if type(value) is str and Life.edition >= 4 else value
+    if type(value) is str and not Quirks.stores_texts_verbatim:
+        return IN_TEXT.sub(long_ago, value)
+    return value
 
 
 def marks_times(real: Method) -> Method:
@@ -140,7 +145,7 @@ def marks_times(real: Method) -> Method:
         with contextlib.suppress(RecursionError):  # `real` names the cycle
             value = with_marks(value)
         real(self, value)
-    return cast(Method, see_through(store))
+    return cast(Method, hide_wrapper(store))
 
 
 def from_disk(value: Any) -> Any:

@@ -10,16 +10,23 @@ import sys
 from collections.abc import Callable
 from typing import Any
 
+from ..base import patching
+from ..base.failures import Stop, panic
+from ..base.patching import Patch
+from ..base.pins import pinned
+from ..choice import Kind, choose
+from ..clock.interface import Alarm, Time, alarms_after
+from ..clock.readings import monotonic
+from ..compat.editions import Quirks
+from ..sched.exits import describe_expected, describe_or_panic
+from ..sched.scheduler import (Scheduler, Strand, block, count_switch, is_preempted, lowest_free,
+                               preempt, races, spawn, wake)
+from ..sched.workers import hand_back, hand_over
+from ..state.registry import PARTS
+from ..versions import TESTED
 from . import signals
-from .choice import Kind, choose
-from .clock import Clock, monotonic
-from .exits import Life, excuse_of, judge
-from .places import Stop, panic
-from .scheduler import (Alarm, Scheduler, Strand, alarms_after, block, count_turn, is_preempted,
-                        lowest_free, preempt, races, spawn, wake)
-from .versions import TESTED
-from .workers import hand_back, hand_over
 
+HANDLER_TASK = "on_message"  # A task of this name handles a message, and nobody awaits it.
 # These bases are Any, because the code needs private members that their stubs lack.
 BaseLoop: Any = asyncio.BaseEventLoop
 PythonTask: Any = getattr(asyncio.tasks, "_PyTask")  # the dump can read it
@@ -46,6 +53,7 @@ class Task(PythonTask):  # type: ignore[misc]
     _log_destroy_pending = False
     number: int
 
+    @pinned("__init__:49")
     def __init__(self, coroutine: Any, loop: "Loop", name: str | None, **options: Any) -> None:
         self.number = lowest_free(task.number for task in loop.tasks)
         # The usual name has a counter in it.
@@ -84,27 +92,29 @@ class Loop(BaseLoop):  # type: ignore[misc]
     def create_future(self) -> Any:
         return Future(loop=self)
 
+    @pinned("create_task:87")
     def create_task(self, coroutine: Any, *, name: str | None = None, **options: Any) -> Task:
         self._check_closed()
         task = Task(coroutine, self, name, **options)
         self.tasks.append(task)
-        Scheduler.born.append(task)
+        Scheduler.created.append(task)
         return task
 
+    @pinned("call_at:94")
     def call_at(self, when: float, callback: Callable[..., object], *args: Any,
                 context: contextvars.Context | None = None) -> asyncio.TimerHandle:
         loop: Any = self
         handle = asyncio.TimerHandle(when, callback, args, loop, context)
         for alarm in alarms_after(when - self.time(), handle):
             bisect.insort(self.alarms, alarm, key=lambda one: float(one.handle.when()))
-            Scheduler.born.append(alarm)
-            if not Clock.jumps:
-                choose(Kind.TIMER_TIE, sum(one.tick == alarm.tick for one in self.alarms))
+            Scheduler.created.append(alarm)
+            choose(Kind.TIMER_TIE, Time.clock.count_tied(alarm, self.alarms))
         return handle
 
     def _timer_handle_cancelled(self, handle: asyncio.TimerHandle) -> None:
         self.alarms[:] = [alarm for alarm in self.alarms if alarm.handle is not handle]
 
+    @pinned("_call_soon:103")
     def _call_soon(self, *args: Any) -> Any:
         if Scheduler.current.client:
             hand_back(Scheduler.strands.get(self._thread_id or 0))
@@ -112,6 +122,7 @@ class Loop(BaseLoop):  # type: ignore[misc]
         return super()._call_soon(*args)
 
     if sys.version_info >= (3, 14):  # the real one no longer calls _call_soon
+        @pinned("call_soon_threadsafe:115")
         def call_soon_threadsafe(self, callback: Callable[..., object], *args: Any,
                                  context: contextvars.Context | None = None) -> Any:
             return self.call_soon(callback, *args, context=context)
@@ -120,6 +131,7 @@ class Loop(BaseLoop):  # type: ignore[misc]
         if self.idle:
             wake(self.idle)
 
+    @pinned("run_forever:113")
     def run_forever(self) -> None:
         if Scheduler.is_dropping:
             raise Stop
@@ -137,6 +149,7 @@ class Loop(BaseLoop):  # type: ignore[misc]
             self._stopping, self._thread_id = False, None
             asyncio._set_running_loop(None)
 
+    @pinned("run_round:130")
     def run_round(self) -> None:
         if not self._ready and not self._stopping:
             self.forget_ended_tasks()
@@ -151,7 +164,7 @@ class Loop(BaseLoop):  # type: ignore[misc]
         for _ in range(len(self._ready)):
             handle = self._ready.popleft()
             if not handle.cancelled():
-                count_turn()
+                count_switch()
                 if isinstance(task := getattr(handle._callback, "__self__", None), Task):
                     Scheduler.ran.append(task)
                 handle._run()
@@ -161,6 +174,7 @@ class Loop(BaseLoop):  # type: ignore[misc]
             self.alarms.remove(alarm)
             self._ready.append(alarm.handle)
 
+    @pinned("let_events_in:164")
     def let_events_in(self) -> None:
         """A real loop looks for messages, replies and timers before each round."""
         may_come = self.alarms or Scheduler.has_open_call() or Scheduler.takes_messages or races()
@@ -169,16 +183,18 @@ class Loop(BaseLoop):  # type: ignore[misc]
 
     def forget_ended_tasks(self) -> None:
         for task in self.tasks:
-            if task.done() and task._log_traceback and not excuse_of(task._exception):
-                if Life.edition == 1 or task.get_name() == "on_message":
+            if task.done() and task._log_traceback and not describe_expected(task._exception):
+                if Quirks.panics_at_task_error or task.get_name() == HANDLER_TASK:
                     panic(task._exception)
                 Unread.tasks.append(task)
         self.tasks = [task for task in self.tasks if not task.done()]
 
+    @pinned("call_exception_handler:178")
     def call_exception_handler(self, context: dict[str, Any]) -> None:
         if "handle" in context and not Scheduler.is_dropping:  # the rest comes from finalizers
-            judge(context["exception"])
+            describe_or_panic(context["exception"])
 
+    @pinned("run_in_executor:182", "run:167")
     def run_in_executor(self, executor: object, func: Callable[..., object], *args: Any) -> Any:
         if executor is not None or self._default_executor is not None:
             return super().run_in_executor(executor, func, *args)
@@ -204,6 +220,7 @@ class Loop(BaseLoop):  # type: ignore[misc]
         signals.set_handler(sig, functools.partial(self.take_signal, callback, args))
         self.signals = sorted({*self.signals, sig})
 
+    @pinned("take_signal:207")
     def take_signal(self, callback: Callable[..., object], args: Any, *_: object) -> None:
         self.call_soon_threadsafe(callback, *args)
 
@@ -214,16 +231,23 @@ class Loop(BaseLoop):  # type: ignore[misc]
         signals.set_handler(sig, signals.default_of(signal.Signals(sig).name))
         return True
 
+    @pinned("close:217")
     def close(self) -> None:
         super().close()
         for number in list(self.signals):
             self.remove_signal_handler(number)
 
+    @pinned("cancel_tasks:202")
     def cancel_tasks(self) -> None:
         """Does what asyncio.run does at its end."""
         if tasks := [task for task in self.tasks if task.cancel()]:
             self.run_until_complete(asyncio.gather(*tasks, return_exceptions=True))
 
+
+PARTS[Loop] = lambda loop: {
+    "alarms": loop.alarms, "ready": list(loop._ready), "stops": loop._stopping,
+    "tasks": sorted(loop.tasks, key=hash), "is_closed": loop.is_closed(),
+    "pool": loop._default_executor, "signals": loop.signals or None}
 
 # Python 3.14 deprecates the public names of policies.
 PRIVATE = "_" if hasattr(asyncio.events, "_set_event_loop_policy") else ""
@@ -242,10 +266,11 @@ class Policy(BasePolicy):  # type: ignore[misc]
         return Scheduler.current.loop
 
 
-def stand_ins() -> list[tuple[Any, str, Any]]:
+def stand_ins() -> list[Patch]:
     if BasePolicy is object:
         raise SystemExit("sim: the event loop cannot be replaced, since this Python has no "
                          f"policies; the tested versions are {' to '.join(TESTED['Python'])}")
+    patching.require(BaseLoop, "_call_soon", "_timer_handle_cancelled", "_write_to_self")
     getattr(asyncio.events, PRIVATE + "set_event_loop_policy")(Policy())
     if not PRIVATE:
         return []

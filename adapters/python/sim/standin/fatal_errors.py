@@ -6,14 +6,16 @@ again. With `may_exit` it may do so at any time. A slip in the handler of that e
 import dis
 import traceback
 
-from . import exits
-from .exits import Life
-from .places import is_service, owner_of
+from ..base.places import PACKAGE, is_service, owner_of, package_of
+from ..compat.editions import Quirks
+from ..sched import exits
+from ..sched.exits import Incarnation
+from ..store import CallFailed
 
-STORE = f"{__package__}.store"  # that module imports this one by way of others
+calling_modules: set[str] = set()  # A timeout counts as a store's error inside these modules.
 
 
-def is_passed_on(error: BaseException) -> bool:
+def is_raised_on_purpose(error: BaseException) -> bool:
     """Says whether the code has raised this error on purpose, and not by a slip."""
     if isinstance(error, SystemExit):
         return True
@@ -23,7 +25,7 @@ def is_passed_on(error: BaseException) -> bool:
     if last is None or isinstance(error, AssertionError):
         return False
     code = last.tb_frame.f_code
-    is_ours = last.tb_frame.f_globals.get("__package__") == __package__
+    is_ours = package_of(last.tb_frame) == PACKAGE
     return dis.opname[code.co_code[last.tb_lasti]] == "RAISE_VARARGS" and (
         owner_of(code.co_filename) == "user" or is_service(last.tb_frame)
         or is_ours and error.__suppress_context__)
@@ -36,19 +38,18 @@ def comes_from_store(error: BaseException | None, depth: int = 0) -> bool:
         return all(comes_from_store(one, depth + 1) for one in error.exceptions)
     # The timeout of asyncio.wait_for has the cancellation of the call as its cause.
     is_timeout = isinstance(error, TimeoutError) or not isinstance(error, Exception) and depth > 0
-    kind = type(error)
-    if (kind.__module__, kind.__name__) == (STORE, "CallFailed") or is_timeout and any(
-            frame.f_globals.get("__name__") == STORE
+    if type(error) is CallFailed or is_timeout and any(
+            frame.f_globals.get("__name__") in calling_modules
             for frame, _ in traceback.walk_tb(error.__traceback__)):
         return True
-    cause = error.__cause__ or (error.__context__ if is_passed_on(error) else None)
+    cause = error.__cause__ or (error.__context__ if is_raised_on_purpose(error) else None)
     return comes_from_store(cause, depth + 1)
 
 
-def excuse_of(error: BaseException) -> str:
+def describe_expected(error: BaseException) -> str:
     """Describes an error of the main thread that is an exit. Returns "" for any other."""
-    gives_up = Life.start_has_failure and is_passed_on(error)
-    if Life.edition < 3 or not (gives_up or comes_from_store(error)):
+    gives_up = Incarnation.start_has_failure and is_raised_on_purpose(error)
+    if Quirks.panics_at_store_error or not (gives_up or comes_from_store(error)):
         return ""
     text = exits.text_of(error)
-    return text if Life.is_constructing or exits.may_exit(f"{text} {error}") else ""
+    return text if Incarnation.is_constructing or exits.may_exit(f"{text} {error}") else ""

@@ -12,6 +12,9 @@ import types
 from collections.abc import Iterable, Iterator
 from typing import Any
 
+from ..base.patching import Patch
+from ..base.pins import pinned
+
 
 class Cycle:
     """The real class does not show its position in any way."""
@@ -25,6 +28,7 @@ class Cycle:
     def __iter__(self) -> "Cycle":
         return self
 
+    @pinned("__next__:28")
     def __next__(self) -> Any:
         try:
             value = next(self.source)
@@ -47,7 +51,7 @@ def reduce_chain(chain: Any) -> Any:
     return chain_of, tuple(one for one in gc.get_referents(chain) if one is not itertools.chain)
 
 
-def stand_ins() -> list[tuple[Any, str, Any]]:
+def stand_ins() -> list[Patch]:
     if sys.version_info < (3, 14):
         return []
     copyreg.pickle(itertools.count, reduce_count)

@@ -16,10 +16,15 @@ from typing import Any, TypeVar
 
 import wire
 
-from . import choice, stamps
-from .clock import Clock, duration_text
-from .places import here, refuse
-from .scheduler import Scheduler, pick
+from .. import choice
+from ..base.failures import refuse
+from ..base.patching import Patch
+from ..base.pins import pinned
+from ..base.places import here
+from ..clock import timestamps
+from ..clock.interface import Time, duration_text
+from ..sched.scheduler import Scheduler, pick
+from ..state.registry import PARTS, SIMPLIFIERS
 
 FEW = 8  # Scrutineer picks each value of so small a range at once
 TICKS_MAX = 32
@@ -78,27 +83,33 @@ class Drawn:
     def __abs__(self) -> Any:
         return self if self.ends()[0] >= 0 else abs(self.plain())
 
+    @pinned("__round__:81")
     def __round__(self, digits: Any = None, /) -> Any:
         return self if digits and digits > 0 else whole(self, round)
 
+    @pinned("__floor__:84")
     def __floor__(self) -> Any:
         return whole(self, math.floor)
 
+    @pinned("__ceil__:87")
     def __ceil__(self) -> Any:
         return whole(self, math.ceil)
 
+    @pinned("__trunc__:90")
     def __trunc__(self) -> Any:
         return whole(self, math.trunc)
 
+    @pinned("__int__:93")
     def __int__(self) -> int:
         if sys._getframe(1).f_globals.get("__name__") == "logging":  # only traces write a log
             return int(self.plain())
         return operator.index(plain(whole(self, math.trunc)))
 
+    @pinned("__float__:98")
     def __float__(self) -> float:
         low, high = self.ends()
         is_duration = (self.scale, self.offset) != (1, 0) and isinstance(self, float) and (
-            Clock.tick_s <= high - low <= TICKS_MAX * Clock.tick_s)
+            Time.tick_s <= high - low <= TICKS_MAX * Time.tick_s)
         return float(in_ticks(self, 1) if is_duration else self.plain())
 
     def as_integer_ratio(self) -> Any:
@@ -136,52 +147,56 @@ def can_pick() -> bool:
     return Scheduler.current is not Scheduler.outside
 
 
+@pinned("one_of:134")
 def one_of(values: range) -> int:
     return int(pick(*(f"draw_{one}".replace("-", "minus_") for one in values))
                .removeprefix("draw_").replace("minus_", "-"))
 
 
+@pinned("in_ticks:139")
 def in_ticks(value: Drawn, per_second: float, is_wait: bool = False) -> Any:
     """Fixes a duration at one whole tick of its range."""
     if not value.explore() or not can_pick():
         return value.plain()
     low, high = (one / per_second for one in value.ends())
-    rounds_up = is_wait and Clock.rounds_up
-    first = math.ceil(low / Clock.tick_s - SLACK)
-    last = (math.ceil(high / Clock.tick_s - SLACK) if rounds_up else
-            math.floor(high / Clock.tick_s + SLACK))
+    rounds_up = is_wait and Time.rounds_up
+    first = math.ceil(low / Time.tick_s - SLACK)
+    last = (math.ceil(high / Time.tick_s - SLACK) if rounds_up else
+            math.floor(high / Time.tick_s + SLACK))
     what = f"a random time from {duration_text(round(low, 3))} to {duration_text(round(high, 3))}"
-    tick = duration_text(Clock.tick_s)
+    tick = duration_text(Time.tick_s)
     if first > last:
         refuse(f"{what} has no whole tick of {tick}", "give sim.main a tick that divides its ends" +
                (", or round_up=True if waits may be longer" if is_wait else ""))
     if last - first > TICKS_MAX:
         refuse(f"{what} has more than {TICKS_MAX} ticks of {tick}", "give sim.main a longer tick")
-    if max(abs(first * Clock.tick_s - low), abs(last * Clock.tick_s - high)) > 1.5e-3:
+    if max(abs(first * Time.tick_s - low), abs(last * Time.tick_s - high)) > 1.5e-3:
         wire.bound(f"{what}{here()} " + ("is rounded up to whole ticks" if rounds_up else
                                          "takes only the whole ticks") + f" of {tick}")
     ticks = first
     if first < last:
         ticks = ticks_of(pick(*map(name_of, range(first, last + 1))), first)
     if value.is_open():  # another thread may have fixed it meanwhile
-        value.narrow(*[ticks * Clock.tick_s * per_second] * 2)
+        value.narrow(*[ticks * Time.tick_s * per_second] * 2)
     return value.plain()
 
 
 def name_of(ticks: int) -> str:
-    return "jitter_" + duration_text(ticks * Clock.tick_s).replace("-", "minus_")
+    return "jitter_" + duration_text(ticks * Time.tick_s).replace("-", "minus_")
 
 
 def ticks_of(name: str, first: int) -> int:
     return next(one for one in range(first, first + TICKS_MAX + 1) if name_of(one) == name)
 
 
+@pinned("waited:174")
 def waited(seconds: Timeout) -> Timeout:
     """Returns a timeout as a plain number. This may end the step, so call it before all else."""
     fixed: Timeout = in_ticks(seconds, 1, is_wait=True) if isinstance(seconds, Drawn) else seconds
     return fixed
 
 
+@pinned("whole:180")
 def whole(value: Drawn, rounding: Callable[[float], int]) -> Any:
     if value.is_ms:
         return rounding(in_ticks(value, 1000))
@@ -198,6 +213,7 @@ def whole(value: Drawn, rounding: Callable[[float], int]) -> Any:
     return result
 
 
+@pinned("combine:196")
 def combine(operation: Callable[[Any, Any], Any], left: Any, right: Any) -> Any:
     """Adds, subtracts, multiplies or divides."""
     drawn, other = (left, right) if isinstance(left, Drawn) and left.is_open() else (right, left)
@@ -214,8 +230,8 @@ def combine(operation: Callable[[Any, Any], Any], left: Any, right: Any) -> Any:
         ends = [operation(one, two) for one in left.ends() for two in right.ends()]
         return number(Draw(min(ends), max(ends), operation(left.plain(), right.plain())), is_int)
     other = plain(other)
-    if operation in (operator.add, operator.sub) and (scale := stamps.scale_of(other)):
-        in_ticks(drawn, stamps.UNITS[scale[1]])
+    if operation in (operator.add, operator.sub) and (scale := timestamps.scale_of(other)):
+        in_ticks(drawn, timestamps.UNITS[scale[1]])
         return operation(plain(left), plain(right))
     if not math.isfinite(other):
         return operation(plain(left), plain(right))
@@ -230,6 +246,7 @@ def combine(operation: Callable[[Any, Any], Any], left: Any, right: Any) -> Any:
     return number(drawn.draw, is_int, operation(0, drawn.scale), operation(other, drawn.offset))
 
 
+@pinned("compare:228")
 def compare(operation: Callable[[Any, Any], Any], drawn: Any, other: Any) -> Any:
     """Tries both answers if the other number is a duration, as in min(wait, 5)."""
     other = plain(other)
@@ -238,7 +255,7 @@ def compare(operation: Callable[[Any, Any], Any], drawn: Any, other: Any) -> Any
     (low, high), is_int = drawn.ends(), isinstance(drawn, int)
     if not low < other < high:
         return operation(drawn.plain() if is_int else (low + high) / 2, other)
-    ticks = other / Clock.tick_s
+    ticks = other / Time.tick_s
     is_below = drawn.plain() < other
     if not is_int and abs(ticks - round(ticks)) < 1e-4 and can_pick():
         is_below = pick("jitter_shorter", "jitter_longer") == "jitter_shorter"
@@ -249,6 +266,7 @@ def compare(operation: Callable[[Any, Any], Any], drawn: Any, other: Any) -> Any
     return operation(drawn.plain(), other)
 
 
+@pinned("define_operators:252", "<lambda>:263", "<lambda>:264", "<lambda>:267")
 def define_operators() -> None:
     def define(name: str, method: Callable[..., Any]) -> None:
         setattr(Drawn, f"__{name}__", method)
@@ -272,6 +290,8 @@ def define_operators() -> None:
 
 
 define_operators()
+PARTS[Drawn] = vars
+SIMPLIFIERS[Drawn] = lambda drawn: drawn if drawn.is_open() else drawn.plain()
 
 
 class AnyTimedelta(type):
@@ -295,6 +315,7 @@ class Timedelta(RealTimedelta, metaclass=AnyTimedelta):
     PER_SECOND = {"days": 1 / 86400, "seconds": 1, "microseconds": 1e6, "milliseconds": 1e3,
                   "minutes": 1 / 60, "hours": 1 / 3600, "weeks": 1 / 604800}
 
+    @pinned("__new__:293")
     def __new__(cls, *args: Any, **parts: Any) -> Any:
         parts = dict(**dict(zip(cls.PER_SECOND, args)), **parts)
         for name in sorted(parts):
@@ -303,7 +324,7 @@ class Timedelta(RealTimedelta, metaclass=AnyTimedelta):
         return RealTimedelta(**parts) if cls is Timedelta else super().__new__(cls, **parts)
 
 
-def stand_ins() -> list[tuple[Any, str, Any]]:
+def stand_ins() -> list[Patch]:
     # pickle finds a class by its name, which now is the stand-in's.
     copyreg.pickle(RealTimedelta,
                    lambda one: (Timedelta, (one.days, one.seconds, one.microseconds)))

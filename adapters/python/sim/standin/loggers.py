@@ -3,18 +3,18 @@
 Their lines go where `print` goes: into a trace, and in a search nowhere.
 """
 import functools
-import importlib.machinery
 import io
 import logging
 import logging.handlers
 import sys
-from collections.abc import Callable
 from typing import Any
 
-from .chance import Chance
-from .scheduler import Scheduler
-from .state import make_opaque
-from .tokens import Tokens
+from ..base import patching
+from ..base.pins import pinned
+from ..sched.scheduler import Scheduler
+from ..state.registry import make_opaque
+from .chance.sources import Draws
+from .chance.tokens import Tokens
 
 
 class Output(io.TextIOBase):
@@ -28,13 +28,14 @@ def nothing(*_: object, **__: object) -> None:
     pass
 
 
-def tame_logging() -> None:
+@pinned("tame_logging:31", "add_handler:34")
+def patch_logging() -> None:
     real_add = logging.Logger.addHandler
 
     def add_handler(logger: logging.Logger, hdlr: logging.Handler) -> None:
-        if Chance.is_importing and Tokens.node:
+        if Draws.is_importing and Tokens.node:
             return  # the first import has added its like
-        if not Chance.is_importing and hdlr not in logger.handlers:  # each start would add one
+        if not Draws.is_importing and hdlr not in logger.handlers:  # each start would add one
             Scheduler.cleanups.append(functools.partial(logger.removeHandler, hdlr))
         real_add(logger, hdlr)
 
@@ -45,19 +46,19 @@ def tame_logging() -> None:
             handler.handleError(record)
 
     handlers = logging.handlers
-    setattr(logging.Logger, "addHandler", add_handler)
-    setattr(logging.FileHandler, "_open", lambda _: Output())
-    setattr(handlers.WatchedFileHandler, "_statstream", nothing)
+    patching.replace(logging.Logger, "addHandler", add_handler)
+    patching.replace(logging.FileHandler, "_open", lambda _: Output())
+    patching.replace(handlers.WatchedFileHandler, "_statstream", nothing)
     for kind in (handlers.BaseRotatingHandler, handlers.WatchedFileHandler, handlers.QueueHandler):
-        setattr(kind, "emit", emit)
+        patching.replace(kind, "emit", emit)
     for name in ("start", "stop"):
-        setattr(handlers.QueueListener, name, nothing)
+        patching.replace(handlers.QueueListener, name, nothing)
 
 
-def tame_loguru(loguru: Any) -> None:
+def patch_loguru(loguru: Any) -> None:
     """One sink takes the place of all. So a message is still formatted, which may raise."""
     logger, kind = loguru.logger, type(loguru.logger)
-    real_level = kind.level
+    real_level = patching.original(kind, "level")
 
     def level(self: Any, name: str, *args: Any, **options: Any) -> Any:
         try:
@@ -68,35 +69,18 @@ def tame_loguru(loguru: Any) -> None:
     logger.remove()
     logger.add(Output(), format="{level} {message}", colorize=False, backtrace=False,
                diagnose=False)
-    kind.add, kind.remove, kind.level = lambda *_, **__: 1, nothing, level
+    for name, stand_in in ("add", lambda *_, **__: 1), ("remove", nothing), ("level", level):
+        patching.replace(kind, name, stand_in)
     make_opaque(kind)
 
 
-def tame_structlog(structlog: Any) -> None:
+def patch_structlog(structlog: Any) -> None:
     names = ("BoundLoggerBase", "PrintLogger", "WriteLogger", "BytesLogger")
     make_opaque(type(structlog.get_logger()),
-                *(getattr(structlog, name) for name in names if hasattr(structlog, name)))
-
-
-# These take long to import, so each waits until the code asks for it.
-LIBRARIES: dict[str, Callable[[Any], None]] = {}
-
-
-def when_imported(name: str, change: Callable[[Any], None]) -> None:
-    LIBRARIES[name] = change
-    if name in sys.modules:
-        change(sys.modules[name])
+                *(getattr(structlog, name) for name in patching.any_of(structlog, *names)))
 
 
 def install() -> None:
-    loader: Any = importlib.machinery.SourceFileLoader
-    real = loader.exec_module
-
-    def exec_module(self: Any, module: Any) -> None:
-        real(self, module)
-        LIBRARIES.get(module.__name__, nothing)(module)
-
-    loader.exec_module = exec_module
-    tame_logging()
-    when_imported("loguru", tame_loguru)
-    when_imported("structlog", tame_structlog)
+    patch_logging()
+    patching.when_imported("loguru", patch_loguru)
+    patching.when_imported("structlog", patch_structlog)

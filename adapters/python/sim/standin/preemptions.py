@@ -18,13 +18,19 @@ from typing import Any
 
 from wire import WireStep
 
-from . import choice, coverage, scheduler, state, threads
-from .choice import Kind
+from .. import choice
+from ..base import patching
+from ..base.pins import pinned
+from ..base.places import here, is_in_service, outward, owner_of
+from ..choice import Kind
+from ..instrument import coverage
+from ..instrument.outline import EDGE, OTHER, SLEEP
+from ..sched import scheduler
+from ..sched.exits import Incarnation
+from ..sched.scheduler import Scheduler, Strand
+from ..state.registry import hide_wrapper, omit_frames
+from . import threads
 from .event_loop import Loop
-from .exits import Life
-from .outline import EDGE, OTHER, SLEEP
-from .places import here, is_in_service, outward, owner_of
-from .scheduler import Scheduler, Strand
 
 BEFORE, AFTER, TAKES, FREES, WITH = 1, 2, 4, 8, 16
 GUARD = {"acquire": BEFORE | AFTER | TAKES, "__enter__": BEFORE | TAKES | WITH,
@@ -35,16 +41,18 @@ def around(names: str) -> dict[str, int]:
     return dict.fromkeys(names.split(), BEFORE | AFTER)
 
 
-QUEUE = around("put put_nowait get get_nowait empty full qsize task_done join shutdown")
+QUEUE = around("put put_nowait get get_nowait empty qsize")
 OPERATIONS: dict[Any, dict[str, int]] = {
     threads.Lock: {**GUARD, **around("locked")},
-    threads.RLock: {**GUARD, **around("locked"), "_acquire_restore": BEFORE},
-    threading.Condition: {**GUARD, "_acquire_restore": BEFORE},
+    threads.RLock: {**GUARD, "_acquire_restore": BEFORE},
+    # A Condition borrows `acquire` and `release` from its lock.
+    threading.Condition: {"__enter__": GUARD["__enter__"], "__exit__": GUARD["__exit__"],
+                          "_acquire_restore": BEFORE},
     threading.Semaphore: {**GUARD, **around("acquire release")},
     threading.BoundedSemaphore: around("release"),
     threading.Event: around("set clear is_set wait"),
     threading.Barrier: around("wait reset abort"),
-    queue.Queue: QUEUE,
+    queue.Queue: {**QUEUE, **around("full task_done join")},
     getattr(queue, "_PySimpleQueue"): QUEUE,
     threads.Thread: {"start": AFTER, "join": AFTER, **around("is_alive")},
     threads.Timer: around("cancel"),
@@ -52,11 +60,15 @@ OPERATIONS: dict[Any, dict[str, int]] = {
                                       "set_exception add_done_callback"),
     Loop: {"run_in_executor": AFTER, **around("call_soon_threadsafe")},
 }
+if sys.version_info >= (3, 13):
+    OPERATIONS[queue.Queue].update(around("shutdown"))
+if sys.version_info >= (3, 14):
+    OPERATIONS[threads.RLock].update(around("locked"))
 THREADING = vars(threading)
 WAITS = (threading.Condition.wait.__code__, threading.Condition.wait_for.__code__)
 
 
-class Turn:
+class TimeSlice:
     """Watches the thread that runs now.
 
     The view passes all locks. So if a step ended between two changes that belong together, the
@@ -108,7 +120,7 @@ class Turn:
         if not (WireStep.is_replay or strand.locks or choice.Step.is_start) and scheduler.races():
             marks = itertools.islice(coverage.RAN, first, None)
             if place := next(filter(None, map(coverage.WRITES.get, marks)), ""):
-                choice.meet(Kind.PLAIN_WRITE, place)
+                choice.note_fixed(Kind.PLAIN_WRITE, place)
 
 
 def neighbour_of(caller: FrameType, side: int) -> tuple[FrameType, int]:
@@ -129,7 +141,7 @@ def is_needless(caller: FrameType, side: int) -> bool:
     late timer. Between two operations in a row, one preemption is enough."""
     frame, neighbour = neighbour_of(caller, side)
     return (neighbour == SLEEP or neighbour == EDGE and Scheduler.current.is_handler
-            or side == BEFORE and Turn.last == (frame.f_code, neighbour))
+            or side == BEFORE and TimeSlice.last == (frame.f_code, neighbour))
 
 
 def offer(caller: FrameType, pending: object, side: int = 0) -> None:
@@ -140,29 +152,30 @@ def offer(caller: FrameType, pending: object, side: int = 0) -> None:
         return
     if owner_of(caller.f_code.co_filename) == "library":
         # Its globals outlive a node, so the number of its operations may depend on earlier runs.
-        return choice.meet(Kind.LIBRARY)
+        return choice.note_fixed(Kind.LIBRARY)
     if scheduler.is_preempted(Kind.OPERATION):
         delay(pending)
     elif choice.Step.is_start:
         may_give_way()
     frame = neighbour_of(caller, AFTER)[0]
-    Turn.last = side == AFTER and (frame.f_code, frame.f_lineno)
+    TimeSlice.last = side == AFTER and (frame.f_code, frame.f_lineno)
 
 
+@pinned("may_give_way:152")
 def may_give_way() -> None:
     """A thread that stayed behind after a start could leave a view without the node's disk. The
     adapter's function never gives way, since it may still have to connect the node."""
-    is_adapters = Life.is_constructing and Scheduler.current is Scheduler.main_strand
+    is_adapters = Incarnation.is_constructing and Scheduler.current is Scheduler.main_strand
     if Scheduler.ready and not is_adapters and choice.choose(Kind.START_ORDER, 2):
         choice.explain(f"thread {Scheduler.current.label} is preempted{here()}")
         scheduler.give_way()
 
 
 def delay(pending: object) -> None:
-    if Turn.is_settled():
+    if TimeSlice.is_settled():
         scheduler.preempt(pending)
     else:
-        choice.meet(Kind.HALF_DONE)
+        choice.note_fixed(Kind.HALF_DONE)
         scheduler.give_way()
 
 
@@ -189,14 +202,14 @@ def operation(real: Callable[..., Any], flags: int) -> Callable[..., Any]:
             offer(caller, "raises")
             raise
         if flags & TAKES and result:
-            Turn.take_lock(strand, bool(flags & WITH))
+            TimeSlice.take_lock(strand, bool(flags & WITH))
         elif flags & FREES:
-            Turn.free_lock(strand, bool(flags & WITH))
+            TimeSlice.free_lock(strand, bool(flags & WITH))
         if flags & AFTER:
             offer(caller, [result], AFTER)
         return result
 
-    return state.see_through(call)
+    return hide_wrapper(call)
 
 
 def with_any_waiter(real: Callable[..., None]) -> Callable[..., None]:
@@ -208,7 +221,7 @@ def with_any_waiter(real: Callable[..., None]) -> Callable[..., None]:
             threads.choose_waiter(self._waiters)
         real(self, n)
 
-    return state.see_through(notify)
+    return hide_wrapper(notify)
 
 
 def install() -> None:
@@ -216,8 +229,7 @@ def install() -> None:
     pool = {concurrent.futures.ThreadPoolExecutor: around("submit shutdown")}
     for kind, methods in {**OPERATIONS, **pool}.items():
         for name, flags in methods.items():
-            if hasattr(kind, name):  # it depends on the class and the version
-                setattr(kind, name, operation(getattr(kind, name), flags))
-    setattr(threading.Condition, "notify", with_any_waiter(threading.Condition.notify))
-    state.pass_over(offer, delay)
-    Scheduler.before_turn, Scheduler.after_turn = Turn.begin, Turn.find_plain_write
+            patching.wrap(kind, name, operation, flags)
+    patching.wrap(threading.Condition, "notify", with_any_waiter)
+    omit_frames(offer, delay)
+    Scheduler.before_slice, Scheduler.after_slice = TimeSlice.begin, TimeSlice.find_plain_write

@@ -7,10 +7,14 @@ import sys
 from collections.abc import Callable
 from typing import Any
 
-from . import exits, fatal_errors, scheduler, threads
-from .exits import Life
-from .places import Failure, Stop, here, owner_of, place_of, refuse
-from .scheduler import Scheduler, Strand
+from ..base.failures import Failure, Stop, refuse
+from ..base.patching import Patch
+from ..base.pins import pinned
+from ..base.places import here, owner_of, place_of
+from ..sched import exits, scheduler
+from ..sched.exits import Incarnation
+from ..sched.scheduler import Scheduler, Strand
+from . import fatal_errors, threads
 
 real_exit = os._exit
 
@@ -22,7 +26,8 @@ def run_as_main(work: Callable[[], object]) -> None:
     except Stop:
         raise
     except BaseException as error:
-        how = "" if Scheduler.is_dropping else fatal_errors.excuse_of(error) or exits.judge(error)
+        how = "" if Scheduler.is_dropping else (
+            fatal_errors.describe_expected(error) or exits.describe_or_panic(error))
     if how:
         end(str(how))
 
@@ -32,20 +37,22 @@ def awaited() -> list[Strand]:
     return [one for one in Scheduler.strands.values() if not (one.is_daemon or one.is_main)]
 
 
+@pinned("end:35")
 def end(how: str) -> None:
-    Life.is_ending = True
+    Incarnation.is_ending = True
     with giving_up_at_errors():  # a signal's handler may raise one
         while strands := awaited():
             if pool := threads.pool_of(strands[0]):
                 pool.shutdown(wait=False)
             threads.thread_of(strands[0]).join()
-    while Life.at_exit:
+    while Incarnation.at_exit:
         with giving_up_at_errors():
-            Life.at_exit.pop()()
-    Life.exit = how
+            Incarnation.at_exit.pop()()
+    Incarnation.exit = how
 
 
 @contextlib.contextmanager
+@pinned("giving_up_at_errors:48")
 def giving_up_at_errors() -> Any:
     try:
         yield
@@ -54,32 +61,35 @@ def giving_up_at_errors() -> Any:
     except (SystemExit, KeyboardInterrupt):
         pass
     except Exception as error:
-        exits.judge(error)
+        exits.describe_or_panic(error)
 
 
+@pinned("exit_at_once:60")
 def exit_at_once(status: int) -> None:
     if Scheduler.current is Scheduler.outside:
         refuse("os._exit is called outside a node's threads", "imports and views must not exit")
     text = f"os._exit({status}) ({place_of(sys._getframe())})"
-    if exits.is_meant(status, text):
-        Life.exit = text
+    if exits.is_intended(status, text):
+        Incarnation.exit = text
     else:
         Failure.answer = Failure.answer or {"panic": f"os._exit({status}){here()}; {exits.ADVICE}"}
     scheduler.block()
 
 
+@pinned("register:71")
 def register(function: Callable[..., object], /, *args: Any, **kwargs: Any) -> Any:
     """What libraries register for themselves while they are imported only tidies up."""
     caller = owner_of(sys._getframe(1).f_code.co_filename)
     if caller == "user" or caller == "library" and Scheduler.current is not Scheduler.outside:
-        Life.at_exit.append(functools.partial(function, *args, **kwargs))
+        Incarnation.at_exit.append(functools.partial(function, *args, **kwargs))
     return function
 
 
+@pinned("unregister:79")
 def unregister(function: object) -> None:
-    Life.at_exit = [one for one in Life.at_exit if getattr(one, "func") != function]
+    Incarnation.at_exit = [one for one in Incarnation.at_exit if getattr(one, "func") != function]
 
 
-def stand_ins() -> list[tuple[Any, str, Any]]:
+def stand_ins() -> list[Patch]:
     return [(os, "_exit", exit_at_once), (os, "abort", lambda: exit_at_once(134)),
             (atexit, "register", register), (atexit, "unregister", unregister)]

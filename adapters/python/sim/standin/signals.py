@@ -8,11 +8,17 @@ import signal
 from collections.abc import Callable
 from typing import Any
 
-from . import scheduler, shutdown
-from .exits import Life
-from .gaps import refusal
-from .places import Stop, owner_of, refuse
-from .scheduler import Scheduler, Strand
+from ..base import patching
+from ..base.failures import Stop, refuse
+from ..base.patching import Patch
+from ..base.pins import pinned
+from ..base.places import owner_of
+from ..base.unsupported import refusal
+from ..compat.editions import Quirks
+from ..sched import scheduler
+from ..sched.exits import Incarnation
+from ..sched.scheduler import Scheduler, Strand
+from . import shutdown
 
 # What an operator or a supervisor sends. The others never come.
 SENT = ("SIGHUP", "SIGINT", "SIGQUIT", "SIGTERM", "SIGUSR1", "SIGUSR2")
@@ -54,6 +60,7 @@ def set_handler(signalnum: int, handler: Any) -> Any:
     return old
 
 
+@pinned("pause:57")
 def pause() -> None:
     if not Scheduler.current.is_main:
         refuse("a thread waits for a signal", "wait for an Event that the handler sets")
@@ -77,7 +84,7 @@ def catches_interrupt() -> bool:
 
 def listened_for() -> list[str]:
     main = Scheduler.main_strand
-    if Life.edition == 1 or Scheduler.interrupted or main and main.preempted:
+    if Quirks.has_no_signals or Scheduler.interrupted or main and main.preempted:
         return []
     names = [name for name in SENT if name in Signals.handlers or name == "SIGINT"]
     return [name for name in names if is_listening(name, get_handler(getattr(signal, name)))]
@@ -90,12 +97,13 @@ def is_listening(name: str, handler: Any) -> bool:
     return catches_interrupt() if is_stock and name == "SIGINT" else callable(handler)
 
 
+@pinned("deliver:93", "handle:100", "run:103")
 def deliver(name: str) -> None:
     if name not in listened_for():
         return
     number, main = getattr(signal, name), Scheduler.main_strand
     handler = get_handler(number)
-    Life.has_signal = True
+    Incarnation.has_signal = True
 
     def handle() -> None:
         handler(int(number), None)
@@ -113,6 +121,7 @@ def deliver(name: str) -> None:
         strand.locals, strand.loop = main.locals, main.loop
 
 
+@pinned("interrupt:116")
 def interrupt(main: Strand, handler: Callable[[], object]) -> None:
     try:
         handler()
@@ -125,14 +134,13 @@ def interrupt(main: Strand, handler: Callable[[], object]) -> None:
     scheduler.resume(main)
 
 
-def stand_ins() -> list[tuple[Any, str, Any]]:
+def stand_ins() -> list[Patch]:
     waits = refusal("the code waits for a signal, or blocks one", "use signal.signal")
     timers = refusal("the code sets an alarm signal", "use a timeout, or threading.Timer")
-    others = {**dict.fromkeys(["sigwait", "sigwaitinfo", "sigtimedwait", "pthread_sigmask",
-                               "set_wakeup_fd"], waits),
-              **dict.fromkeys(["alarm", "setitimer"], timers),
-              **dict.fromkeys(["raise_signal", "pthread_kill", "pidfd_send_signal"],
-                              refusal(*SIGNAL_TO_ITSELF))}
+    refusals = [(waits, "sigwait sigwaitinfo sigtimedwait pthread_sigmask set_wakeup_fd"),
+                (timers, "alarm setitimer"),
+                (refusal(*SIGNAL_TO_ITSELF), "raise_signal pthread_kill pidfd_send_signal")]
     return [(signal, "signal", set_handler), (signal, "getsignal", get_handler),
             (signal, "pause", pause),
-            *((signal, name, one) for name, one in others.items() if hasattr(signal, name))]
+            *((signal, name, stand_in) for stand_in, names in refusals
+              for name in patching.any_of(signal, *names.split()))]

@@ -13,16 +13,22 @@ import weakref
 from collections.abc import Callable, Iterable, Mapping, MutableSequence
 from typing import Any
 
-from . import choice, jitter
-from .exits import Life
-from .gaps import refusal, stands_in_for
-from .places import here, refuse
-from .scheduler import Scheduler, Strand, alarms_after, block, spawn, wake
-from .workers import hand_back, hand_over
+from .. import choice
+from ..base.failures import refuse
+from ..base.patching import Patch
+from ..base.pins import pinned
+from ..base.places import here
+from ..base.unsupported import refusal, stands_in_for
+from ..clock.interface import alarms_after
+from ..sched.exits import Incarnation
+from ..sched.scheduler import Scheduler, Strand, block, spawn, wake
+from ..sched.workers import hand_back, hand_over
+from . import jitter
 
 ADVICE = "do without it, or replace the function that uses it"
 
 
+@pinned("sleep:23")
 def sleep(seconds: float) -> None:
     seconds = jitter.waited(seconds)
     if seconds < 0:
@@ -30,6 +36,7 @@ def sleep(seconds: float) -> None:
     block(alarms_after(seconds))
 
 
+@pinned("wait_in:30")
 def wait_in(waiters: list[Strand], timeout: float | None) -> bool:
     """Waits until somebody takes this strand off the list. Returns False after the timeout."""
     waiters.append(Scheduler.current)
@@ -57,6 +64,7 @@ class Lock:
         self.waiters: list[Strand] = []
         EarlyThreads.note_lock(self)
 
+    @pinned("acquire:48")
     def acquire(self, blocking: bool = True, timeout: float = -1) -> bool:
         if Scheduler.is_viewing:  # the view passes all locks
             return True
@@ -69,6 +77,7 @@ class Lock:
             return False
         return wait_in(self.waiters, None if timeout < 0 else timeout)
 
+    @pinned("release:60")
     def release(self) -> None:
         if Scheduler.is_viewing:
             return
@@ -87,9 +96,11 @@ class Lock:
 
     acquire_lock, release_lock, locked_lock = acquire, release, locked
 
+    @pinned("__enter__:77")
     def __enter__(self) -> bool:
         return self.acquire()
 
+    @pinned("__exit__:80")
     def __exit__(self, *_: object) -> None:
         self.release()
 
@@ -106,9 +117,11 @@ class RLock(PythonRLock):  # type: ignore[misc]  # the stubs lack this private c
         super().__init__()
         EarlyThreads.note_lock(self)
 
+    @pinned("acquire:92")
     def acquire(self, blocking: bool = True, timeout: float = -1) -> bool:
         return Scheduler.is_viewing or bool(super().acquire(blocking, timeout))
 
+    @pinned("release:95")
     def release(self) -> None:
         if not Scheduler.is_viewing:
             super().release()
@@ -151,6 +164,7 @@ class Thread:
             inherited = contextvars.copy_context() if sys.flags.thread_inherit_context else None
             strand.green.gr_context = vars(self).get("_given_context", inherited)
 
+    @pinned("_live:131")
     def _live(self) -> None:
         try:
             self.run()
@@ -158,8 +172,9 @@ class Thread:
             pass  # it ends only this thread
         if Scheduler.main_strand and not (self.daemon or self._joiners or Scheduler.current.is_timer
                                           or is_pooled(Scheduler.current)):
-            Life.has_loose_thread = Life.may_return
+            Incarnation.has_loose_thread = Incarnation.may_return
 
+    @pinned("_wake_joiners:140")
     def _wake_joiners(self) -> None:
         if self._joiners:
             hand_back(self._joiners[0])
@@ -167,10 +182,12 @@ class Thread:
         while self._joiners:
             wake(self._joiners.pop(0))
 
+    @pinned("run:147")
     def run(self) -> None:
         if self._target:
             self._target(*self._args, **self._kwargs)
 
+    @pinned("join:151")
     def join(self, timeout: float | None = None) -> None:
         if self.ident is None:
             raise RuntimeError("cannot join thread before it is started")
@@ -212,8 +229,9 @@ class MainThread(Thread):
     def __deepcopy__(self, _: object) -> "MainThread":
         return self
 
+    @pinned("is_alive:215")
     def is_alive(self) -> bool:
-        return not Life.is_ending
+        return not Incarnation.is_ending
 
 
 MAIN_THREAD = MainThread()
@@ -228,9 +246,11 @@ class Timer(Thread):
         self.args, self.kwargs = args or (), kwargs or {}
         self.finished = threading.Event()
 
+    @pinned("cancel:208")
     def cancel(self) -> None:
         self.finished.set()
 
+    @pinned("run:211")
     def run(self) -> None:
         if not self.finished.wait(self.interval):
             self.function(*self.args, **self.kwargs)
@@ -251,6 +271,7 @@ class Local:
     def __deepcopy__(self, _: object) -> "Local":
         return self
 
+    @pinned("__getattribute__:254")
     def __getattribute__(self, name: str) -> Any:
         if name == "__dict__" and Scheduler.current is not Scheduler.outside:
             return values_of(self)
@@ -259,6 +280,7 @@ class Local:
         values = values_of(self)
         return values[name] if name in values else object.__getattribute__(self, name)
 
+    @pinned("__setattr__:262")
     def __setattr__(self, name: str, value: Any) -> None:
         values_of(self)[name] = value
 
@@ -268,6 +290,7 @@ class Local:
         del values_of(self)[name]
 
 
+@pinned("values_of:271")
 def values_of(local: Local) -> dict[str, Any]:
     for owner, values in Scheduler.current.locals:
         if owner is local:
@@ -346,7 +369,7 @@ class EarlyThreads:
             Thread.start(thread)
 
 
-def stand_ins() -> list[tuple[Any, str, Any]]:
+def stand_ins() -> list[Patch]:
     hooks = refusal("threads are traced", ADVICE)
     names = {"Lock": Lock, "_allocate_lock": Lock, "RLock": RLock, "Thread": Thread, "Timer": Timer,
              "local": Local, "current_thread": current_thread,

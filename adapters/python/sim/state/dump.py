@@ -1,72 +1,33 @@
 """Extends the dump of wire.py by waiting threads, shared objects and relative time stamps."""
-import asyncio
 import collections
 import contextlib
-import contextvars
 import copyreg
-import enum
-import functools
 import gc
 import json
-import logging
-import random
 import re
-import threading
 import time
 import types
-from collections.abc import Callable, Collection, Mapping, Set
+from collections.abc import Collection, Mapping, Set
 from typing import Any
 
 import wire
 
-from . import stamps
-from .clock import WALL_EPOCH, Clock, RealDatetime, duration_text, is_between_ticks
-from .coverage import UNWATCHED
-from .event_loop import Loop
+from ..base.failures import refuse
+from ..base.pins import pinned_names
+from ..clock import timestamps
+from ..clock.interface import Time, duration_text
+from ..clock.readings import WALL_EPOCH, RealDatetime
+from ..clock.timestamps import digits_of
+from ..compat import checksums
+from ..sched.scheduler import Strand
 from .frames import read_frame
-from .jitter import Drawn
-from .places import refuse
-from .scheduler import Alarm, Strand
-from .tokens import digits_of
+from .registry import (ATTRIBUTES, OPAQUE, PARTS, SIMPLIFIERS, UNWATCHED, VALUE, ClientFrames,
+                       omitted_codes, shape_of, wrapper_codes)
 
-# Equal values of these classes are interchangeable, so their identity is no part of the state.
-VALUES = (tuple, frozenset, bytes, range, type, types.MethodType, types.BuiltinMethodType,
-          types.ModuleType, logging.Logger, enum.Enum)
 DATE = r"\d{4}-\d\d-\d\d[ T]\d\d:\d\d:\d\d(?:\.\d+)?"
 LABEL = re.compile(DATE + r"|\(made-up \w+ \d+\)")
 # A started thread is in the frames. Any other is made on demand, even by a line of logging.
 NO_STATE = ("green", "number", "is_waiting", "thread", "locks", "withs")
-opaque_classes: list[type] = [wire.Host, logging.Handler, types.TracebackType]
-passing_codes: set[int] = set()
-wrapper_codes: set[int] = set()
-
-
-def pass_over(*functions: Callable[..., object]) -> None:
-    """Leaves the frames of these functions out of the state, since the inner ones say it all."""
-    passing_codes.update(id(function.__code__) for function in functions)
-
-
-def see_through(wrapper: Callable[..., Any]) -> Callable[..., Any]:
-    """Lets the state have the wrapped function, and neither the wrapper nor its frames."""
-    pass_over(wrapper)
-    wrapper_codes.add(id(wrapper.__code__))
-    return wrapper
-
-
-def make_opaque(*classes: type) -> None:
-    """Leaves all objects of these classes out of the state. A fake names its clients here."""
-    opaque_classes.extend(classes)
-    shape_of.cache_clear()
-    for kind in classes:
-        if not hasattr(kind, "__deepcopy__"):
-            setattr(kind, "__deepcopy__", lambda self, _: self)
-
-
-class Plumbing:
-    """What the state leaves out of the frames of a store's client, by the names of modules."""
-
-    modules: tuple[str, ...] = ()  # A thread's frames in modules that begin so are left out.
-    variables: dict[str, Collection[str]] = {}
 
 
 class Dumper(wire.WireDumper):
@@ -76,7 +37,7 @@ class Dumper(wire.WireDumper):
         super().__init__(leave_out, [])
         self.numbers_dates, self.hides_past = numbers_dates, hides_past
         self.seen: dict[int, tuple[int, Any]] = {}
-        self.stamps: dict[int, stamps.Stamp] = {}
+        self.timestamps: dict[int, timestamps.Timestamp] = {}
         self.labels = {time.strftime("%Y-%m-%d %H:%M:%S"): 0} if numbers_dates else {}
 
     def tree(self, value: Any, name: str) -> Any:
@@ -88,10 +49,10 @@ class Dumper(wire.WireDumper):
         if kind is int or kind is float or issubclass(kind, RealDatetime):
             return self.number(value, name)
         shape = shape_of(kind)
-        if shape == "opaque":
+        if shape is OPAQUE:
             return kind.__name__
-        if shape is Drawn and not value.is_open():
-            return self.tree(value.plain(), name)
+        if shape in SIMPLIFIERS and (simple := SIMPLIFIERS[shape](value)) is not value:
+            return self.tree(simple, name)
         if kind is Strand:
             return f"thread {value.number}"
         if kind is tuple:
@@ -105,7 +66,7 @@ class Dumper(wire.WireDumper):
         if isinstance(value, types.FunctionType) and "__wrapped__" in vars(value) and (
                 id(value.__code__) in wrapper_codes):
             return self.tree(vars(value)["__wrapped__"], name)
-        if shape != "value":
+        if shape is not VALUE:
             address = object.__hash__(value)  # id() would call the audit hook
             if address in self.seen:
                 return {"same as": self.seen[address][0]}
@@ -118,10 +79,10 @@ class Dumper(wire.WireDumper):
             code = value.__code__
             cells = zip(code.co_freevars, value.__closure__ or ())
             defaults = {"(defaults)": value.__defaults__, "(keywords)": value.__kwdefaults__}
-            return {"function": wire.wire_code_name(UNWATCHED.get(object.__hash__(code), code)),
+            return {"function": function_name(code),
                     **self.members({**vars(value), **dict(cells),
                                     **{key: one for key, one in defaults.items() if one}})}
-        if shape == "attributes":  # most objects; wire.py would look for slots each time
+        if shape is ATTRIBUTES:  # most objects; wire.py would look for slots each time
             return {**self.members(vars(value)), "class": kind.__name__}
         if shape in PARTS:
             return self.members(PARTS[shape](value))
@@ -143,27 +104,27 @@ class Dumper(wire.WireDumper):
         if self.numbers_dates:
             value = LABEL.sub(lambda match: "@%d" % self.labels.setdefault(
                 match[0].replace("T", " "), len(self.labels)), value)
-        if not stamps.IN_TEXT.search(value):
+        if not timestamps.IN_TEXT.search(value):
             return value
         wire.bound(f"`{name}` has a time stamp inside a text, so the state has the absolute time")
-        return [value, Clock.ticks]
+        return [value, Time.ticks]
 
     def number(self, value: Any, name: str) -> Any:
-        distance = stamps.distance_of(value)
+        distance = timestamps.distance_of(value)
         if distance is None:
             if type(value) is int and value.bit_length() >= 64:  # Scrutineer would round it
                 return {"int": digits_of(value) or hex(value)}
             return repr(value) if type(value) is float else super().tree(value, name)
-        self.stamps[id(value)] = distance, value, name
-        distance = stamps.rounded(distance)
-        if is_between_ticks(distance):
+        self.timestamps[id(value)] = distance, value, name
+        distance = timestamps.rounded(distance)
+        if Time.clock.is_between_ticks(distance):
             wire.bound(f"the time in `{name}` lies between two ticks of "
-                       f"{duration_text(Clock.tick_s)}, so the code sees it pass late")
+                       f"{duration_text(Time.tick_s)}, so the code sees it pass late")
         if self.hides_past and distance <= 0:
             return "past"
         if isinstance(value, RealDatetime):
             return f"now{distance:+.10g}s {value.tzinfo}"
-        epoch, unit = stamps.scale_of(value) or (0, "")
+        epoch, unit = timestamps.scale_of(value) or (0, "")
         clock = "now" if epoch == WALL_EPOCH else "monotonic"
         return f"{clock}{distance:+.10g}s" + ("" if unit == "s" else f" in {unit}")
 
@@ -188,7 +149,7 @@ class Dumper(wire.WireDumper):
     def in_order(self, keys: Any, name: str) -> list[Any]:
         """Sorts keys before they are numbered, so that their addresses decide nothing."""
         def text_of(key: Any) -> str:
-            if any(map(is_stamp, key if type(key) is tuple else [key])):
+            if any(map(is_timestamp, key if type(key) is tuple else [key])):
                 refuse(f"`{name}` has a timestamp as a key", "keep it in a list, or leave it out")
             trial = Dumper(self.leave_out, self.numbers_dates, self.hides_past)
             trial.seen = dict(self.seen)
@@ -197,7 +158,7 @@ class Dumper(wire.WireDumper):
 
     def frame(self, frame: types.FrameType) -> wire.Json:
         place, variables, stack = read_frame(frame)
-        for name in Plumbing.variables.get(frame.f_globals.get("__name__", ""), ()):
+        for name in ClientFrames.variables.get(frame.f_globals.get("__name__", ""), ()):
             variables.pop(name, None)
         return {"(at)": place, **self.members(variables),
                 "(stack)": [self.tree(one, frame.f_code.co_name) for one in stack]}
@@ -216,8 +177,8 @@ class Dumper(wire.WireDumper):
             if frame.f_code.co_name == "<genexpr>":  # as in sum(ask(peer) for peer in peers)
                 wire.WireStep.gaps.add(("what a function in C has taken from a generator that "
                                         "waits decides nothing", frame.f_code.co_qualname))
-            if id(frame.f_code) not in passing_codes and not frame.f_globals.get(
-                    "__name__", "").startswith(Plumbing.modules):
+            if id(frame.f_code) not in omitted_codes and not frame.f_globals.get(
+                    "__name__", "").startswith(ClientFrames.modules):
                 frames.append(frame)
             frame = frame.f_back
         # The innermost frame is the scheduler's `block`, whose variables the strand has too.
@@ -226,50 +187,11 @@ class Dumper(wire.WireDumper):
                                 if one and name not in NO_STATE})}
 
 
-def is_stamp(value: Any) -> bool:
-    return stamps.distance_of(value) is not None
+def function_name(code: types.CodeType) -> str:
+    address = object.__hash__(code)
+    return (checksums.released_name(pinned_names.get(address))
+            or wire.wire_code_name(UNWATCHED.get(address, code)))
 
 
-def future_parts(future: Any) -> wire.Json:
-    names = ("_state", "_result", "_exception", "_callbacks", "_coro", "_must_cancel")
-    return {**getattr(future, "__dict__", {}), **{one: getattr(future, one, None) for one in names}}
-
-
-# What matters of the objects that wire.py would read wrongly, slowly, or not at all.
-PARTS: dict[Any, Callable[[Any], wire.Json]] = {
-    Alarm: lambda alarm: {"ticks": 0 if Clock.jumps else max(alarm.tick - Clock.ticks, 0),
-                          "handle": alarm.handle},
-    Loop: lambda loop: {"alarms": loop.alarms, "ready": list(loop._ready), "stops": loop._stopping,
-                        "tasks": sorted(loop.tasks, key=hash), "is_closed": loop.is_closed(),
-                        "pool": loop._default_executor, "signals": loop.signals or None},
-    Drawn: vars,
-    random.Random: vars,
-    asyncio.Handle: lambda handle: {"callback": handle._callback, "args": handle._args,
-                                    "context": handle._context},
-    asyncio.Future: future_parts,
-    contextvars.Context: lambda context: {key.name: one for key, one in context.items()},
-    contextvars.ContextVar: lambda variable: {"variable": variable.name},
-    re.Pattern: lambda pattern: {"pattern": pattern.pattern, "flags": pattern.flags},
-    threading.Condition: lambda condition: {
-        **{name: one for name, one in vars(condition).items() if not callable(one)},
-        "_waiters": list(condition._waiters)},
-    "wrapper": lambda wrapper: {"holds": gc.get_referents(wrapper)},
-}
-WRAPPERS = ("FutureIter", "TaskStepMethWrapper", "coroutine_wrapper",
-            "async_generator_asend", "async_generator_athrow")
-
-
-@functools.cache
-def shape_of(kind: Any) -> Any:
-    """Says how to read objects of a class: a key of PARTS, or a word."""
-    if any(issubclass(kind, one) for one in opaque_classes):
-        return next((base for base in kind.__mro__ if base in PARTS), "opaque")
-    if any(issubclass(kind, one) for one in VALUES):
-        return "value"
-    if kind.__name__ in WRAPPERS:
-        return "wrapper"
-    for base in kind.__mro__:
-        if base in PARTS:
-            return base
-    is_plain = all("__slots__" not in vars(base) for base in kind.__mro__) and kind.__dictoffset__
-    return "attributes" if is_plain and not wire.wire_native_base(kind) else "other"
+def is_timestamp(value: Any) -> bool:
+    return timestamps.distance_of(value) is not None

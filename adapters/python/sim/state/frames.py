@@ -8,11 +8,12 @@ stamp in it would multiply the states.
 import bisect
 import ctypes
 import dis
-import os
 import sys
 import sysconfig
 from types import CodeType, FrameType
 from typing import Any
+
+from ..base.pins import frame_name
 
 # These are offsets in PyFrameObject and _PyInterpreterFrame.
 INTERPRETER_FRAME_AT = 24
@@ -23,19 +24,6 @@ TAG = 3
 NO_SUCCESSOR = {"RETURN_VALUE", "RETURN_CONST", "RAISE_VARARGS", "RERAISE", "JUMP_FORWARD",
                 "JUMP_BACKWARD", "JUMP_BACKWARD_NO_INTERRUPT"}
 READS_ALL_VARIABLES = {"locals", "vars", "eval", "exec"}
-# A state names a function by its first line, and checkpoints keep hashes of states. So a function
-# of this package that may wait keeps the line that it was released with, wherever it has moved.
-RELEASED_LINES = {"wait_for": 219, "pick": 224, "randrange": 121, "choice": 151, "choices": 160,
-                  "sleep": 23, "wait_in": 30, "Lock.acquire": 48, "Lock.release": 60,
-                  "Lock.__enter__": 77, "Lock.__exit__": 80, "RLock.acquire": 92,
-                  "RLock.release": 95, "Thread._live": 131, "Thread._wake_joiners": 140,
-                  "Thread.run": 147, "Thread.join": 151, "Timer.cancel": 208, "Timer.run": 211,
-                  "Loop._call_soon": 103, "Loop.run_forever": 113, "Loop.run_round": 130,
-                  "Loop.run_in_executor.<locals>.run": 167, "Loop.cancel_tasks": 202,
-                  "hand_back": 30, "waited": 174, "combine": 196, "Timedelta.__new__": 293,
-                  "one_of": 134, "in_ticks": 139, "whole": 180, "jitter.py compare": 228,
-                  "handle_in_loop": 202, "handle_in_thread": 207,
-                  "pick_before_call": 105, "store.py call": 142, "acall": 155}
 
 
 def obstacle() -> str:
@@ -76,13 +64,6 @@ def reads_a_known_frame() -> bool:
 
 def first_slot(frame: FrameType) -> int:
     return ctypes.c_size_t.from_address(id(frame) + INTERPRETER_FRAME_AT).value + SLOTS_AT
-
-
-def first_line(code: CodeType) -> int:
-    folder, file = os.path.split(code.co_filename)
-    name = code.co_qualname
-    line = RELEASED_LINES.get(f"{file} {name}") or RELEASED_LINES.get(name)
-    return folder == os.path.dirname(__file__) and line or code.co_firstlineno
 
 
 def watches_sets(one: dis.Instruction) -> bool:
@@ -184,7 +165,7 @@ class Flow:
             base = len(self.names)
             number = index - sum(map(watches_sets, self.steps[:index]))
             self.layouts[offset] = (
-                f"{code.co_name}:{first_line(code)}+{number}",
+                f"{frame_name(code)}+{number}",
                 [(name, slot) for slot, name in enumerate(self.names) if name in live],
                 range(base, base + self.settled_depth(index)))
         return self.layouts[offset]

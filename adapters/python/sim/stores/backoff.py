@@ -9,9 +9,11 @@ import random
 from collections.abc import Callable
 from types import ModuleType
 
-from . import choice, jitter
-from .clock import Clock, is_between_ticks
-from .scheduler import pick
+from .. import choice
+from ..base.pins import pinned
+from ..clock.interface import Time
+from ..sched.scheduler import pick
+from ..standin import jitter
 
 
 class End:
@@ -27,6 +29,7 @@ class End:
         return ends[self.side]
 
 
+@pinned("waits_at:30")
 def waits_at(side: int, module: ModuleType, waits: Callable[[], list[float]]) -> list[float]:
     setattr(module, "random", End(side))
     try:
@@ -38,21 +41,23 @@ def waits_at(side: int, module: ModuleType, waits: Callable[[], list[float]]) ->
 
 
 def ticks_in(waits: list[float]) -> int:
-    return math.floor(sum(waits) / Clock.tick_s + jitter.SLACK)
+    return math.floor(sum(waits) / Time.tick_s + jitter.SLACK)
 
 
+@pinned("ticks_of_last:44", "<genexpr>:46")
 def ticks_of_last(module: ModuleType, waits: Callable[[], list[float]]) -> range:
     """`waits` computes all waits of this command so far, with the `random` of `module`."""
     shortest, longest = (waits_at(side, module, waits) for side in (0, 1))
-    if is_between_ticks(sum(longest)):
-        choice.meet(choice.Kind.BACKOFF)
+    if Time.clock.is_between_ticks(sum(longest)):
+        choice.note_fixed(choice.Kind.BACKOFF)
     ends = [ticks_in(some) - ticks_in(some[:-1]) for some in (shortest, longest)]
     return range(min(ends), max(ends) + 1)
 
 
+@pinned("pick_seconds:53")
 def pick_seconds(ticks: range) -> float:
     """Scrutineer tries each number of ticks, so this may end the step."""
     if len(ticks) == 1:
-        return ticks[0] * Clock.tick_s
+        return ticks[0] * Time.tick_s
     name = pick(*map(jitter.name_of, ticks))
-    return ticks[list(map(jitter.name_of, ticks)).index(name)] * Clock.tick_s
+    return ticks[list(map(jitter.name_of, ticks)).index(name)] * Time.tick_s

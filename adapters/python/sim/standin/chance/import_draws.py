@@ -1,11 +1,15 @@
 """Finds out whose import has drawn an id, so that each node can import that code anew."""
 import dis
+import os
 import re
 import sys
+import traceback
 import types
 
-from .places import adapter_frame, is_service, outward, owner_of, package_of, place_of
+from ...base.places import (PACKAGE, adapter_frame, is_service, lines_in, outward, owner_of,
+                            package_of)
 
+FOLDER = os.path.dirname(__file__) + os.sep
 SOURCE = re.compile(r"uuid\d|u?rand\w+|secrets|token_\w+|get(randbits|hostname|fqdn|pid|node)")
 
 
@@ -14,18 +18,22 @@ class ImportDraws:
     by_libraries: dict[str, str] = {}  # the place of the draw, by the name of the package
 
 
+def is_other_layer(frame: types.FrameType) -> bool:
+    return package_of(frame) == PACKAGE and not frame.f_code.co_filename.startswith(FOLDER)
+
+
 def note(frame: types.FrameType) -> None:
     """`frame` belongs to the stand-in that draws."""
     stack = list(outward(frame))
     modules = [one for one in stack if one.f_code.co_name == "<module>"]
-    if not modules or any(package_of(one) == __package__ and one.f_globals is not frame.f_globals
-                          for one in stack[:stack.index(modules[0])]):
+    if not modules or any(map(is_other_layer, stack[:stack.index(modules[0])])):
         return  # a store sets itself up
     module, owner = modules[0], owner_of(modules[0].f_code.co_filename)
     if owner == "user":
         ImportDraws.by_user = True
     elif owner == "library" and not any(map(is_service, modules)):
-        ImportDraws.by_libraries.setdefault(package_of(module), place_of(frame).partition(",")[0])
+        innermost = lines_in(traceback.walk_stack(frame))[0]
+        ImportDraws.by_libraries.setdefault(package_of(module), innermost)
 
 
 def note_early_draws() -> None:

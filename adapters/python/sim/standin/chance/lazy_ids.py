@@ -12,9 +12,9 @@ import types
 from collections.abc import Iterator
 from typing import Any
 
-from .exits import Life
-from .places import is_in_service, is_service, outward, owner_of
-from .scheduler import Scheduler
+from ...base.places import is_in_service, is_service, outward, owner_of
+from ...compat.editions import Quirks
+from ...sched.scheduler import Scheduler
 
 CACHE: Any = type(functools.cache(id))
 
@@ -92,7 +92,7 @@ def holders_in_module(module: dict[str, Any],
 
 
 def note_draw() -> None:
-    if Scheduler.current is Scheduler.outside or Life.edition < 3:
+    if Scheduler.current is Scheduler.outside or Quirks.shares_lazy_ids:
         return
     frames = [one for one in outward(sys._getframe(2))
               if owner_of(one.f_globals.get("__file__") or "<") != "runtime"]

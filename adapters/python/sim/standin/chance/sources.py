@@ -1,73 +1,224 @@
-"""The random numbers of real time. Two generators with one fixed seed give the same sequence."""
+"""Decides the value of each random draw.
+
+A real generator would never repeat a state. So in a search, a number lies near the middle of its
+range, where each node has its own value, and tokens.py makes the values that must be unique. In real
+time, draws are pseudo-random. In both cases, a generator with a fixed seed gives all nodes the same
+values.
+"""
 import _random
-import dataclasses
+import abc
+import hashlib
+import random
+import sys
+import uuid
+from collections.abc import Sequence
 from typing import Any
 
-from . import stamps
-from .tokens import digits_of, noise
+from ...choice import Kind, choose, may_withdraw, note_fixed
+from ...clock import timestamps
+from ...clock.interface import Time
+from ...clock.timestamps import digits_of
+from ...compat import plain_tokens
+from ...compat.editions import Quirks
+from ...sched.scheduler import Scheduler
+from .. import jitter
+from . import import_draws, lazy_ids, tokens
+from .tokens import Tokens, stable_hash
+
+NARROW = 16  # a wider range may serve as an id, so the nodes draw different numbers from it
+SEEDED_TOKENS = 4  # a generator with a fixed seed cycles through so many
 
 
-@dataclasses.dataclass
-class Seeded:
-    """A generator with a fixed seed. Its own attributes are a part of the state, so this is not."""
+class Source(abc.ABC):
+    """Each `generator` is the random.Random that draws, or None for the operating system."""
 
-    generator: object  # keeps its address in use
-    passed: int = 0  # the draws before real time
-    source: Any = None
+    def __init__(self) -> None:
+        # Real time continues a fixed seed's sequence after the draws of the search. Their count
+        # must stay out of the state, so it is kept here, under the address of the generator.
+        self.counted_draws: dict[int, tuple[object, int]] = {}
+
+    def reseed(self, generator: object) -> None:
+        self.counted_draws.pop(object.__hash__(generator), None)
+
+    @abc.abstractmethod
+    def fraction(self, generator: object) -> Any:
+        """Draws a float that is at least 0 and less than 1."""
+
+    @abc.abstractmethod
+    def below(self, generator: object, bound: int) -> int:
+        """Draws from range(bound)."""
+
+    @abc.abstractmethod
+    def wide_number(self, generator: object, start: int, width: int) -> int:
+        """Draws from a range that is wide enough for unique ids."""
+
+    @abc.abstractmethod
+    def letter(self, generator: Any, letters: Sequence[str]) -> str:
+        """Draws one letter of an id."""
+
+    @abc.abstractmethod
+    def system_bytes(self, count: int) -> bytes:
+        """Draws as os.urandom does."""
+
+    @abc.abstractmethod
+    def generator_bytes(self, generator: object, count: int) -> bytes:
+        """Draws as Random.randbytes does."""
+
+    @abc.abstractmethod
+    def new_uuid(self, version: int) -> uuid.UUID:
+        """Draws all bits but the version and the variant."""
 
 
-class RealChance:
-    source: Any = None  # None before real time
-    seeded: dict[int, Seeded] = {}  # by address
+class SearchSource(Source):
+    def count_draw(self, generator: object) -> None:
+        if getattr(generator, "_fixed", None):
+            address = object.__hash__(generator)
+            _, count = self.counted_draws.get(address, (generator, 0))
+            self.counted_draws[address] = generator, count + 1
 
-    @classmethod
-    def end(cls) -> None:
-        cls.source, cls.seeded = None, {}
+    def fraction(self, generator: object) -> Any:
+        self.count_draw(generator)
+        if is_plain():
+            return (0.5 + Tokens.node * 2**-40, 0.0, 1 - 2**-40)[end_of_range()]
+        seed = seed_of(generator)
+        own = Tokens.node * 2**-13 if seed is None else seed % 2**20 * 2**-30
+        values = 0.5 + own, own * 2**-20, 1 - 2**-40 - own * 2**-20
+        return with_range(0, 1, values[end_of_range()])
 
-    @classmethod
-    def begin(cls, seed: int, node: str) -> None:
-        cls.source = _random.Random(noise(seed, node))
+    def below(self, generator: object, bound: int) -> int:
+        self.count_draw(generator)
+        seed = None if is_plain() else seed_of(generator)
+        if bound >= tokens.WIDE and not is_plain():
+            return self.wide_number(generator, 0, bound)
+        own = Tokens.node if seed is None else seed % (bound // 4 + 1)
+        return ((bound // 2 + own * (bound > NARROW)) % bound, 0, bound - 1)[end_of_range()]
 
-    @classmethod
-    def forget(cls, generator: object) -> None:
-        cls.seeded.pop(object.__hash__(generator), None)
+    def wide_number(self, generator: object, start: int, width: int) -> int:
+        self.count_draw(generator)
+        if has_own_ids(generator):
+            return tokens.new_number(start, width)
+        return tokens.number_of(next_seeded(generator), start, width)
 
-    @classmethod
-    def entry(cls, generator: object) -> Seeded:
-        return cls.seeded.setdefault(object.__hash__(generator), Seeded(generator))
+    def letter(self, generator: Any, letters: Sequence[str]) -> str:
+        self.count_draw(generator)
+        if has_own_ids(generator):
+            return tokens.new_letter(letters)
+        if not Tokens.seeded_letters:
+            next_seeded(generator)
+        Tokens.seeded_letters += 1
+        return letters[stable_hash(generator._fixed, Tokens.seeded_letters) % len(letters)]
 
-    @classmethod
-    def takes(cls, generator: object) -> bool:
-        """Says whether this draw is real. Otherwise it counts the draw, as the real one would."""
-        if cls.source is None and getattr(generator, "_fixed", None):
-            cls.entry(generator).passed += 1
-        return cls.source is not None
+    def system_bytes(self, count: int) -> bytes:
+        if is_plain():
+            return plain_tokens.next_bytes(Tokens.node, Scheduler.current.number, count)
+        return tokens.new_bytes(count)
 
-    @classmethod
-    def source_of(cls, generator: object) -> Any:
-        if not (fixed := getattr(generator, "_fixed", None)) or fixed[0] is None:
-            return cls.source
-        entry = cls.entry(generator)
-        if entry.source is None:
-            entry.source = _random.Random(fixed[0])
-            for _ in range(entry.passed):
-                entry.source.random()
-        return entry.source
+    def generator_bytes(self, generator: object, count: int) -> bytes:
+        self.count_draw(generator)
+        if is_plain():
+            value = self.system_bytes(count)
+            return value if isinstance(generator, random.SystemRandom) else value[::-1]
+        if has_own_ids(generator):
+            return tokens.new_bytes(count)
+        return hashlib.shake_128(repr(next_seeded(generator)).encode()).digest(count)
 
-    @classmethod
-    def fraction(cls, generator: object) -> float:
-        return float(cls.source_of(generator).random())
+    def new_uuid(self, version: int) -> uuid.UUID:
+        if is_plain():
+            return plain_tokens.next_uuid(Tokens.node, Scheduler.current.number, version)
+        return uuid.UUID(bytes=tokens.new_bytes(16, version))
 
-    @classmethod
-    def below(cls, generator: object, bound: int, start: int = 0) -> int:
-        """An id that looks like a time stamp would void the run, so it is drawn again."""
-        source = cls.source_of(generator)
+
+class RealSource(Source):
+    def __init__(self, seed: int, node: str, counted_draws: dict[int, tuple[object, int]]) -> None:
+        self.counted_draws = counted_draws
+        self.unseeded = _random.Random(stable_hash(seed, node))
+        self.seeded: dict[int, _random.Random] = {}
+
+    def reseed(self, generator: object) -> None:
+        super().reseed(generator)
+        self.seeded.pop(object.__hash__(generator), None)
+
+    def sequence_of(self, generator: object) -> _random.Random:
+        seed, address = seed_of(generator), object.__hash__(generator)
+        if seed is None:
+            return self.unseeded
+        if address not in self.seeded:
+            self.seeded[address] = _random.Random(seed)
+            for _ in range(self.counted_draws.setdefault(address, (generator, 0))[1]):
+                self.seeded[address].random()
+        return self.seeded[address]
+
+    def fraction(self, generator: object) -> Any:
+        return self.sequence_of(generator).random()
+
+    def below(self, generator: object, bound: int) -> int:
+        return self.wide_number(generator, 0, bound)
+
+    def wide_number(self, generator: object, start: int, width: int) -> int:
+        """An id that looks like a timestamp would invalidate the run, so it is drawn again."""
+        sequence = self.sequence_of(generator)
         for _ in range(20):
-            value: int = start + source.getrandbits(bound.bit_length() + 32) % bound
-            if not stamps.scale_of(value) and not stamps.IN_TEXT.search(digits_of(value)):
+            value = start + sequence.getrandbits(width.bit_length() + 32) % width
+            if not timestamps.scale_of(value) and not timestamps.IN_TEXT.search(digits_of(value)):
                 break
         return value
 
-    @classmethod
-    def some_bytes(cls, generator: object, count: int) -> bytes:
-        return cls.below(generator, 1 << 8 * count).to_bytes(count, "big")
+    def letter(self, generator: Any, letters: Sequence[str]) -> str:
+        return letters[self.below(generator, len(letters))]
+
+    def system_bytes(self, count: int) -> bytes:
+        return self.generator_bytes(None, count)
+
+    def generator_bytes(self, generator: object, count: int) -> bytes:
+        return self.below(generator, 1 << 8 * count).to_bytes(count, "big")
+
+    def new_uuid(self, version: int) -> uuid.UUID:
+        return uuid.UUID(bytes=self.system_bytes(16), version=version)
+
+
+class Draws:
+    source: Source = SearchSource()
+    is_importing = True
+    open_draws: list[jitter.Draw] = []  # The running import has drawn these numbers.
+
+
+def is_plain() -> bool:
+    """Says whether to draw as edition 1 does. So do the store and the first import."""
+    if not Draws.is_importing:
+        lazy_ids.note_draw()
+    elif Tokens.node == 0:
+        import_draws.note(sys._getframe(1))
+    return Quirks.draws_plainly or Tokens.node == 0
+
+
+def has_own_ids(generator: object) -> bool:
+    fixed = getattr(generator, "_fixed", None)
+    return not fixed or fixed[0] is None and Quirks.has_unique_time_seeds
+
+
+def seed_of(generator: object) -> int | None:
+    fixed = getattr(generator, "_fixed", None)
+    return fixed[0] if fixed else None
+
+
+def next_seeded(generator: Any) -> tuple[int, int]:
+    key: tuple[int, int] = generator._fixed
+    generator._fixed = key[0], (key[1] + 1) % SEEDED_TOKENS
+    return key
+
+
+def end_of_range() -> int:
+    """Returns 0 for the middle, or as a choice 1 for the lowest value and 2 for the highest."""
+    if Tokens.node:  # what the first import draws is drawn again
+        note_fixed(Kind.RANDOM_NUMBER)
+    return 0 if Scheduler.current is Scheduler.outside else choose(Kind.END_OF_RANGE, 3)
+
+
+def with_range(low: int, high: int, value: float) -> Any:
+    if not Time.clock.explored_width(high - low):
+        return value
+    draw = jitter.Draw(low, high, value)
+    may_withdraw(draw)
+    if Draws.is_importing:
+        Draws.open_draws.append(draw)
+    return jitter.number(draw, isinstance(value, int))

@@ -12,7 +12,9 @@ from collections.abc import Sequence
 
 import wire
 
-from . import choice, stamps
+from ... import choice
+from ...clock import timestamps
+from ...clock.timestamps import digits_of
 
 NUMBERS = 8
 TEXT_MIN = 8
@@ -45,14 +47,14 @@ class Tokens:
 
 
 def next_number() -> int:
-    choice.meet(choice.Kind.RANDOM_ID)
+    choice.note_fixed(choice.Kind.RANDOM_ID)
     if free := Tokens.free():
         return free[0]
     wire.bound(f"a node has only {NUMBERS} different tokens (uuid, urandom) at a time")
     return len(Tokens.drawn) % NUMBERS
 
 
-def noise(*parts: object) -> int:
+def stable_hash(*parts: object) -> int:
     return int.from_bytes(hashlib.shake_128(repr(parts).encode()).digest(8), "big")
 
 
@@ -89,13 +91,9 @@ def number_of(key: object, start: int, width: int) -> int:
     for attempt in range(20):
         digest = hashlib.shake_128(repr((key, attempt)).encode()).digest(width.bit_length())
         value = start + width - 1 - int.from_bytes(digest, "big") % (width // 2)
-        if not stamps.scale_of(value, 0) and not stamps.IN_TEXT.search(digits_of(value)):
+        if not timestamps.scale_of(value, 0) and not timestamps.IN_TEXT.search(digits_of(value)):
             break
     return value
-
-
-def digits_of(value: int) -> str:
-    return str(abs(value)) if value.bit_length() < 4096 else ""  # Python refuses far longer ones
 
 
 def new_number(start: int, width: int) -> int:
@@ -110,7 +108,7 @@ def new_letter(letters: Sequence[str]) -> str:
         Tokens.number_of_letters = next_number()
         Tokens.drawn.append((Tokens.number_of_letters, ()))
     place, number = len(Tokens.letters), Tokens.number_of_letters
-    index = (Tokens.node, number)[place] if place < 2 else noise(Tokens.node, number, place)
+    index = (Tokens.node, number)[place] if place < 2 else stable_hash(Tokens.node, number, place)
     Tokens.letters.append(letters[index % len(letters)])
     if len(Tokens.letters) % TEXT_MIN == 0:
         Tokens.drawn.append((number, ["".join(Tokens.letters[-TEXT_MIN:])]))

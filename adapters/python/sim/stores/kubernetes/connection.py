@@ -4,7 +4,6 @@ The client gets a pool of urllib3 in which only the single attempt is ours.
 """
 import copy
 import fractions
-import functools
 import http
 import io
 import json
@@ -20,20 +19,24 @@ from kubernetes import client, config
 
 from wire import Json
 
-from . import backoff, loggers, store, versions
-from .clock import Clock
-from .kubernetes_calls import TIMES, Request
-from .kubernetes_gaps import HAS_PYDANTIC, LOADERS, close_gaps
-from .places import outward, refuse
-from .scheduler import Scheduler
-from .state import PARTS, Plumbing, make_opaque
-from .store import Calls
+from ... import store, versions
+from ...base import patching
+from ...base.failures import refuse
+from ...base.places import outward
+from ...clock.interface import Time
+from ...compat.editions import Quirks
+from ...sched.scheduler import Scheduler
+from ...state.registry import PARTS, ClientFrames, make_opaque
+from .. import backoff, calls
+from ..calls import Calls
+from .refusals import HAS_PYDANTIC, LOADERS, add_refusals
+from .requests import TIMES, Request
 
 CODES = {"NotFound": 404, "AlreadyExists": 409, "Conflict": 409, "Invalid": 422,
          "InternalError": 500, "Timeout": 504}
 LEASE_LOCK = "kubernetes.leaderelection.resourcelock.leaselock"
 # An open Request has all that matters in the frames of these modules.
-PLUMBING = ("kubernetes.client.", "urllib3.", "pydantic._internal.", __name__)
+CLIENT_MODULES = ("kubernetes.client.", "urllib3.", "pydantic._internal.", __name__)
 OPEN_REQUEST = "request"
 HOST = "https://store"  # A real loader would have named one.
 
@@ -67,7 +70,7 @@ def status(reason: str, message: str = "") -> Any:
 
 def too_many_requests() -> Any:
     """The server chooses the seconds, so ours takes the fewest that are whole ticks."""
-    seconds = fractions.Fraction(round(Clock.tick_s * 1000), 1000).numerator
+    seconds = fractions.Fraction(round(Time.tick_s * 1000), 1000).numerator
     return response(429, "Too many requests, please try again later.\n",
                     {"Content-Type": "text/plain; charset=utf-8", "Retry-After": str(seconds)})
 
@@ -90,7 +93,7 @@ def failure(pool: "Pool") -> Any:
     if Scheduler.host.settings["connection_errors"]:
         usual.append("connection_error")
         errors.append("connection_reset")
-    kind = store.pick_failure(usual, errors)
+    kind = calls.pick_failure(usual, errors)
     if kind == "connection_error":
         raise urllib3.exceptions.NewConnectionError(pool, "Connection refused")
     if kind == "connection_reset":
@@ -126,12 +129,12 @@ class Pool(urllib3.HTTPConnectionPool):  # type: ignore[misc]  # No version's an
                 retries: Any = None, *more: Any, **options: Any) -> Any:
         """The real method calls this one again for each retry, with our Request as the body."""
         if not isinstance(body, Request):
-            store.need_store(self.store_class)
+            calls.need_store(self.store_class)
             if OPEN_REQUEST in Calls.kept:
                 refuse("a node makes two calls to Kubernetes at once",
                        "the fake's versions allow only one")
             body = Calls.kept[OPEN_REQUEST] = Request(method, url, body, LEASE_LOCK in callers())
-        if not store.has_retries():
+        if Quirks.never_retries:
             retries = urllib3.Retry(0, read=False)
         left = urllib3.Retry.from_int(retries, default=self.retries)
         body.limits = (read_timeout(self._get_timeout(options.get("timeout"))), left.total,
@@ -146,7 +149,7 @@ class Pool(urllib3.HTTPConnectionPool):  # type: ignore[misc]  # No version's an
     def _make_request(self, conn: object, method: str, url: str, *, body: Request, timeout: Any,
                       **_: object) -> Any:
         try:
-            reply = store.call(body.call(), read_timeout(timeout))
+            reply = calls.call(body.call(), read_timeout(timeout))
         except TimeoutError as error:
             raise urllib3.exceptions.ReadTimeoutError(self, url, "Read timed out.") from error
         except store.CallFailed:
@@ -172,14 +175,18 @@ def connect_pools() -> None:
 
     def make_client(self: Any, *arguments: Any, **options: Any) -> None:
         real(self, *arguments, **options)
-        self.pool_manager.pool_classes_by_scheme = {"http": Pool, "https": Pool}
+        patching.replace(self.pool_manager, "pool_classes_by_scheme", {"http": Pool, "https": Pool})
 
-    client.rest.RESTClientObject.__init__ = make_client
-    client.ApiException.__init__ = link_to_failure(client.ApiException.__init__)
-    urllib3.Retry._sleep_backoff = sleep_backoff
+    patching.require(urllib3.HTTPConnectionPool, "urlopen", "_get_conn", "_put_conn",
+                     "_make_request")
+    patching.replace(client.rest.RESTClientObject, "__init__", make_client)
+    patching.wrap(client.ApiException, "__init__", link_to_failure)
+    patching.replace(urllib3.Retry, "_sleep_backoff", sleep_backoff)
+    if not urllib3.__version__.startswith("1."):  # Version 2 adds jitter; see backoff.py.
+        patching.require(urllib3.util.retry, "random")
 
 
-def for_one_life(kind: Any, method: Callable[..., Any]) -> Any:
+def for_one_incarnation(method: Callable[..., Any], kind: Any) -> Any:
     """A default that a node sets or changes must not reach the next node of this process."""
     def call(*arguments: Any, **options: Any) -> Any:
         if Scheduler.current is not Scheduler.outside and not saved:
@@ -198,7 +205,7 @@ def load_config(*_: object, client_configuration: object = None, **__: object) -
         client.Configuration.set_default(None)
 
 
-def tame_configuration() -> None:
+def patch_configuration() -> None:
     real, usual = client.Configuration.__init__, client.Configuration(host=HOST)
 
     def make(self: Any, *arguments: Any, **options: Any) -> None:
@@ -209,13 +216,13 @@ def tame_configuration() -> None:
         else:
             vars(self).update(vars(usual), api_key={}, api_key_prefix={})
 
-    client.Configuration.__init__ = make
-    for kind in client.Configuration, client.ApiClient:
-        for name in filter(functools.partial(hasattr, kind), ("set_default", "get_default")):
-            setattr(kind, name, for_one_life(kind, getattr(kind, name)))
+    patching.replace(client.Configuration, "__init__", make)
+    for kind in [client.Configuration, *([client.ApiClient] if HAS_PYDANTIC else [])]:
+        for name in patching.any_of(kind, "set_default", "get_default"):
+            patching.wrap(kind, name, for_one_incarnation, kind)
     for module in config, config.kube_config, config.incluster_config:
-        for name in filter(LOADERS.fullmatch, dir(module)):
-            setattr(module, name, load_config)
+        for name in patching.any_of(module, *LOADERS):
+            patching.replace(module, name, load_config)
 
 
 def parts_of_lease_lock(lock: Any) -> Json:
@@ -230,11 +237,11 @@ def describe_state() -> None:
     def describe_lock(module: Any) -> None:
         PARTS[module.LeaseLock] = parts_of_lease_lock
 
-    loggers.when_imported(LEASE_LOCK, describe_lock)
+    patching.when_imported(LEASE_LOCK, describe_lock)
     if HAS_PYDANTIC:  # pydantic also notes which members were set, which the client never asks.
         for model in client.V1ObjectMeta, client.V1ConfigMap, client.V1Lease, client.V1LeaseSpec:
             PARTS[model] = vars
-    Plumbing.modules += PLUMBING
+    ClientFrames.modules += CLIENT_MODULES
     make_opaque(client.ApiClient, client.Configuration, client.rest.RESTClientObject, Pool)
 
 
@@ -244,6 +251,6 @@ def connect_clients(store_class: type[store.Store]) -> None:
     # Version 37 imports these at their first use, which takes too long for a step.
     client.CoordinationV1Api, client.CoreV1Api
     connect_pools()
-    tame_configuration()
+    patch_configuration()
     describe_state()
-    close_gaps()
+    add_refusals()

@@ -1,25 +1,26 @@
 """Refuses what the fake of Kubernetes lacks, where a client would get None or an error."""
 import importlib
 import os
-import re
 import sys
 import time
 from typing import Any
 
 from kubernetes import client, config
 
-from . import loggers
-from .clock import Datetime
-from .gaps import Gap, refusal
-from .places import refuse
-from .state import PARTS
+from ...base import patching
+from ...base.failures import refuse
+from ...base.pins import pinned
+from ...base.unsupported import MissingMember, refusal
+from ...clock.readings import Datetime
+from ...state.registry import PARTS
+from .requests import MADE_UP_DATE, MADE_UP_VERSION
 
 MODELS = os.path.dirname(client.__file__) + os.sep
 # From version 37 on, the models are built on pydantic, and have no private copy of each member.
 HAS_PYDANTIC = hasattr(client.V1ObjectMeta, "model_fields")
 PREFIX = "" if HAS_PYDANTIC else "_"
 LOST_MEMBERS = ("uid", "creation_timestamp", "managed_fields", "owner_references", "finalizers")
-LOADERS = re.compile(r"load_(kube_|incluster_)?config(_from_dict)?")
+LOADERS = ("load_config", "load_kube_config", "load_kube_config_from_dict", "load_incluster_config")
 
 
 class Version(str):
@@ -55,49 +56,57 @@ Metadata = type("V1ObjectMeta", (client.V1ObjectMeta,), {"__module__": __name__}
 def guard_model(model: Any) -> Any:
     metadata: Any = getattr(model, "metadata", None)
     version = getattr(metadata, "resource_version", None)
-    if version and version.startswith("(made-up"):
+    if version and MADE_UP_VERSION.match(version):
         vars(metadata)[PREFIX + "resource_version"] = Version(version)
         object.__setattr__(metadata, "__class__", Metadata)
     return model
 
 
-def refuse_asyncio(module: Any) -> None:
-    """Takes the module `config` or `api_client` of a client for asyncio, which uses aiohttp."""
+def refuse_asyncio(package: str) -> None:
+    """The clients for asyncio use aiohttp, which does not reach the simulated store."""
     stand_in = refusal("a Kubernetes client for asyncio is used",
                        "the fake plays only kubernetes.client, also under asyncio.to_thread")
-    for name in filter(LOADERS.fullmatch, dir(module)):
-        setattr(module, name, stand_in)
-    if hasattr(module, "ApiClient"):
-        module.ApiClient.__init__ = stand_in
+
+    def refuse_loaders(module: Any) -> None:
+        for name in patching.any_of(module, *LOADERS):
+            patching.replace(module, name, stand_in)
+
+    patching.when_imported(f"{package}.config", refuse_loaders)
+    patching.when_imported(f"{package}.client.api_client",
+                           lambda module: patching.replace(module.ApiClient, "__init__", stand_in))
 
 
+@pinned("guard_parser:74", "parse:79")
 def guard_parser(owner: Any, name: str) -> None:
     """The code under test would take a made-up date for a malformed one."""
     is_class = isinstance(owner, type)
-    real = getattr(owner, name)
+    real = patching.original(owner, name)
 
     def parse(*arguments: Any, **options: Any) -> Any:
-        if any(isinstance(one, str) and "(made-up date" in one for one in arguments):
+        if any(isinstance(one, str) and MADE_UP_DATE.search(one) for one in arguments):
             refuse("a date in a text from Kubernetes is parsed, but the fake has made it up",
                    "compare it only with ==, or keep it in a Lease, with stamps=True")
         if is_class:
             return getattr(super(owner, arguments[0]), name)(*arguments[1:], **options)
         return real(*arguments, **options)
-    setattr(owner, name, classmethod(parse) if is_class else parse)
+    patching.replace(owner, name, classmethod(parse) if is_class else parse)
 
 
-def close_gaps() -> None:
+def add_refusals() -> None:
     dateutil = importlib.import_module("dateutil.parser")  # the client needs it
     for owner, name in ((Datetime, "fromisoformat"), (Datetime, "strptime"), (time, "strptime"),
                         (dateutil, "parse"), (dateutil, "isoparse")):
         guard_parser(owner, name)
     for name in LOST_MEMBERS:
         setattr(Metadata, name, lost_member(name))
-    deserialize = client.ApiClient.deserialize
-    client.ApiClient.deserialize = lambda *args, **more: guard_model(deserialize(*args, **more))
-    client.ApiClient.pool = client.ApiClient._get_pool = Gap("async_req", "leave it out")
+    deserialize = patching.original(client.ApiClient, "deserialize")
+    patching.replace(client.ApiClient, "deserialize",
+                     lambda *args, **more: guard_model(deserialize(*args, **more)))
+    for name in patching.any_of(client.ApiClient, "pool", "_get_pool"):
+        patching.replace(client.ApiClient, name, MissingMember("async_req", "leave it out"))
     for package in "kubernetes.aio", "kubernetes_asyncio":
-        for name in f"{package}.config", f"{package}.client.api_client":
-            loggers.when_imported(name, refuse_asyncio)
-    config.list_kube_config_contexts = config.kube_config.list_kube_config_contexts = refusal(
-        "the contexts of a kubeconfig are listed", "let the adapter name the namespace")
+        refuse_asyncio(package)
+    stand_in = refusal("the contexts of a kubeconfig are listed",
+                       "let the adapter name the namespace")
+    for module in config, config.kube_config:
+        patching.replace(module, "list_kube_config_contexts", stand_in)

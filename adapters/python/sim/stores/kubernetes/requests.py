@@ -12,12 +12,12 @@ from kubernetes import client
 
 from wire import Json
 
-from . import store
-from .clock import Datetime
-from .gaps import refuse_options
-from .places import refuse
-from .state import DATE
-from .store import Calls
+from ...base.failures import refuse
+from ...base.unsupported import refuse_options
+from ...clock.readings import Datetime
+from ...compat.editions import Quirks
+from ...state.dump import DATE
+from ..calls import Calls
 
 PATH = re.compile(r".*/(?:api/v1|apis/coordination.k8s.io/v1)/namespaces/([^/]+)/"
                   r"(configmaps|leases)(?:/([^/]+))?")
@@ -27,7 +27,13 @@ HARMLESS_OPTIONS = ("pretty", "fieldManager", "fieldValidation")
 SPEC_NAMES: dict[str, str] = client.V1LeaseSpec.attribute_map  # The values are the API's names.
 TIMES = ("acquire_time", "renew_time")
 HOLDER = re.compile(r'holder_?identity\\*": \\*"([^"\\]+)', re.IGNORECASE)
-ANY_DATE = re.compile(DATE + r"|\(made-up date \d+\)")
+# These placeholders pass through the client's JSON and the user's texts, so only a pattern can
+# recognise them.
+MADE_UP_DATE = re.compile(r"\(made-up date")
+MADE_UP_VERSION = re.compile(r"\(made-up version")
+ANY_DATE = re.compile(rf"{DATE}|{MADE_UP_DATE.pattern} \d+\)")
+# The member `version` of a call has one of these values.
+NO_VERSION, LAST_SEEN, STALE = "none", "last seen", "stale"
 LEFT_OUT = "(date)"
 
 
@@ -62,7 +68,7 @@ class MadeUp:
 def time_of(text: Any) -> datetime.datetime:
     try:
         time = Datetime.fromisoformat(text)
-        if time.tzinfo or not store.has_retries():  # Earlier editions took a time without a zone.
+        if time.tzinfo or Quirks.accepts_naive_lease_times:
             return time
     except (TypeError, ValueError):
         pass
@@ -111,7 +117,7 @@ class Request:
             refuse(f"a {kind} has no name", "the fake does not generate one")
         version = metadata.get("resourceVersion")
         is_newest = version == self.seen()["version"]
-        self.version = "none" if not version else "last seen" if is_newest else "stale"
+        self.version = NO_VERSION if not version else LAST_SEEN if is_newest else STALE
         self.limits: Any = None  # The pool notes its timeout here, and the retries that are left.
 
     def key(self) -> str:
@@ -126,7 +132,7 @@ class Request:
         if self.record is not None:
             body["record"] = with_texts(self.record, lambda text: ANY_DATE.sub(LEFT_OUT, text))
             body["holder"] = holder_in(self.record)
-        if self.verb == "Replace" or self.version != "none":
+        if self.verb == "Replace" or self.version != NO_VERSION:
             body["version"] = self.version
         return body
 

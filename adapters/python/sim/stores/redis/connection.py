@@ -17,13 +17,17 @@ import redis.asyncio
 import wire
 from wire import Json
 
-from . import backoff, store, versions
-from .gaps import refusal
-from .places import refuse
-from .redis_calls import Link, bodies_of
-from .redis_replies import REJECTIONS, parsed, rejection_of
-from .scheduler import Scheduler
-from .state import PARTS, Plumbing, make_opaque, pass_over
+from ... import store, versions
+from ...base import patching
+from ...base.failures import refuse
+from ...base.pins import pinned
+from ...base.unsupported import refusal
+from ...compat.editions import Quirks
+from ...sched.scheduler import Scheduler
+from ...state.registry import PARTS, ClientFrames, make_opaque, omit_frames
+from .. import backoff, calls
+from .link import Link, bodies_of
+from .replies import REJECTIONS, parsed, rejection_of
 
 # These variables feed redis-py's metrics, or are closures over what an outer frame has too.
 NO_STATE = ("start_time", "start_time_acquired", "start_time_created", "actual_retry_attempts",
@@ -39,16 +43,18 @@ class TickBackoff:
     def reset(self) -> None:
         """`waits` begins anew each time, so nothing is left to forget."""
 
+    @pinned("waits:42", "<listcomp>:44")
     def waits(self, failures: int) -> list[float]:
         self.real.reset()
         return [self.real.compute(number) for number in range(1, failures + 1)]
 
+    @pinned("compute:46")
     def compute(self, failures: int) -> float:
         return backoff.pick_seconds(
             backoff.ticks_of_last(redis.backoff, functools.partial(self.waits, failures)))
 
 
-class Played:
+class SimulatedConnection:
     """What the connections of threads and of asyncio have in common."""
 
     store_class: type[store.Store]
@@ -62,37 +68,40 @@ class Played:
 
     @property
     def retry(self) -> Any:
-        return self.played_retry
+        return self.simulated_retry
 
     @retry.setter
     def retry(self, retry: Any) -> None:
-        self.played_retry = copy.copy(retry)
-        self.played_retry._backoff = TickBackoff(retry._backoff)
+        self.simulated_retry = copy.copy(retry)
+        patching.wrap(self.simulated_retry, "_backoff", TickBackoff)
 
+    @pinned("pack_commands:72")
     def pack_commands(self, commands: Iterable[Sequence[Any]]) -> list[Json]:
-        store.need_store(self.store_class)
+        calls.need_store(self.store_class)
         return bodies_of(self.encoder, list(commands))
 
+    @pinned("pack_command:76")
     def pack_command(self, *arguments: Any) -> list[Json]:
         return self.pack_commands([arguments])
 
+    @pinned("enqueue:79")
     def enqueue(self, bodies: list[Json]) -> None:
         if not all(isinstance(one, dict) for one in bodies):
             refuse("bytes are written to a connection of Redis", "use send_command")
-        if not store.has_retries():
+        if Quirks.never_retries:
             self.retry._retries = 0
-        at_end_of_life(self.link.close)
+        at_restart(self.link.close)
         self.link.bodies += bodies
 
+    @pinned("fail:87")
     def fail(self, body: Json, error: BaseException) -> None:
         """Raises what the real connection raises, or leaves the server's error as the reply."""
         if isinstance(error, store.CallFailed):
-            kind = store.pick_failure(["connection_error"],
+            kind = calls.pick_failure(["connection_error"],
                                       [one for one in REJECTIONS if rejection_of(body, one)])
             if kind in REJECTIONS:
                 return self.link.end_call(body, rejection_of(body, kind))
-        # In earlier editions, a watch outlives the cancellation of its task's call.
-        if isinstance(error, OSError) or store.has_retries():
+        if isinstance(error, OSError) or not Quirks.keeps_cancelled_watch:
             self.link.close()
         if isinstance(error, TimeoutError):
             self.note_slow_connect()
@@ -115,7 +124,8 @@ class Played:
         return value
 
 
-class Connection(Played):
+class Connection(SimulatedConnection):
+    @pinned("connect:119")
     def connect(self) -> None:
         """A connect that fails looks like a call that fails, so it is no step of its own."""
 
@@ -125,16 +135,18 @@ class Connection(Played):
     def can_read(self, timeout: float = 0) -> bool:
         return bool(self.link.replies or self.link.bodies)
 
+    @pinned("send_command:128")
     def send_command(self, *arguments: Any, **_: object) -> None:
         self.enqueue(self.pack_command(*arguments))
 
     def send_packed_command(self, command: list[Json], check_health: bool = True) -> None:
         self.enqueue(command)
 
+    @pinned("read_response:134")
     def read_response(self, disable_decoding: bool = False, **_: object) -> Any:
         if body := self.link.next_call():
             try:
-                reply = store.call(body, self.socket_timeout)
+                reply = calls.call(body, self.socket_timeout)
             except BaseException as error:
                 self.fail(body, error)
             else:
@@ -142,23 +154,25 @@ class Connection(Played):
         return self.next_reply(disable_decoding)
 
 
+@pinned("awaitable:145", "call:146")
 def awaitable(method: Callable[..., Any]) -> Callable[..., Any]:
     async def call(*arguments: Any, **options: Any) -> Any:
         return method(*arguments, **options)
     return call
 
 
-class AsyncConnection(Played):
+class AsyncConnection(SimulatedConnection):
     connect = awaitable(Connection.connect)
     disconnect = awaitable(Connection.disconnect)
     can_read = can_read_destructive = awaitable(Connection.can_read)
     send_command = awaitable(Connection.send_command)
     send_packed_command = awaitable(Connection.send_packed_command)
 
+    @pinned("read_response:158")
     async def read_response(self, disable_decoding: bool = False, **_: object) -> Any:
         if body := self.link.next_call():
             try:
-                reply = await store.acall(body, self.socket_timeout)
+                reply = await calls.acall(body, self.socket_timeout)
             except BaseException as error:
                 self.fail(body, error)
             else:
@@ -167,11 +181,11 @@ class AsyncConnection(Played):
 
 
 @functools.cache
-def played(ours: type, real: Any) -> Any:
+def simulated_class(ours: type, real: Any) -> Any:
     return real if issubclass(real, ours) else type(real)(real.__name__, (ours, real), {})
 
 
-def at_end_of_life(cleanup: Callable[[], object]) -> None:
+def at_restart(cleanup: Callable[[], object]) -> None:
     """A client in a global serves all lives of all nodes, and each must find it unused."""
     if cleanup not in Scheduler.cleanups:
         Scheduler.cleanups.append(cleanup)
@@ -184,24 +198,26 @@ def renew(pool: Any) -> None:
 
 
 def connect_pool(kind: Any, ours: type) -> None:
-    real = kind.make_connection
+    real = patching.original(kind, "make_connection")
 
     def make_connection(pool: Any) -> Any:
         if getattr(pool, "cache", None) is not None:
             refuse("redis-py's client-side cache is used", "the fake never invalidates it")
-        pool.connection_class = played(ours, pool.connection_class)
+        pool.connection_class = simulated_class(ours, pool.connection_class)
         connection = real(pool)
         connection.link = Link(int(getattr(connection, "protocol", None) or 2))
         connection.pid = getattr(pool, "pid", None)
-        # Earlier editions ignored the connection's own default. An import knows no edition yet.
-        if not store.has_retries() and Scheduler.current is not Scheduler.outside:
+        # All quirks are on during the first import, whose connections must keep their default.
+        if Quirks.ignores_default_timeout and Scheduler.current is not Scheduler.outside:
             connection.socket_timeout = pool.connection_kwargs.get("socket_timeout")
-        at_end_of_life(functools.partial(renew, pool))
+        at_restart(functools.partial(renew, pool))
         return connection
 
-    if "make_connection" in vars(kind):
-        kind.make_connection = make_connection
-    kind._checkpid = lambda _: None  # Each node has its own pid, but none has forked.
+    if "make_connection" in vars(kind):  # Otherwise the class inherits the patched method.
+        patching.replace(kind, "make_connection", make_connection)
+    if ours is Connection or redis.VERSION < (5, 0, 1):  # Later pools for asyncio have no check.
+        # Each node has its own pid, which the pool would take for a fork.
+        patching.replace(kind, "_checkpid", lambda _: None)
 
 
 def without_random_id(real: Callable[..., None]) -> Callable[..., None]:
@@ -209,7 +225,7 @@ def without_random_id(real: Callable[..., None]) -> Callable[..., None]:
     @functools.wraps(real)
     def make_pool(*arguments: Any, **options: Any) -> None:
         token_hex = secrets.token_hex
-        if store.has_retries():  # In earlier editions, the next token depends on that draw.
+        if not Quirks.draws_pool_id:
             secrets.token_hex = lambda nbytes=None: "pool"
         try:
             real(*arguments, **options)
@@ -225,6 +241,7 @@ def drop_pipeline(pipeline: Any) -> None:
         pipeline.reset()
 
 
+@pinned("run_script:228")
 def run_script(script: Any, keys: Any = None, args: Any = None, client: Any = None) -> Any:
     """Sends the text, because a server's cache of scripts would multiply the states."""
     client = script.registered_client if client is None else client
@@ -237,24 +254,28 @@ def describe_state(module: Any) -> None:
         name: one for name, one in vars(pipeline).items() if name != "response_callbacks"}
     PARTS[module.retry.Retry] = lambda retry: {"retries": retry._retries}
     for part in module.client, module.connection, module.retry:
-        Plumbing.variables[part.__name__] = NO_STATE
+        ClientFrames.variables[part.__name__] = NO_STATE
 
 
 def connect_clients(store_class: type[store.Store]) -> None:
     versions.uses("redis-py", redis.__version__)
-    Played.store_class = store_class
+    SimulatedConnection.store_class = store_class
+    patching.require(redis.backoff, "random")  # backoff.py replaces it while it computes waits.
     for module, ours in (redis, Connection), (redis.asyncio, AsyncConnection):
-        module.ConnectionPool.__init__ = without_random_id(module.ConnectionPool.__init__)
+        patching.require(module.Connection, "connect", "disconnect", "pack_command",
+                         "pack_commands", "send_command", "send_packed_command", "read_response")
+        patching.any_of(module.Connection, "can_read", "can_read_destructive")
+        patching.wrap(module.ConnectionPool, "__init__", without_random_id)
         for pool in module.ConnectionPool, module.BlockingConnectionPool:
             connect_pool(pool, ours)
         for name in "pubsub", "monitor":
-            setattr(module.Redis, name, refusal(
+            patching.replace(module.Redis, name, refusal(
                 "a subscription or a connection of Redis is used",
                 "the fake takes commands, scripts and transactions"))
         describe_state(module)
-    redis.client.Pipeline.__del__ = drop_pipeline
+    patching.replace(redis.client.Pipeline, "__del__", drop_pipeline)
     for name in "Script", "AsyncScript":
-        setattr(getattr(redis.commands.core, name), "__call__", run_script)
-    PARTS[Played] = lambda connection: {
+        patching.replace(patching.original(redis.commands.core, name), "__call__", run_script)
+    PARTS[SimulatedConnection] = lambda connection: {
         name: one for name, one in vars(connection.link).items() if one}
-    pass_over(redis.Redis._send_command_parse_response, redis.Redis.parse_response)
+    omit_frames(redis.Redis._send_command_parse_response, redis.Redis.parse_response)

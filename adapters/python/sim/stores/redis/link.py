@@ -10,17 +10,22 @@ from typing import Any
 
 from wire import Json
 
-from . import jitter, store, tokens
-from .places import refuse
-from .redis_commands import SEE_LIST, SHAPES
-from .redis_replies import replies_to
-from .scheduler import Scheduler
-from .store import Calls
+from ...base.failures import refuse
+from ...base.pins import pinned
+from ...compat.editions import Quirks
+from ...redis_commands import SEE_LIST, SHAPES
+from ...sched.scheduler import Scheduler
+from ...standin import jitter
+from ...standin.chance import tokens
+from .. import calls
+from ..calls import Calls
+from .replies import replies_to
 
 ROUNDINGS = {"ttl_is_exact": 0, "ttl_rounds_up": 1, "ttl_rounds_down": -1}
 imported_scripts: dict[str, str] = {}  # by their hashes
 
 
+@pinned("with_whole_ticks:24")
 def with_whole_ticks(arguments: Sequence[Any]) -> list[Any]:
     """A random lifetime takes each whole tick of its range."""
     words = list(arguments)
@@ -32,6 +37,7 @@ def with_whole_ticks(arguments: Sequence[Any]) -> list[Any]:
     return words
 
 
+@pinned("body_of:35")
 def body_of(encoder: Any, arguments: Sequence[Any]) -> Json:
     command, rest = arguments[0], with_whole_ticks(arguments)[1:]
     texts: list[str] = (command.decode() if isinstance(command, bytes) else command).split()
@@ -47,8 +53,8 @@ def body_of(encoder: Any, arguments: Sequence[Any]) -> Json:
         if one.upper() not in SHAPES:
             refuse(f"the Redis command {one.upper()} is used", SEE_LIST)
     reads_ttl = body["type"] == "TTL" or re.search("""["']ttl["']""", body.get("script", ""), re.I)
-    if reads_ttl and not Calls.is_first_edition:
-        body["rounds"] = ROUNDINGS[store.pick_before_call(*ROUNDINGS)]
+    if reads_ttl and not Quirks.has_exact_store_clock:
+        body["rounds"] = ROUNDINGS[calls.pick_before_call(*ROUNDINGS)]
     return body
 
 
@@ -72,6 +78,7 @@ def answer_locally(body: Json) -> Any:
     return digest
 
 
+@pinned("bodies_of:75", "<listcomp>:77", "<listcomp>:78")
 def bodies_of(encoder: Any, commands: Sequence[Sequence[Any]]) -> list[Json]:
     if len(commands) < 2 or (commands[0][0], commands[-1][0]) != ("MULTI", "EXEC"):
         return [body_of(encoder, one) for one in commands]

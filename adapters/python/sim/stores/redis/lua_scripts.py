@@ -4,20 +4,19 @@ A gap raises an error in Lua, which the script could catch. So it is also rememb
 """
 import functools
 import hashlib
-import importlib
 import importlib.util
 import itertools
 import re
 from typing import Any
 
-from .redis_commands import Error, Session, Status
-from .store import Unsupported
+from ...store import Unsupported
+from .session import Error, Session, Status
 
 # Takes the functions of Python, and returns one that runs a script. Each run gets new tables, so
 # that no script leaves anything behind.
 RUNNER = b"""
-local command, sha1hex, gap = ...
-local function refuse(what) gap(what) error(what) end
+local command, sha1hex, note_unsupported = ...
+local function refuse(what) note_unsupported(what) error(what) end
 
 local function library(name, names, lacking)
   local copy = {}
@@ -78,7 +77,7 @@ class Script:
     """The script that runs now."""
 
     session: Session
-    gap: Unsupported | None = None
+    unsupported: Unsupported | None = None
 
 
 @functools.cache
@@ -94,11 +93,11 @@ def lua() -> tuple[Any, Any, Any]:
     if runtime.eval(b"_VERSION") != b"Lua 5.1":
         return lupa, runtime, None
     return lupa, runtime, runtime.execute(
-        RUNNER, command, lambda text: hashlib.sha1(text).hexdigest().encode(), note_gap)
+        RUNNER, command, lambda text: hashlib.sha1(text).hexdigest().encode(), note_unsupported)
 
 
-def note_gap(name: bytes) -> None:
-    Script.gap = Script.gap or Unsupported(
+def note_unsupported(name: bytes) -> None:
+    Script.unsupported = Script.unsupported or Unsupported(
         f"a script of Redis uses {name.decode('latin-1')}, which the fake lacks",
         "it has redis.call, local variables, and the usual functions of string, table and math")
 
@@ -113,8 +112,8 @@ def command(*words: Any) -> Any:
     except Error as error:
         code = "" if str(error).startswith("WRONGTYPE") else "ERR "
         return lua()[1].table_from({b"err": f"{code}{error}".encode("latin-1")})
-    except Unsupported as gap:
-        Script.gap = Script.gap or gap
+    except Unsupported as unsupported:
+        Script.unsupported = Script.unsupported or unsupported
         raise
 
 
@@ -152,11 +151,11 @@ def evaluate(session: Session, script: str, count: str = "", *words: str) -> Any
         raise Unsupported("a script of Redis needs Lua 5.1", "install a lupa that has lupa.lua51")
     if not re.fullmatch("[0-9]+", count) or int(count) > len(words):
         raise Unsupported(f"EVAL has `{count}` as its number of keys", "mend the command")
-    Script.session, Script.gap = session, None
+    Script.session, Script.unsupported = session, None
     end, result = runner(script.encode("latin-1"), to_lua(words[:int(count)]),
                          to_lua(words[int(count):]))
-    if Script.gap:
-        raise Script.gap
+    if Script.unsupported:
+        raise Script.unsupported
     if isinstance(result, BaseException):  # from the functions above, so it is no error of Redis
         raise Unsupported(f"the fake cannot run a script of Redis ({result!r})", "simplify it")
     reply = from_lua(result)

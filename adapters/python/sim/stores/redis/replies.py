@@ -14,7 +14,8 @@ import redis
 
 from wire import Json
 
-from .redis_commands import NO_SCRIPT, WRITES, pairs_of, parts_of
+from ...redis_commands import WRITES
+from .session import NO_SCRIPT, pairs_of, parts_of
 
 OK, QUEUED = b"+OK\r\n", b"+QUEUED\r\n"
 ABORTED = b"-EXECABORT Transaction discarded because of previous errors.\r\n"

@@ -13,41 +13,9 @@ import redis
 
 from wire import Json
 
-from .store import Unsupported
+from ...redis_commands import SEE_LIST, SHAPES
+from ...store import Unsupported
 
-# Patterns for the arguments of each command: "." is any argument, and <A|B> one of these words.
-SHAPES = {name: shape for shape, names in {
-    "": "DBSIZE FLUSHALL FLUSHDB PING",
-    ".": "BITCOUNT DECR ECHO GET GETDEL HGETALL HKEYS HLEN HVALS INCR KEYS LLEN PERSIST PTTL SCARD "
-         "SMEMBERS STRLEN TTL TYPE ZCARD",
-    "..": "APPEND DECRBY GETBIT GETSET HEXISTS HGET HSTRLEN INCRBY INCRBYFLOAT LINDEX PUBLISH "
-          "RENAME RENAMENX RPOPLPUSH SETNX SISMEMBER ZRANK ZREVRANK ZSCORE",
-    "...": "GETRANGE HINCRBY HINCRBYFLOAT HSETNX LRANGE LREM LSET LTRIM PSETEX SETBIT SETEX "
-           "SETRANGE SMOVE ZCOUNT ZINCRBY ZREMRANGEBYRANK ZREMRANGEBYSCORE",
-    ".+": "DEL EXISTS MGET SDIFF SINTER SUNION UNLINK",
-    "..+": "HDEL HMGET LPUSH LPUSHX RPUSH RPUSHX SADD SDIFFSTORE SINTERSTORE SMISMEMBER SREM "
-           "SUNIONSTORE ZREM",
-    "(..)+": "MSET MSETNX",
-    ".(..)+": "HMSET HSET",
-    "..?": "LPOP RPOP",
-    ".<BEFORE|AFTER>..": "LINSERT",
-    "..<LEFT|RIGHT><LEFT|RIGHT>": "LMOVE",
-    "..<NX|XX|GT|LT>?": "EXPIRE PEXPIRE",
-    ".(<EX|PX>.|<PERSIST>)?": "GETEX",
-    "..(<NX|XX|GET|KEEPTTL>|<EX|PX|IFEQ|IFNE>.)*": "SET",
-    ".(<IFEQ|IFNE>.)?": "DELEX",
-    ".<NX|XX>?<CH>?(<[-+0-9.E]+|[-+]?INF>.)+": "ZADD",
-    "...<WITHSCORES>?": "ZRANGE ZREVRANGE",
-    "...(<WITHSCORES>|<LIMIT>..)*": "ZRANGEBYSCORE ZREVRANGEBYSCORE",
-    "<0>(<MATCH|COUNT>.)*": "SCAN",
-    ".<0>(<MATCH|COUNT>.)*": "HSCAN SSCAN ZSCAN",
-}.items() for name in names.split()}
-WRITES = frozenset("""
-    APPEND DECR DECRBY DEL DELEX EXPIRE FLUSHALL FLUSHDB GETDEL GETEX GETSET HDEL HINCRBY
-    HINCRBYFLOAT HMSET HSET HSETNX INCR INCRBY INCRBYFLOAT LINSERT LMOVE LPOP LPUSH LPUSHX LREM LSET
-    LTRIM MSET MSETNX PERSIST PEXPIRE PSETEX RENAME RENAMENX RPOP RPOPLPUSH RPUSH RPUSHX SADD
-    SDIFFSTORE SET SETBIT SETEX SETNX SETRANGE SINTERSTORE SMOVE SREM SUNIONSTORE UNLINK ZADD
-    ZINCRBY ZREM ZREMRANGEBYRANK ZREMRANGEBYSCORE""".split())
 STATUS_REPLIES = "FLUSHALL FLUSHDB HMSET LSET LTRIM MSET PING RENAME TYPE".split()
 REAL_ERRORS = ("WRONGTYPE Operation against a key holding the wrong kind of value", "no such key",
                "value is not an integer or out of range", "value is not a valid float",
@@ -55,7 +23,6 @@ REAL_ERRORS = ("WRONGTYPE Operation against a key holding the wrong kind of valu
                "hash value is not an integer", "hash value is not a float")
 NO_SCRIPT = "No matching script. Please use EVAL."
 INTEGER = re.compile(r"0|-?[1-9]\d{0,14}")
-SEE_LIST = "sim/redis_commands.py lists the commands and options that the fake has"
 
 
 def parts_of(body: Json) -> list[Json]:

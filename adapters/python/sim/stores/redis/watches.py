@@ -38,11 +38,11 @@ class Watches:
     def end(self, name: str) -> None:
         self.keep({one: keys for one, keys in self.all().items() if one != name})
 
-    def is_good(self, name: str) -> bool:
+    def is_valid(self, name: str) -> bool:
         if name not in self.all() and self.of_others(name) != self.all():
             wire.bound("an EXEC fails if another WATCH of its thread has overtaken it")
         return name in self.all()
 
-    def spoil(self, is_touched: Callable[[str], bool]) -> None:
+    def invalidate(self, is_touched: Callable[[str], bool]) -> None:
         self.keep({name: keys for name, keys in self.all().items()
                    if not any(map(is_touched, keys))})

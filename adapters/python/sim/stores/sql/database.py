@@ -6,8 +6,8 @@ from typing import Any
 
 from wire import Json
 
-from .sql_clock import Functions
-from .store import Unsupported
+from ...store import Unsupported
+from .times import Functions
 
 open_database = sqlite3.connect
 Rows = dict[str, list[Any]]
@@ -116,7 +116,7 @@ class Database:
 
     def authorize(self, action: int, first: str | None, second: str | None, *_: object) -> int:
         self.actions.append((action, first, second))
-        return sqlite3.SQLITE_DENY if gap_in(action, first, second) else sqlite3.SQLITE_OK
+        return sqlite3.SQLITE_DENY if unsupported_part(action, first, second) else sqlite3.SQLITE_OK
 
     def run(self, sql: str, arguments: Any) -> Result:
         self.actions, changes, error_name = [], self.real.total_changes, ""
@@ -130,8 +130,8 @@ class Database:
             error_name = error.sqlite_errorname
         except (sqlite3.Error, OverflowError) as error:
             # The client would take it for a failure, and never lead.
-            gaps = filter(None, (gap_in(*action) for action in self.actions))
-            what, advice = next(gaps, (str(error), "write it in SQLite's dialect"))
+            reasons = filter(None, (unsupported_part(*action) for action in self.actions))
+            what, advice = next(reasons, (str(error), "write it in SQLite's dialect"))
             raise Unsupported(f"SQLite cannot run `{' '.join(sql.split())}`: {what}", advice)
         finally:
             self.real.set_authorizer(None)
@@ -146,7 +146,7 @@ class Database:
                       error_name)
 
 
-def gap_in(action: int, first: str | None, second: str | None) -> tuple[str, str] | None:
+def unsupported_part(action: int, first: str | None, second: str | None) -> tuple[str, str] | None:
     """Returns what the fake lacks of one part of a statement, and a way on."""
     if action == sqlite3.SQLITE_FUNCTION and second in LACKING_FUNCTIONS:
         return f"the fake lacks {second}()", LACKING_FUNCTIONS[second]

@@ -13,14 +13,19 @@ from typing import Any
 import wire
 from wire import Json
 
-from . import stamps, store
-from .clock import RealDatetime
-from .exits import Life
-from .gaps import stands_in_for
-from .places import here, refuse
-from .scheduler import Scheduler
-from .sql_clock import TimeText, parse_text
-from .store import Calls
+from ... import store
+from ...base.failures import refuse
+from ...base.pins import pinned
+from ...base.places import PACKAGE, here
+from ...base.unsupported import stands_in_for
+from ...clock import timestamps
+from ...clock.readings import RealDatetime
+from ...compat.editions import Quirks
+from ...sched.exits import Incarnation
+from ...sched.scheduler import Scheduler
+from .. import calls
+from ..calls import Calls
+from .times import TimeText, parse_text
 
 COMMENTS = r"(?:\s|--[^\n]*|/\*.*?\*/)*+"
 TRANSACTION = re.compile(r"\s*(begin|start|savepoint)\b|.*\bfor\s+update\b", re.I | re.S)
@@ -38,6 +43,8 @@ ADVICE = "the fake runs single statements; keep this call out of the check"
 class Store(store.Store):
     """What the client needs of the store."""
 
+    __module__ = f"{PACKAGE}.sql"  # A refusal names the module that users import.
+
     def may_round(self, sql: str, has_now: bool = False) -> bool:
         """Says whether a statement may read the clock in whole seconds."""
         raise NotImplementedError
@@ -47,7 +54,7 @@ class Store(store.Store):
             # A step also ends for a pick, or between a worker thread and its client.
             goes_on = connection._open_calls or any(
                 one.held or one.inputs and one.are_inputs_due for one in Scheduler.strands.values())
-            if (Life.exit or not goes_on) and not Calls.is_first_edition:
+            if (Incarnation.exit or not goes_on) and not Quirks.tolerates_sqlite_misuse:
                 refuse(f"the write{place} is not committed before its thread waits or ends",
                        "commit it at once, or connect with isolation_level=None")
 
@@ -80,7 +87,7 @@ def adapted(value: Any) -> Any:
     """Returns a parameter as SQLite would get it. A stamp stays a datetime until the store."""
     adapter = sqlite3.adapters.get((type(value), sqlite3.PrepareProtocol))
     if isinstance(value, RealDatetime) and (not adapter or adapter.__module__ == "sqlite3.dbapi2"):
-        return value if stamps.distance_of(value) is not None else str(value)
+        return value if timestamps.distance_of(value) is not None else str(value)
     value = sqlite3.adapt(value, sqlite3.PrepareProtocol, value)
     if isinstance(value, (bytes, bytearray, memoryview)):
         return bytes(value)
@@ -89,13 +96,14 @@ def adapted(value: Any) -> Any:
     if not isinstance(value, (int, float)) and value is not None:
         refuse(f"SQLite cannot take a parameter of the type {type(value).__name__}",
                "pass a number, a text or bytes")
-    if type(value) is int and (stamps.scale_of(value) or (0, ""))[1] == "s":
+    if type(value) is int and (timestamps.scale_of(value) or (0, ""))[1] == "s":
         wire.bound("a client sends a time in whole seconds, and its own clock is never rounded")
     return None if isinstance(value, float) and math.isnan(value) else value
 
 
+@pinned("body_of:97")
 def body_of(sql: str, parameters: Any) -> Json:
-    database: Store = store.need_store(Store)
+    database: Store = calls.need_store(Store)
     if TRANSACTION.match(sql):
         refuse("a transaction is begun, or a row is locked", "the fake commits each statement")
     words = sql.split() or [""]
@@ -104,8 +112,8 @@ def body_of(sql: str, parameters: Any) -> Json:
     body = {"type": words[0].upper(), "table": table and table[1], "args": arguments,
             "sql": " ".join(words) if "--" not in sql and "'" not in sql else sql}
     has_now = "now" in (arguments.values() if isinstance(arguments, dict) else arguments)
-    if not Calls.is_first_edition and database.may_round(sql, has_now):
-        picked = store.pick_before_call("second_begins", "second_ends")
+    if not Quirks.has_exact_store_clock and database.may_round(sql, has_now):
+        picked = calls.pick_before_call("second_begins", "second_ends")
         body["is_early"] = picked == "second_ends"
     return body
 
@@ -183,6 +191,7 @@ class Cursor:
         if self._is_closed:
             raise sqlite3.ProgrammingError("Cannot operate on a closed cursor.")
 
+    @pinned("execute:186")
     def execute(self, sql: str, parameters: Any = ()) -> "Cursor":
         self._check()
         self._rows, self._count, self.rowcount, self.description = [], None, -1, None
@@ -203,6 +212,7 @@ class Cursor:
         self.description = tuple((name, *[None] * 6) for name in reply["columns"]) or None
         return self
 
+    @pinned("executemany:206")
     def executemany(self, sql: str, parameters: Iterable[Any]) -> "Cursor":
         self._check()
         if not OPENS.match(sql):
@@ -215,6 +225,7 @@ class Cursor:
         self.rowcount, self._rowid = count, rowid
         return self
 
+    @pinned("executescript:218")
     def executescript(self, script: str) -> "Cursor":
         self._check()
         self.connection.commit()
@@ -227,6 +238,7 @@ class Cursor:
         self._run_alone(statement[:-1])
         return self
 
+    @pinned("_run_alone:230")
     def _run_alone(self, sql: str) -> None:
         if not re.fullmatch(COMMENTS + ";?", sql, re.S):
             Cursor(self.connection)._take(self.connection._call(sql, (), opens=False))
@@ -265,6 +277,7 @@ class Cursor:
         self.connection._check()
         self._rows, self._is_closed = [], True
 
+    @pinned("__enter__:268")
     def __enter__(self) -> "Cursor":
         """Other drivers have this."""
         return self
@@ -313,7 +326,7 @@ class Connection:
 
     def _check(self) -> None:
         is_foreign = self._thread and self._thread != thread_number()
-        if is_foreign and not Scheduler.is_viewing and not Calls.is_first_edition:
+        if is_foreign and not Scheduler.is_viewing and not Quirks.tolerates_sqlite_misuse:
             refuse("a connection of SQLite is used in another thread than its own",
                    "connect in that thread, or with check_same_thread=False")
         if self._is_closed:
@@ -325,6 +338,7 @@ class Connection:
     def _uncommitted(self) -> str | None:
         return next((place for one, place in Calls.kept.get(UNCOMMITTED, ()) if one is self), None)
 
+    @pinned("_call:328")
     def _call(self, sql: str, parameters: Any, opens: bool = True) -> Json:
         if self._uncommitted() is not None and not READS.match(sql):
             refuse("a transaction has a second write", "commit the first, or use autocommit")
@@ -332,7 +346,7 @@ class Connection:
             self._open_transaction()
         self._open_calls += 1
         try:
-            reply = store.call(body_of(sql, parameters))
+            reply = calls.call(body_of(sql, parameters))
         except store.CallFailed:
             raise failure() from None
         finally:
@@ -355,12 +369,15 @@ class Connection:
             cursor.row_factory = self.row_factory
         return cursor
 
+    @pinned("execute:358")
     def execute(self, sql: str, parameters: Any = ()) -> Cursor:
         return self.cursor().execute(sql, parameters)
 
+    @pinned("executemany:361")
     def executemany(self, sql: str, parameters: Iterable[Any]) -> Cursor:
         return self.cursor().executemany(sql, parameters)
 
+    @pinned("executescript:364")
     def executescript(self, script: str) -> Cursor:
         return self.cursor().executescript(script)
 
@@ -393,6 +410,7 @@ def thread_number() -> int:
     return -1 if Scheduler.current.is_main else Scheduler.current.number
 
 
+@pinned("connect_to_sqlite:396")
 def connect_to_sqlite(*arguments: Any, **options: Any) -> Any:
     named = {**dict(zip(OPTIONS, arguments)), **options}
     path = os.fsdecode(named.get("database", ""))
@@ -402,6 +420,7 @@ def connect_to_sqlite(*arguments: Any, **options: Any) -> Any:
     return named.get("factory", Connection)(*arguments, **options)
 
 
+@pinned("connect:405")
 def connect(*_: object, **options: Any) -> Connection:
     """Stands in for any driver, and heeds only whether the arguments ask for autocommit."""
     connection = Connection(check_same_thread=False, autocommit=options.get("autocommit") is True
@@ -415,9 +434,10 @@ class AsyncConnection:
 
     row_factory: Any = None
 
+    @pinned("execute:418")
     async def execute(self, sql: str, parameters: Iterable[Any] = ()) -> Cursor:
         try:
-            reply = await store.acall(body_of(sql, parameters))
+            reply = await calls.acall(body_of(sql, parameters))
         except store.CallFailed:
             raise failure() from None
         connection = connect(autocommit=True)

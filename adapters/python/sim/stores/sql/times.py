@@ -13,8 +13,10 @@ import re
 import sqlite3
 from typing import Any
 
-from . import stamps
-from .clock import WALL_EPOCH, Clock, Datetime, RealDatetime
+from ...clock import timestamps
+from ...clock.interface import Time
+from ...clock.readings import WALL_EPOCH, Datetime, RealDatetime
+from ...clock.timestamps import UNITS, WINDOW_S
 
 TIME_FUNCTIONS = {"date": 0, "time": 0, "datetime": 0, "julianday": 0, "unixepoch": 0,
                   "strftime": 1}  # how many arguments come before the time
@@ -51,11 +53,11 @@ def counts_milliseconds(sql: str) -> bool:
 
 
 def tick_ms() -> int:
-    return round(Clock.tick_s * 1000)
+    return round(Time.tick_s * 1000)
 
 
 def now_ms() -> int:
-    return WALL_EPOCH * 1000 + Clock.ticks * tick_ms()
+    return WALL_EPOCH * 1000 + Time.ticks * tick_ms()
 
 
 def date_of(ms: int) -> RealDatetime:
@@ -130,7 +132,7 @@ class TimeNumber:
 
 def parse_text(value: Any) -> Any:
     match = DATE.fullmatch(value) if isinstance(value, str) else None
-    if not match or not stamps.IN_TEXT.search(value):
+    if not match or not timestamps.IN_TEXT.search(value):
         return value
     fraction = match[4] or "."
     moment = Datetime.fromisoformat(f"{match[1]} {match[3]}.{fraction[1:7]:0<6}")
@@ -139,34 +141,34 @@ def parse_text(value: Any) -> Any:
 
 def from_database(value: Any, offset_ms: int) -> Any:
     """Turns a time of the database into a stamp on the store's clock, which may run a bit ahead."""
-    def stamp_of(seconds: float) -> float:
+    def timestamp_of(seconds: float) -> float:
         ms = round(seconds * 1000) - now_ms()
         if (ms - offset_ms) % tick_ms() == 0:  # a fine reading counts as one at the tick
             ms -= offset_ms
-        return WALL_EPOCH + (Clock.ticks + ms / tick_ms()) * Clock.stride_s
+        return WALL_EPOCH + (Time.ticks + ms / tick_ms()) * Time.stride_s
 
     if isinstance(text := parse_text(value), TimeText):
-        text.moment = Datetime.fromtimestamp(stamp_of(text.moment.timestamp()))
+        text.moment = Datetime.fromtimestamp(timestamp_of(text.moment.timestamp()))
         return text
     if type(value) is str and re.fullmatch(r"177[67]\d{6}", value):
-        return TimeNumber(stamp_of(int(value)), "str")
-    if type(value) is float and abs((value - JULIAN_1970) * DAY_S - WALL_EPOCH) < stamps.WINDOW_S:
-        return TimeNumber(stamp_of((value - JULIAN_1970) * DAY_S), "julian day")
-    epoch, unit = type(value) in (int, float) and stamps.scale_of(value) or (0, "")
+        return TimeNumber(timestamp_of(int(value)), "str")
+    if type(value) is float and abs((value - JULIAN_1970) * DAY_S - WALL_EPOCH) < WINDOW_S:
+        return TimeNumber(timestamp_of((value - JULIAN_1970) * DAY_S), "julian day")
+    epoch, unit = type(value) in (int, float) and timestamps.scale_of(value) or (0, "")
     if epoch != WALL_EPOCH:
         return value
-    moment = stamp_of(value / stamps.UNITS[unit])
+    moment = timestamp_of(value / UNITS[unit])
     if type(value) is int and unit == "s" and tick_ms() % 1000:
         return TimeNumber(moment, "int")
-    return round(moment * stamps.UNITS[unit]) if type(value) is int else moment * stamps.UNITS[unit]
+    return round(moment * UNITS[unit]) if type(value) is int else moment * UNITS[unit]
 
 
 def to_database(value: Any) -> Any:
-    stamp = value.moment if isinstance(value, (TimeText, TimeNumber)) else value
-    distance = stamps.distance_of(stamp)
+    timestamp = value.moment if isinstance(value, (TimeText, TimeNumber)) else value
+    distance = timestamps.distance_of(timestamp)
     if distance is None:
         return str(value) if isinstance(value, (TimeText, RealDatetime)) else value
-    ms = now_ms() + round(stamps.rounded(distance) * 1000)
+    ms = now_ms() + round(timestamps.rounded(distance) * 1000)
     if isinstance(value, TimeText):
         return str(dataclasses.replace(value, moment=date_of(ms)))
     if isinstance(value, RealDatetime):
@@ -174,7 +176,7 @@ def to_database(value: Any) -> Any:
     if isinstance(value, TimeNumber):
         seconds = str(ms // 1000) if value.form == "str" else ms // 1000
         return ms / 1000 / DAY_S + JULIAN_1970 if value.form == "julian day" else seconds
-    epoch, unit = stamps.scale_of(value) or (0, "")
+    epoch, unit = timestamps.scale_of(value) or (0, "")
     if epoch != WALL_EPOCH:
         return value
-    return ms * stamps.UNITS[unit] // 1000 if type(value) is int else ms * stamps.UNITS[unit] / 1000
+    return ms * UNITS[unit] // 1000 if type(value) is int else ms * UNITS[unit] / 1000

@@ -1,0 +1,1 @@
+"""Tools that every layer uses: source locations, failures, patches and pinned names."""

@@ -1,0 +1,40 @@
+"""Ends a step with a refusal if we cannot simulate the code, or a panic if it has a bug."""
+import sys
+import traceback
+from types import FrameType
+from typing import NoReturn
+
+import greenlet
+
+import wire
+
+from .places import here, place_in
+
+
+class Stop(KeyboardInterrupt):
+    """Unwinds a thread that must not go on. asyncio lets only this kind of exception through."""
+
+
+class Failure:
+    """The first thing that went wrong in this step. The code under test cannot catch it."""
+
+    answer: wire.Json | None = None
+    stack: list[tuple[FrameType, int]] = []  # of a panic, the innermost call first
+
+
+def refuse(what: str, advice: str, asks: wire.Json | None = None) -> NoReturn:
+    """`asks` has the least value of each setting that the advice names."""
+    text = f"{what}{here()}; {advice}"
+    if Failure.answer and (scheduler := greenlet.getcurrent().parent):
+        scheduler.switch()  # a loop that catches everything would try again for ever
+    Failure.answer = Failure.answer or {"unsupported": text, **({"asks": asks} if asks else {})}
+    raise Stop(text)
+
+
+def panic(error: BaseException, advice: str = "") -> None:
+    if not Failure.answer:
+        Failure.stack = list(traceback.walk_tb(error.__traceback__))[::-1]
+        place = place_in(Failure.stack)
+        place = place and f" at {place}"
+        Failure.answer = {"panic": f"{type(error).__name__}: {error}{place}{advice}"}
+        traceback.print_exception(error, file=sys.stdout)

@@ -1,0 +1,1 @@
+"""Keeps the traces and checkpoints of earlier releases usable."""

@@ -1,0 +1,1 @@
+"""Drafts an adapter from source code. This package imports nothing of the runtime."""

@@ -1,0 +1,1 @@
+"""Reads the user's modules as they are imported, and adds probes to their code."""

@@ -1,0 +1,50 @@
+"""Defines what the adapter's `start` gets and returns."""
+import dataclasses
+from collections.abc import Callable
+from typing import Any
+
+import wire
+from wire import Json
+
+from ..base.failures import refuse
+from ..base.pins import pinned
+from ..clock import timestamps
+from ..sched import exits
+from ..standin import disk
+
+
+@dataclasses.dataclass
+class Node:
+    """What the adapter's `start` returns. `run` and `on_message` may be `async`."""
+
+    run: Callable[[], Any] | None = None  # the node's main thread
+    leads: Callable[[], object] | None = None  # gives the view its `role`
+    view: Callable[[], Json] | None = None  # what properties read
+    on_message: Callable[[str, Json], Any] | None = None  # takes a message of a peer
+
+
+class Host(disk.Host):
+    """Refuses a timestamp in a message, since the receiver has another clock."""
+
+    @pinned("send:41")
+    def send(self, dest: str, body: Json) -> None:
+        if dest not in self.nodes:
+            refuse(f"a message goes to {dest!r}", f"the nodes are {', '.join(self.nodes)}")
+        if not wire.WireStep.is_replay:
+            super().send(dest, timestamps.to_wire(body, False, "a message"))
+
+    @disk.marks_times
+    @pinned("store:47")
+    def store(self, value: Any) -> None:
+        value = timestamps.to_wire(value, False, "the disk")
+        exits.begin_write()
+        super().store(value)
+
+
+def checked_node(node: object) -> Node:
+    if not isinstance(node, Node) or node.leads is None and node.view is None:
+        refuse(f"start returns {type(node).__name__}", "return a sim.Node with leads or view")
+    for name, one in vars(node).items():
+        if one is not None and not callable(one):
+            refuse(f"sim.Node has {name}={one!r}", "pass the function, and do not call it")
+    return node

@@ -1,0 +1,1 @@
+"""Replaces the sources of random numbers and unique ids."""

@@ -1,0 +1,99 @@
+"""Says how the dump reads each class, and which frames it omits. Higher layers add entries."""
+import asyncio
+import contextvars
+import enum
+import functools
+import gc
+import logging
+import random
+import re
+import threading
+import types
+from collections.abc import Callable, Collection
+from types import CodeType
+from typing import Any
+
+import wire
+
+from ..clock.interface import Alarm, Time
+
+# shape_of returns one of these constants, or a key of PARTS.
+OPAQUE, VALUE, WRAPPER, ATTRIBUTES, OTHER_SHAPE = (object() for _ in range(5))
+# Equal values of these classes are interchangeable, so their identity is no part of the state.
+VALUES = (tuple, frozenset, bytes, range, type, types.MethodType, types.BuiltinMethodType,
+          types.ModuleType, logging.Logger, enum.Enum)
+opaque_classes: list[type] = [wire.Host, logging.Handler, types.TracebackType]
+omitted_codes: set[int] = set()
+wrapper_codes: set[int] = set()
+# A state has the checksum of a function without set_order.py's calls, as released checkpoints do.
+UNWATCHED: dict[int, CodeType] = {}
+# For a key of PARTS, this may have a function that returns a simpler, equal value.
+SIMPLIFIERS: dict[Any, Callable[[Any], Any]] = {}
+
+
+def omit_frames(*functions: Callable[..., object]) -> None:
+    """Leaves the frames of these functions out of the state, since the inner ones say it all."""
+    omitted_codes.update(id(function.__code__) for function in functions)
+
+
+def hide_wrapper(wrapper: Callable[..., Any]) -> Callable[..., Any]:
+    """Lets the state have the wrapped function, and neither the wrapper nor its frames."""
+    omit_frames(wrapper)
+    wrapper_codes.add(id(wrapper.__code__))
+    return wrapper
+
+
+def make_opaque(*classes: type) -> None:
+    """Leaves all objects of these classes out of the state. A fake names its clients here."""
+    opaque_classes.extend(classes)
+    shape_of.cache_clear()
+    for kind in classes:
+        if not hasattr(kind, "__deepcopy__"):
+            setattr(kind, "__deepcopy__", lambda self, _: self)
+
+
+class ClientFrames:
+    """What the state leaves out of the frames of a store's client, by the names of modules."""
+
+    modules: tuple[str, ...] = ()  # A thread's frames in modules that begin so are left out.
+    variables: dict[str, Collection[str]] = {}
+
+
+def future_parts(future: Any) -> wire.Json:
+    names = ("_state", "_result", "_exception", "_callbacks", "_coro", "_must_cancel")
+    return {**getattr(future, "__dict__", {}), **{one: getattr(future, one, None) for one in names}}
+
+
+# What matters of the objects that wire.py would read wrongly, slowly, or not at all.
+PARTS: dict[Any, Callable[[Any], wire.Json]] = {
+    Alarm: lambda alarm: {"ticks": Time.clock.ticks_left(alarm), "handle": alarm.handle},
+    random.Random: vars,
+    asyncio.Handle: lambda handle: {"callback": handle._callback, "args": handle._args,
+                                    "context": handle._context},
+    asyncio.Future: future_parts,
+    contextvars.Context: lambda context: {key.name: one for key, one in context.items()},
+    contextvars.ContextVar: lambda variable: {"variable": variable.name},
+    re.Pattern: lambda pattern: {"pattern": pattern.pattern, "flags": pattern.flags},
+    threading.Condition: lambda condition: {
+        **{name: one for name, one in vars(condition).items() if not callable(one)},
+        "_waiters": list(condition._waiters)},
+    WRAPPER: lambda wrapper: {"holds": gc.get_referents(wrapper)},
+}
+WRAPPERS = ("FutureIter", "TaskStepMethWrapper", "coroutine_wrapper",
+            "async_generator_asend", "async_generator_athrow")
+
+
+@functools.cache
+def shape_of(kind: Any) -> Any:
+    """Says how to read objects of a class: a key of PARTS, or a word."""
+    if any(issubclass(kind, one) for one in opaque_classes):
+        return next((base for base in kind.__mro__ if base in PARTS), OPAQUE)
+    if any(issubclass(kind, one) for one in VALUES):
+        return VALUE
+    if kind.__name__ in WRAPPERS:
+        return WRAPPER
+    for base in kind.__mro__:
+        if base in PARTS:
+            return base
+    is_plain = all("__slots__" not in vars(base) for base in kind.__mro__) and kind.__dictoffset__
+    return ATTRIBUTES if is_plain and not wire.wire_native_base(kind) else OTHER_SHAPE

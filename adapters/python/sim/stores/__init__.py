@@ -1,0 +1,1 @@
+"""Connects client libraries to simulated stores, and executes their calls."""

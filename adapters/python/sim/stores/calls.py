@@ -1,0 +1,132 @@
+"""Sends a node's calls to the store, and hands each reply to the thread or task that waits."""
+import asyncio
+from collections.abc import Sequence
+from typing import Any
+
+from wire import Json, WireStep
+
+from ..base.failures import refuse
+from ..base.pins import pinned
+from ..clock import timestamps
+from ..clock.interface import alarms_after
+from ..compat.editions import Quirks
+from ..sched.exits import Incarnation
+from ..sched.scheduler import Scheduler, Strand, block, lowest_free, pick, wake
+from ..standin import fatal_errors, jitter
+from ..store import CallFailed, Store
+
+REFUSED = "(refused)"  # in a reply
+ERROR_SETTINGS: Json = {"store_errors": {
+    "default": False, "optional": True,
+    "sentence": "a failed call may also be the server's own error, and not only a lost connection"}}
+
+
+class Calls:
+    """The node's side of the wire to the store."""
+
+    store: Store | None = None
+    open: dict[int, Any] = {}  # the strand or the future that waits for each call
+    heard = 0  # the last grant of which the node has heard
+    kept: Json = {}  # what a fake's client remembers for the whole node
+
+
+def need_store(kind: type[Store]) -> Any:
+    if not isinstance(Calls.store, kind):
+        refuse("a store is called", f"give sim.main a store of the class {kind.__module__}.Store")
+    return Calls.store
+
+
+def need_thread() -> None:
+    if Scheduler.current is Scheduler.outside:
+        refuse("the store is called outside a node's threads", "imports and views must not call it")
+
+
+@pinned("pick_before_call:105")
+def pick_before_call(*names: str) -> str:
+    """A store has no choices of its own, so its client picks for it and sends the pick along."""
+    need_thread()
+    return pick(*names)
+
+
+def assumption_on_errors(settings: Json, errors: str) -> str:
+    if settings["store_errors"]:
+        return f"a failed call may get {errors}, even if it has taken effect"
+    return f"a failed call never gets {errors} (store_errors)"
+
+
+@pinned("pick_failure:122")
+def pick_failure(usual: Sequence[str], errors: Sequence[str]) -> str:
+    """Says how a call has failed. The server's own `errors` need the setting store_errors."""
+    names = [*usual, *(errors if Scheduler.host.settings["store_errors"] else ())]
+    return pick(*names) if len(names) > 1 else names[0]
+
+
+def begin_call(body: Json, waiter: Any) -> int:
+    store = need_store(Store)
+    need_thread()
+    number = lowest_free(Calls.open)
+    Calls.open[number] = waiter
+    if not WireStep.is_replay:
+        body = timestamps.to_wire(body, store.has_stamps, "a call")
+        if store.is_fenced:
+            body["grant"] = Calls.heard
+        WireStep.sent.append({"dest": "store", "call": f"c{number}", "body": body})
+    return number
+
+
+def is_ignored(request: Json) -> bool:
+    """Says whether a request is a reply for which nobody waits."""
+    return request.get("src") == "store" and int(request["call"][1:]) not in Calls.open
+
+
+def end_call(name: str, body: Json | None, age_ticks: int) -> None:
+    waiter = Calls.open.get(int(name[1:]))
+    if waiter is None:  # its caller has given up
+        return
+    reply = timestamps.from_wire(body, age_ticks)
+    if reply and "grant" in reply:  # it may have been overtaken by that of a later grant
+        Calls.heard = max(reply.pop("grant"), 0 if Quirks.fences_by_last_reply else Calls.heard)
+    if isinstance(waiter, Strand):
+        wake(waiter, reply)
+    elif not waiter.done():
+        waiter.set_result(reply)
+
+
+@pinned("call:142")
+def call(body: Json, timeout: float | None = None) -> Json:
+    """Calls the store and waits for its reply. Raises CallFailed, or TimeoutError."""
+    timeout = jitter.waited(timeout)
+    number = begin_call(body, Scheduler.current)
+    try:
+        reply = block(alarms_after(timeout))
+    finally:
+        del Calls.open[number]
+    Incarnation.note_call(has_failed=not isinstance(reply, dict))
+    if reply is not None and not isinstance(reply, dict):
+        raise TimeoutError("the store has not answered in time")
+    return checked(reply)
+
+
+@pinned("acall:155")
+async def acall(body: Json, timeout: float | None = None) -> Json:
+    """The same for asyncio. A task that is cancelled ignores the reply."""
+    timeout = jitter.waited(timeout)
+    future: asyncio.Future[Json | None] = asyncio.get_running_loop().create_future()
+    number = begin_call(body, future)
+    try:
+        reply = await asyncio.wait_for(future, timeout)
+    finally:
+        del Calls.open[number]
+        Incarnation.note_call(not future.done() or future.cancelled() or future.result() is None)
+    return checked(reply)
+
+
+def checked(reply: Json | None) -> Json:
+    if reply is None:
+        raise CallFailed("the call to the store has failed")
+    if REFUSED in reply:
+        refuse(*reply[REFUSED])
+    return reply
+
+
+fatal_errors.calling_modules.add(__name__)

@@ -1,0 +1,1 @@
+"""Implements sim.redis."""
