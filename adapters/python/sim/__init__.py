@@ -1,12 +1,13 @@
 """Runs ordinary Python as a node program: its threads, tasks and clocks, and its calls to a store.
 
 Import this package before the code under test, because the import replaces `time`, `threading` and
-more. docs/ordinary-python.md is the manual. Read server.py first, then parties.py and scheduler.py.
+more. docs/ordinary-python.md is the manual, and docs/internals.md lists the layers. Read
+server/server.py first, then server/node_party.py and sched/scheduler.py.
 """
 import os
 import sys
 
-# Several copies of the program must walk a set of strings in the same order.
+# All processes of the program must iterate over a set of strings in the same order.
 if "PYTHONHASHSEED" not in os.environ:
     os.execve(sys.executable, sys.orig_argv, {**os.environ, "PYTHONHASHSEED": "0"})
 

@@ -1,12 +1,13 @@
-"""All that Python leaves open, and what a search does about each kind.
+"""Lists all that Python leaves open, and says what a search does about each kind of choice.
 
-An explored choice is a set of inputs, and the search takes each. A preemption has a usual way, and
-the search takes the other ways up to `max_preemptions` times in a run. A fixed choice has one way,
-so the answer names it wherever it had another. The report's assumptions come from this table.
+An explored choice becomes a set of inputs, and the search takes each. A preemption has a usual
+candidate, and the search takes the others up to `max_preemptions` times in a run. A fixed choice
+always takes the same candidate, and the answer names each place where there were several. The
+report's assumptions come from this table.
 
-CPython leaves less open than its manual does. A Condition wakes its longest waiter, and an event
-loop runs its callbacks and serves the waiters of its locks and queues in order. We keep these
-orders, since another one would be a false alarm. Preemptions vary who comes first to wait.
+CPython fixes more orders than its manual promises. A Condition wakes its longest waiter. An event
+loop runs its callbacks in order, and serves the waiters of its locks and queues in order. We keep
+these orders, since any other could cause a false alarm. Preemptions vary which thread waits first.
 """
 import enum
 import sys
@@ -28,7 +29,7 @@ SETTINGS: Json = {"preempt_depth": {
 
 
 class Kind(enum.Enum):
-    """A row has a name, a treatment, an assumption, and the first edition that tries it."""
+    """Each kind has a text for reports, a treatment, and an assumption."""
 
     TIMER = "the next due timer", EXPLORED
     HELD_THREAD = "the turn of a worker or of a preempted thread", EXPLORED
@@ -76,7 +77,7 @@ class Step:
     host: wire.Host
     untried: Sequence[Kind] = ()  # These kinds take their usual way, and are not reported.
     is_start = False
-    fixed: list[tuple[str, object]] = []  # the fixed choices, each with what `withdraw` knows it by
+    fixed: list[tuple[str, object]] = []  # Each fixed choice has a text, and a key for `withdraw`.
 
 
 def explore(kind: Kind, candidates: Iterable[Candidate]) -> Iterable[Candidate]:
@@ -86,7 +87,7 @@ def explore(kind: Kind, candidates: Iterable[Candidate]) -> Iterable[Candidate]:
 
 
 def is_idle() -> bool:
-    """Most steps are replays of the usual way, whose choices nobody counts."""
+    """Says whether this step is a replay without a preemption, whose choices need no counting."""
     return WireStep.is_replay and not WireStep.choice and not Step.is_start
 
 
@@ -111,7 +112,7 @@ def choose(kind: Kind, count: int, place: str = "") -> int:
         note_fixed(kind, place)
     elif not Step.is_start:
         return Step.host.choose(count)
-    elif kind is not Kind.END_OF_RANGE:  # the caller names its number
+    elif kind is not Kind.END_OF_RANGE:  # Its caller has noted a fixed RANDOM_NUMBER already.
         note_fixed(Kind.START, place)
         if kind in (Kind.NEXT_THREAD, Kind.WAITER, Kind.START_ORDER) and is_tried(Kind.START_ORDER):
             return Step.host.choose(count)
@@ -119,7 +120,7 @@ def choose(kind: Kind, count: int, place: str = "") -> int:
 
 
 def explain(text: str) -> None:
-    """Tells the reader of a trace which other way this step has taken."""
+    """Tells the reader of a trace which unusual candidate this step has taken."""
     WireStep.places.append({"text": text, "why": True})
 
 
@@ -132,7 +133,7 @@ def note_fixed(kind: Kind, place: str = "") -> None:
 
 
 def may_withdraw(key: object) -> None:
-    """The choice that was met last may turn out to be explored after all."""
+    """Lets `withdraw(key)` remove the latest fixed choice, in case it is explored after all."""
     if Step.fixed:
         Step.fixed[-1] = Step.fixed[-1][0], key
 

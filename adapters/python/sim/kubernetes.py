@@ -1,13 +1,14 @@
-"""Kubernetes' ConfigMaps and Leases as the store. Importing this file connects the client to it.
+"""Simulates ConfigMaps and Leases. Importing this module connects the Kubernetes client to them.
 
 A resourceVersion counts up for ever, and a counter modulo n would accept a stale write. So the
 store keeps one bit for each client: that client's name for the current version. A write clears all
 bits. A client's next call gets the opposite of the bit that it holds, so a lost reply does no harm.
 The client's side turns each new bit into a made-up version, and only its newest can be current.
 
-That is exact while a node makes one call at a time, and a second call is refused. An orphan has an
-outdated bit, so it may succeed where Kubernetes would refuse it. That adds runs and removes none.
-A Read leaves no orphan, whose bit would make the client take its old copy for the current one.
+That is exact while a node makes one call at a time, and a second call is refused. An orphan is a
+failed call that still reaches the store later. Its bit is outdated, so it may succeed where
+Kubernetes would refuse it. That adds runs and removes none. A Read leaves no orphan, because its
+bit would make the client take an old copy for the current one.
 """
 from wire import Json
 
@@ -18,7 +19,7 @@ from .stores.kubernetes.requests import LAST_SEEN, NO_VERSION, STALE, holder_in
 
 
 class Store(store.Store):
-    """With `stamps`, the times of a Lease travel. Dates in texts never do."""
+    """With `stamps`, calls may carry the times of a Lease. They never carry dates in texts."""
 
     numbers_dates = True
     hides = ("record", "bit", "name")
@@ -58,7 +59,10 @@ class Store(store.Store):
 
 
 def rejection_reason(found: Json | None, src: str, call: Json) -> str | None:
-    """Unlike that of a ConfigMap, the Replace of a Lease needs a version, or creates the Lease."""
+    """Returns the API's reason for rejecting a call, or None.
+
+    A Lease differs from a ConfigMap: Replace needs a version, and creates a missing Lease.
+    """
     verb, version, spec = call["type"], call.get("version"), call.get("record", {}).get("spec")
     if not found and verb != "Create" and not spec:
         return "NotFound"
@@ -75,7 +79,7 @@ def rejection_reason(found: Json | None, src: str, call: Json) -> str | None:
 
 
 def is_renewal(old: Json, new: Json) -> bool:
-    """Each write changes the version. In a ConfigMap, the holder may be under any name."""
+    """Any write that keeps the holder renews. So does one to a ConfigMap with no known holder."""
     return holder_in(old) == holder_in(new) and (holder_in(new) is not None or "spec" not in new)
 
 

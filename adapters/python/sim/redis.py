@@ -1,8 +1,8 @@
-"""A Redis server as the store. Importing this file connects every client of redis-py to it.
+"""Simulates a Redis server. Importing this module connects every client of redis-py to it.
 
-redis_connection.py is the side of the client, and this file is the side of the server.
-redis_commands.py and lua_scripts.py run a call, but the keys and their expiry are kept here.
-Redis keeps a key at its last instant. There that is a millisecond; here it would be a whole tick.
+This module keeps the keys and lets them expire. stores/redis executes the commands and patches the
+client. Real Redis still has a key in the millisecond of its expiry. We drop it then, since it would
+otherwise last a whole tick longer.
 """
 from collections.abc import Sequence
 from typing import Any
@@ -29,7 +29,7 @@ class Store(store.Store):
 
     def __init__(self, lease: str, protects: str | None = None) -> None:
         self.lease, self.protects, self.is_fenced = lease, protects, protects is not None
-        engine(), lua_scripts.lua()  # they may do at this time what a node may not
+        engine(), lua_scripts.lua()  # Create both now, before real sockets and files are refused.
 
     def assumes(self, settings: Json) -> list[str]:
         return ["all clients reach one database of one Redis server, which never loses a write",
@@ -78,7 +78,8 @@ class Store(store.Store):
                          for one in parts_of(body))
         picked = next((one["rounds"] for one in parts_of(body) if "rounds" in one), None)
         rounds, shift_ms = 0 if Quirks.has_exact_store_clock else picked, None
-        if rounds is not None:  # by less than a tick, and by at most what changes the second
+        # The shift is less than a tick, and at most enough to change the rounded second.
+        if rounds is not None:
             shift_ms = rounds * min(round(Time.tick_s * 1000) - 1, 500 + (rounds < 0))
         grant, entry, holder = self.grant(), self.entry(), self.data["holder"]
         result = execute(self.data["keys"], commands, self.protects, shift_ms)

@@ -1,6 +1,6 @@
 """Lists the Redis commands and options that sim.redis takes. A test compares each with Redis."""
 
-# Patterns for the arguments of each command: "." is any argument, and <A|B> one of these words.
+# Each command has a pattern for its arguments: "." is any argument, and <A|B> is either word.
 SHAPES = {name: shape for shape, names in {
     "": "DBSIZE FLUSHALL FLUSHDB PING",
     ".": "BITCOUNT DECR ECHO GET GETDEL HGETALL HKEYS HLEN HVALS INCR KEYS LLEN PERSIST PTTL SCARD "

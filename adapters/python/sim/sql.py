@@ -1,7 +1,7 @@
-"""An SQL database as the store, on SQLite. Importing this file connects `sqlite3.connect` to it.
+"""Simulates an SQL database on SQLite. Importing this module connects `sqlite3.connect` to it.
 
-Each statement is one call, and commits at once. The rows are kept as Python values between two
-calls, so that their time stamps are relative like all others. driver.py has the other side.
+Each statement is one call, and commits at once. Between calls the rows are Python values, so that
+the dump can make their timestamps relative. stores/sql/driver.py has the client's side.
 """
 import functools
 import sqlite3
@@ -31,10 +31,11 @@ class Store(driver.Store):
     """`schema` makes the tables. The query `holder` gives the lease's row, or none if it is free.
 
     The view shows the first column of that row. With `protects`, writes to that table are fenced,
-    and each change of the row is a grant. With `stamps`, times travel in parameters and results.
+    and each change of the row is a grant. With `stamps`, parameters and results may contain times.
 
-    Besides the rows, `data` has the ms since a second of the database has turned. Once a statement
-    has read whole seconds, it also says whether a second has yet to turn in this tick.
+    `data` has the rows, and `phase_ms`, which is the position within the current second. Once a
+    statement has read whole seconds, `second_will_turn` says whether the next second has yet to
+    begin in this tick.
     """
 
     hides = ("sql", "columns", "separator", "digits", "zone", "is_early", "error")
@@ -45,7 +46,7 @@ class Store(driver.Store):
         self.holder, self.protects = holder, protects
         self.is_fenced, self.has_stamps = protects is not None, stamps
         self.database = Database(schema, holder)
-        self.results: dict[str, Result] = {}  # replays repeat most statements
+        self.results: dict[str, Result] = {}  # Replays repeat most statements.
         if protects and protects not in self.database.columns:
             raise SystemExit(f"sim.sql.Store: protects names {protects}, but the tables are "
                              + ", ".join(self.database.columns))
@@ -87,7 +88,7 @@ class Store(driver.Store):
             self.data["second_will_turn"] = self.data["phase_ms"] == 0
 
     def extra_span_ticks(self) -> int:
-        """`until < unixepoch()` may be false until its stamp is 2 s old."""
+        """`until < unixepoch()` may be false until its timestamp is 2 s old."""
         return 0 if self.data["second_will_turn"] is None else max(2000 // tick_ms() - 1, 1)
 
     def arrive(self, body: Json) -> None:
@@ -173,18 +174,19 @@ class Store(driver.Store):
         return list(body["args"].values() if isinstance(body["args"], Mapping) else body["args"])
 
     def view(self) -> Json:
-        row = self.holder_in(self.rows(), may_be_early=False)  # the second may turn at any time
+        # The next second may begin at any moment.
+        row = self.holder_in(self.rows(), may_be_early=False)
         return {"holder": row and row[0]}
 
 
 def column(value: Any, sql: str, offset_ms: int) -> Any:
-    """Makes a value of a result fit for the reply."""
+    """Converts a value of a result for the reply."""
     timestamp = from_database(value, offset_ms)
     if isinstance(timestamp, TimeNumber) and timestamp.form == "julian day":
         raise Unsupported("a result has a Julian day", "let the statement compare or subtract it")
     if timestamp is value and type(value) is float and (
             "julianday" in sql.lower() and "86400" in sql):
-        return round(value, 3) + 0.0  # the noise of a Julian day depends on the absolute time
+        return round(value, 3) + 0.0  # A Julian day's rounding error depends on the absolute time.
     return packed(value if isinstance(timestamp, TimeNumber) else timestamp)
 
 

@@ -1,4 +1,4 @@
-"""The base of all stores, and the calls that reach one."""
+"""Defines the base class of stores. Subclass it to simulate a service of your own."""
 from collections.abc import Sequence
 from typing import Any
 
@@ -12,20 +12,24 @@ class CallFailed(ConnectionError):
 
 
 class Unsupported(Exception):
-    """`serve` raises Unsupported(what, advice) for a call that it cannot imitate, and changes
-    nothing. The caller refuses the reply, since only the caller knows the user's line."""
+    """`serve` raises Unsupported(what, advice) for a call that it cannot simulate.
+
+    The store must not have changed. The calling node reports the refusal, since only it knows the
+    user's line.
+    """
 
 
 class Store:
-    """A service that all nodes call. All that changes must be in `data`, which is its state."""
+    """All nodes call this service. It must keep all that changes in `data`, which is its state."""
 
     data: Any = None
-    has_stamps = False  # whether time stamps travel in calls and replies
-    numbers_dates = False  # whether clients only compare the dates in texts for equality
-    is_fenced = False  # whether to count grants and protected writes
-    tells_renewals = False  # whether a reply has "renews" if its call has extended the lease
+    has_stamps = False  # Calls and replies may contain timestamps.
+    numbers_dates = False  # Clients compare the dates in texts only for equality.
+    is_fenced = False  # The runtime counts grants and protected writes.
+    tells_renewals = False  # A reply has "renews" if its call has extended the lease.
     hides: Sequence[str] = ()
-    read_types: Sequence[str] = ()  # calls of these types change nothing, and so leave no orphan
+    # Calls of these types change nothing, so they cannot take effect late.
+    read_types: Sequence[str] = ()
     settings: Json = {}
 
     def assumes(self, settings: Json) -> list[str]:
@@ -47,11 +51,11 @@ class Store:
         """The clock has advanced."""
 
     def extra_span_ticks(self) -> int:
-        """A store whose clock may lag must let its stamps age for that much longer."""
+        """Returns how far the store's clock may lag. Its timestamps age for that much longer."""
         return 0
 
     def end_step(self) -> None:
-        """A node's step is over. A fake may refuse here what its client has left undone."""
+        """Runs after each step of a node, and may refuse what the client has left unfinished."""
 
     def view(self) -> Json:
         return {}

@@ -1,4 +1,4 @@
-"""The versions of Python and of libraries that the runtime is tested with.
+"""Lists the versions of Python and of libraries that the runtime is tested with.
 
 A new major version may retry, time out or schedule in a way that our stand-ins hide, so a verdict
 on it could be wrong. It is refused unless the user accepts that with a setting.

@@ -16,17 +16,17 @@ class Stop(KeyboardInterrupt):
 
 
 class Failure:
-    """The first thing that went wrong in this step. The code under test cannot catch it."""
+    """Records the step's first refusal or panic, even if the code catches the exception."""
 
     answer: wire.Json | None = None
-    stack: list[tuple[FrameType, int]] = []  # of a panic, the innermost call first
+    stack: list[tuple[FrameType, int]] = []  # A panic's stack begins with the innermost call.
 
 
 def refuse(what: str, advice: str, asks: wire.Json | None = None) -> NoReturn:
-    """`asks` has the least value of each setting that the advice names."""
+    """Ends the step as unsupported. `asks` has the lowest settings that would avoid the refusal."""
     text = f"{what}{here()}; {advice}"
     if Failure.answer and (scheduler := greenlet.getcurrent().parent):
-        scheduler.switch()  # a loop that catches everything would try again for ever
+        scheduler.switch()  # A loop that catches every exception would retry for ever.
     Failure.answer = Failure.answer or {"unsupported": text, **({"asks": asks} if asks else {})}
     raise Stop(text)
 

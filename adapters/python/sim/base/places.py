@@ -1,4 +1,4 @@
-"""Finds the user's line in a stack, and ends a step with it: as refused, or as a panic."""
+"""Tells the user's code from libraries and the runtime, and finds the user's line in a stack."""
 import functools
 import logging
 import os
@@ -45,7 +45,7 @@ def is_service(frame: FrameType) -> bool:
 
 
 def is_in_service(frame: FrameType) -> bool:
-    """`logging` also calls the user's handlers and `__str__`."""
+    """Also counts the user's handlers and `__str__` methods while `logging` calls them."""
     return is_service(frame) or any(one.f_globals is logging.__dict__ for one in outward(frame))
 
 
@@ -57,11 +57,12 @@ def line_of_function(function: object) -> str:
 
 
 def lines_in(stack: Iterable[tuple[FrameType, int]]) -> list[str]:
-    """Returns the innermost line outside the runtime. A library's line is followed by the user's."""
+    """Returns the innermost line outside the runtime, then the user's line if that differs."""
     places: list[str] = []
     for frame, line in stack:
         file = frame.f_code.co_filename
-        if frame.f_code is wire.serve.__code__:  # beyond it is only the adapter's call of main
+        # Only the adapter's call of sim.main lies further out.
+        if frame.f_code is wire.serve.__code__:
             break
         if owner_of(file) == "user" or owner_of(file) == "library" and not places:
             places.append(f"{os.path.basename(file)}:{line}")

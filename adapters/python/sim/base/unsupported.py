@@ -1,7 +1,7 @@
 """Turns whatever a stand-in lacks into a refusal.
 
-An AttributeError or a TypeError would be an error that the code under test can catch, or be blamed
-for, although the real thing has no such error.
+Otherwise the code would get an AttributeError or a TypeError that the real library never raises. It
+might catch that error, or be blamed for it.
 """
 from collections.abc import Callable
 from typing import Any, NoReturn, TypeVar
@@ -15,7 +15,7 @@ PROTOCOLS = {f"__{name}__" for name in (
 
 
 class MissingMember:
-    """A member that only the real class has. To read, set or delete it is refused."""
+    """Refuses every access to a member that only the real class has."""
 
     def __init__(self, name: str, advice: str) -> None:
         self.name, self.advice = name, advice
@@ -36,7 +36,7 @@ def public_names(kind: type) -> set[str]:
 def stands_in_for(real: type, advice: str) -> Callable[[Kind], Kind]:
     """Decorates a class, which then refuses each public member of `real` that it lacks.
 
-    An attribute that only its objects have must be annotated in the class.
+    The class must annotate its instance attributes, or they count as missing.
     """
     def add_refusals(kind: Kind) -> Kind:
         annotated = {name for base in kind.__mro__ for name in getattr(base, "__annotations__", ())}

@@ -73,11 +73,11 @@ class Clock(abc.ABC):
 
     @abc.abstractmethod
     def ready_alarms(self, alarms: Sequence[Alarm]) -> Sequence[Alarm]:
-        """Takes one thread's alarms, the earliest first, and returns the ones that may fire now."""
+        """Returns the alarms that may fire now. `alarms` belong to one thread, and are sorted."""
 
     @abc.abstractmethod
     def count_tied(self, alarm: Alarm, alarms: Sequence[Alarm]) -> int:
-        """Counts the alarms, including `alarm`, that expire together and fire in a fixed order."""
+        """Counts the alarms that fire in a fixed order at the time of `alarm`, including it."""
 
     @abc.abstractmethod
     def timer_input(self, is_leader: Callable[[], bool]) -> str:
@@ -105,7 +105,7 @@ class Clock(abc.ABC):
 
     @abc.abstractmethod
     def memory_ticks(self, settings: Json, longest_s: float) -> int:
-        """Returns the age at which timestamps stop ageing, given the adapter's longest duration."""
+        """Returns the age at which timestamps stop ageing. `longest_s` is the largest setting."""
 
     @abc.abstractmethod
     def larger_memory(self, ticks: int) -> Json:

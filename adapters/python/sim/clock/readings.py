@@ -1,11 +1,11 @@
-"""The clock of the party that runs now, and the stand-ins for `time` and `datetime`."""
+"""Turns the simulated time into readings of the wall clock and the monotonic clock."""
 import datetime
 from typing import Any
 
 from ..base.failures import refuse
 from .interface import Time
 
-# The clocks begin at odd values, so that a number's size tells whether it is a time stamp.
+# The clocks begin at odd values, so that a number's size tells whether it is a timestamp.
 WALL_EPOCH = 1_777_000_000
 MONOTONIC_EPOCH = 1_333_000_000
 READINGS_MAX = 100_000
@@ -29,7 +29,7 @@ def monotonic() -> float:
 
 class AnyDatetime(type):
     def __instancecheck__(cls, value: object) -> bool:
-        if cls is Datetime:  # code in C still makes the real class
+        if cls is Datetime:  # C code still creates objects of the real class.
             return isinstance(value, RealDatetime)
         return super().__instancecheck__(value)
 

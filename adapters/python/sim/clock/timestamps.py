@@ -1,9 +1,9 @@
-"""Time stamps: how to know one, how it travels in a body, and how it stops ageing.
+"""Recognises timestamps, converts them for the wire, and limits their age.
 
-A state has each stamp as its distance from now. To keep the states finite, no gap between two
-neighbouring stamps of the past, or between the youngest and now, grows beyond a span: the older
-stamps move along with the clock. This keeps the result of every comparison with a duration below
-the span, also between two old stamps. server.py tests that no longer duration decides anything.
+A state records each timestamp as its distance from now. To keep the states finite, we limit the
+gaps between past timestamps to a span, and move older timestamps along with the clock. With a span
+of 4, the ages 1, 9 and 10 become 1, 5 and 6. This preserves every comparison with a duration below
+the span. The server tests that the code depends on no longer duration.
 """
 import ctypes
 import datetime
@@ -15,15 +15,16 @@ from ..base.failures import refuse
 from .interface import Time
 from .readings import MONOTONIC_EPOCH, WALL_EPOCH, Datetime, RealDatetime
 
-WINDOW_S = 1_000_000  # a number this close to a clock's epoch, or to its reading, is a stamp
+WINDOW_S = 1_000_000  # A number is a timestamp if it is this close to a clock's epoch or reading.
 UNITS = {"s": 1, "ms": 10**3, "us": 10**6, "ns": 10**9}
-# The wall clock's window as digits, or as a date.
+# This matches a time near the wall clock's epoch, as digits or as a date.
 IN_TEXT = re.compile(r"(?<![0-9a-f])177[67]\d{6}(\d{3}){0,3}(?![0-9a-f])|2026-0[45]-\d\d[ T]\d\d:")
-Timestamp = tuple[float, Any, str]  # the distance from now in seconds, the object, and its name
+# A timestamp has its distance from now in seconds, its object, and its variable's name.
+Timestamp = tuple[float, Any, str]
 
 
 def scale_of(number: float, elapsed_s: float | None = None) -> tuple[int, str] | None:
-    """Returns the epoch and the unit of a number that is a stamp.
+    """Returns the epoch and the unit of a number that is a timestamp.
 
     Among peers each timer takes an hour, so a long run leaves the window around the epoch.
     """
@@ -38,7 +39,7 @@ def scale_of(number: float, elapsed_s: float | None = None) -> tuple[int, str] |
 
 
 def distance_of(value: Any) -> float | None:
-    """Returns the seconds from now to a stamp, or None for any other value."""
+    """Returns the seconds from now to a timestamp, or None for any other value."""
     if isinstance(value, RealDatetime):
         value = value.timestamp() if 2026 <= value.year < 2200 else 0
     scale = scale_of(value) if type(value) in (int, float) else None
@@ -49,12 +50,12 @@ def distance_of(value: Any) -> float | None:
 
 
 def rounded(distance: float) -> float:
-    """Takes away the noise of floats, and the microseconds by which a stride exceeds a tick."""
+    """Removes rounding errors, and the microseconds by which a stride exceeds a tick."""
     return round(distance / Time.stride_s * Time.tick_s, 3) + 0.0
 
 
 def to_wire(value: Any, allows_timestamps: bool, where: str) -> Any:
-    """Copies a body, with each stamp as its distance from now."""
+    """Copies a body, with each timestamp as its distance from now."""
     try:
         return copy_of(value, allows_timestamps, where)
     except RecursionError:
@@ -91,7 +92,8 @@ def copy_of(value: Any, allows_timestamps: bool, where: str) -> Any:
         if not issubclass(type(value), (int, float)):
             refuse(f"{where} has an object of the class {type(value).__name__}",
                    "give it only what JSON has: dicts, lists, texts, numbers and truth values")
-        return getattr(value, "plain")() if hasattr(value, "draw") else value  # see jitter.py
+        # A random number of standin/jitter.py travels as its plain value.
+        return getattr(value, "plain")() if hasattr(value, "draw") else value
     if not allows_timestamps:
         refuse(f"{where} has a timestamp",
                "only the calls and replies of a store that is made with stamps=True can have one")
@@ -104,7 +106,7 @@ def copy_of(value: Any, allows_timestamps: bool, where: str) -> Any:
 
 
 def from_wire(value: Any, age_ticks: int) -> Any:
-    """Copies a body, with its stamps on this party's clock."""
+    """Copies a body, with its timestamps on this party's clock."""
     if isinstance(value, list):
         return [from_wire(part, age_ticks) for part in value]
     if not isinstance(value, dict):
@@ -119,7 +121,7 @@ def from_wire(value: Any, age_ticks: int) -> Any:
 
 
 def wide_gaps(timestamps: list[Timestamp], span_ticks: int) -> list[tuple[Timestamp, int]]:
-    """Returns the stamps behind a gap of at least the span, each with its ticks beyond the span."""
+    """Returns each timestamp beyond a gap of at least the span, with the ticks it must move."""
     found, younger, excess, is_behind = [], 0.0, 0, False
     for timestamp in sorted((one for one in timestamps if one[0] < 0), key=lambda one: -one[0]):
         gap = math.floor((younger - timestamp[0] + 5e-4) / Time.stride_s)
@@ -132,7 +134,7 @@ def wide_gaps(timestamps: list[Timestamp], span_ticks: int) -> list[tuple[Timest
 
 
 class Moved:
-    """Overwrites stamps in place, which reaches all variables, tuples and frames that hold them."""
+    """Overwrites timestamps in memory, so that every variable, tuple and frame sees the change."""
 
     originals: dict[int, tuple[Any, bytes]] = {}
 
@@ -157,18 +159,19 @@ class Moved:
 
     @classmethod
     def restore(cls) -> None:
-        """A stamp that an import has made outlives the node."""
+        """Undoes all moves, because a timestamp from an import outlives the node."""
         for value, old in cls.originals.values():
             ctypes.memmove(id(value) + object.__basicsize__, old, len(old))
         cls.originals = {}
 
 
 def digits_of(value: int) -> str:
-    return str(abs(value)) if value.bit_length() < 4096 else ""  # Python refuses far longer ones
+    # Python refuses to print huge numbers.
+    return str(abs(value)) if value.bit_length() < 4096 else ""
 
 
 def narrow_gaps(old: list[tuple[Timestamp, int]]) -> bool:
-    """Narrows each gap to the span. Returns whether one was wider."""
+    """Narrows each gap to the span. Returns whether any timestamp has moved."""
     for (_, value, _), excess in old:
         if excess:
             Moved.move(value, excess)

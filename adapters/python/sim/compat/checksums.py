@@ -1,8 +1,8 @@
 """Keeps the released names of runtime functions that a state holds as values.
 
-After `self.send = host.send`, a node's state has a name such as "send 1a2b3c4d". The checksum covers
-the function's bytecode, the names that it uses and its docstring. So before you edit a function that
-the user's code can hold, pin it, and add here what wire.wire_code_name returns for it.
+After `self.send = host.send`, a node's state has a name such as "send 1a2b3c4d". The checksum
+covers the function's bytecode, the names that it uses and its docstring. So before you edit a
+function that the user's code can hold, pin it, and add here the checksums from wire.wire_code_name.
 """
 import functools
 import sys

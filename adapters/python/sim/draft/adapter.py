@@ -1,7 +1,7 @@
-"""draft.py FILE: prints the path and the text of an adapter for the election in a file.
+"""Writes the text of an adapter for the election in a module.
 
-It reads the file and never runs it. It guesses by names, and a comment marks each guess. Where it
-has no good guess it leaves a sim.fill_in, with which no check runs.
+The draft never runs the module. It guesses from names, and marks each guess with a comment. Where
+it has no good guess it leaves a sim.fill_in, which the user must replace before any check runs.
 """
 import ast
 import json
@@ -36,7 +36,7 @@ class Draft:
         self.store = self.kind_of_store()
         self.imports: list[str] = []
         self.settings: dict[str, int] = {}
-        self.given: dict[str, str] = {}  # the adapter's arguments, by their parameters
+        self.given: dict[str, str] = {}  # The adapter passes these expressions, by parameter name.
 
     def kind_of_store(self) -> str:
         for word, kind in (("redis", "redis"), ("kubernetes", "kubernetes"), ("sqlite", "sql")):
@@ -78,7 +78,7 @@ class Draft:
 
     def call_lines(self, head: str, wanted: list[tuple[ast.arg, ast.expr | None]],
                    tail: str = "") -> list[str]:
-        """A default stays, unless it would give all nodes one name."""
+        """Writes a call. Parameters keep their defaults, unless all nodes would get one name."""
         lines = []
         for parameter, default in wanted:
             is_own = re.fullmatch(OWN_NAME, parameter.arg) and isinstance(default, ast.Constant)
@@ -225,7 +225,8 @@ class Draft:
 
     def import_lines(self) -> list[str]:
         parts = self.module.split(".")
-        if parts[0] == "sim" or not all(map(is_name, parts)):  # no statement can import it
+        # An import statement cannot name this module.
+        if parts[0] == "sim" or not all(map(is_name, parts)):
             return ["import importlib", *sorted(set(self.imports)), "",
                     f"{self.alias} = importlib.import_module({json.dumps(self.module)})"]
         renamed = "" if self.alias == self.module else f" as {self.alias}"

@@ -4,7 +4,7 @@ import re
 from collections.abc import Iterable, Iterator
 
 Function = ast.FunctionDef | ast.AsyncFunctionDef
-# Patterns for names without their leading underscores, the likeliest first.
+# These patterns match names without leading underscores. The likeliest pattern comes first.
 RUN = ["run|run_forever", "start", r"(run|start)_\w*(elect|lead)\w*|campaign|elect|main|serve",
        r"\w*loop"]
 LEADS = ["leads|(is_?|am_|i_am_|am_i_)(leader|leading|master|primary|elected)|leading",
@@ -43,7 +43,7 @@ def calls_in(tree: ast.AST) -> list[tuple[str, ast.Call]]:
 
 
 def parameters(function: Function) -> list[tuple[ast.arg, ast.expr | None]]:
-    """Returns each with its default, but not `self`."""
+    """Returns each parameter except `self`, with its default."""
     given = function.args
     ordered = given.posonlyargs + given.args
     defaults = [*[None] * (len(ordered) - len(given.defaults)), *given.defaults, *given.kw_defaults]
@@ -51,12 +51,12 @@ def parameters(function: Function) -> list[tuple[ast.arg, ast.expr | None]]:
 
 
 class Scope:
-    """A class with its bases in the same file, or the module itself: what may be the node."""
+    """Describes a candidate for the node: the module, or a class with its bases in this file."""
 
     def __init__(self, tree: ast.ClassDef | ast.Module, known: dict[str, "Scope"]) -> None:
         self.name: str = getattr(tree, "name", "")
         self.functions: dict[str, Function] = {}
-        self.fields: dict[str, ast.expr] = {}  # with their first values
+        self.fields: dict[str, ast.expr] = {}  # Each field maps to its first value.
         for base in map(ast.unparse, getattr(tree, "bases", ())):
             if base in known:
                 self.functions.update(known[base].functions)
@@ -69,12 +69,13 @@ class Scope:
                 self.fields.setdefault(name[5:], value)
         self.parameters = [(ast.arg(ast.unparse(one.target), one.annotation), one.value)
                            for one in tree.body if isinstance(one, ast.AnnAssign)
-                           and getattr(tree, "decorator_list", None)]  # of a dataclass
+                           # A dataclass takes its fields.
+                           and getattr(tree, "decorator_list", None)]
         if "__init__" in self.functions:
             self.parameters = parameters(self.functions["__init__"])
 
     def reading(self, patterns: list[str]) -> str:
-        """Returns what follows the dot in an expression that reads such a member, or ""."""
+        """Returns the code that reads the best match, such as "elected.is_set()", or else ""."""
         getters = [name for name, one in self.functions.items() if is_getter(one)]
         name = best([*getters, *self.fields], patterns)
         if name in getters:

@@ -1,7 +1,8 @@
 """Notes which blocks of the user's code run in a step.
 
-A block is a run of statements in one branch. Each gets a first statement that marks it, when its
-module is imported. That costs far less than tracing, keeps the lines, and adds no variable.
+A block is a sequence of statements in one branch. The import gives each block a number, its mark,
+and inserts a statement that records the mark. That costs far less than tracing, keeps the line
+numbers, and adds no variable.
 """
 import ast
 import builtins
@@ -24,8 +25,8 @@ from . import set_order
 from .outline import Outline
 
 MARKS = "__sim_ran__"
-RAN: dict[int, None] = {}  # the marks of this step
-WRITES: dict[int, str] = {}  # by mark, the place where a block first changes shared data
+RAN: dict[int, None] = {}  # The blocks with these marks have run in this step.
+WRITES: dict[int, str] = {}  # This maps a mark to the block's first line that changes shared data.
 FUNCTIONS = (ast.FunctionDef, ast.AsyncFunctionDef)
 BRANCHES = (ast.If, ast.For, ast.AsyncFor, ast.While, ast.With, ast.AsyncWith, ast.Try, ast.TryStar,
             ast.Match)
@@ -50,7 +51,7 @@ class File:
     def add_block(self, statements: list[ast.stmt], function: str, entry: int) -> None:
         first, last = statements[0], statements[-1]
         end_line, end_column = last.end_lineno, (last.end_col_offset or 0) + 1
-        if isinstance(last, (*BRANCHES, *FUNCTIONS, ast.ClassDef)):  # its body is another block
+        if isinstance(last, (*BRANCHES, *FUNCTIONS, ast.ClassDef)):  # Its body is another block.
             end_line, end_column = last.lineno, last.col_offset + 2
         self.blocks.append({
             "line": first.lineno, "column": first.col_offset + 1, "end_line": end_line,
@@ -116,12 +117,12 @@ def mark_of(mark: int, place: ast.stmt) -> ast.stmt:
 
 
 class Coverage:
-    files: dict[str, File] = {}  # by their paths
+    files: dict[str, File] = {}  # The keys are paths.
     adapter = ""
     marks = 0
-    tries_locks = False  # whether any file asks for a lock without waiting for ever
-    counted: dict[str, File] = {}  # the user's own code, by its names on the wire
-    imported: frozenset[int] = frozenset()  # the marks of the imports
+    tries_locks = False  # Some file tests a lock, or acquires one with a timeout.
+    counted: dict[str, File] = {}  # Coverage reports these files, under these names.
+    imported: frozenset[int] = frozenset()  # These blocks have run during the imports.
 
 
 def file_at(path: str) -> File:
@@ -134,7 +135,7 @@ def file_at(path: str) -> File:
 
 
 def mark_adapter() -> None:
-    """The adapter runs already, so the functions that it will define are exchanged in its code."""
+    """Instruments the running adapter, by replacing the code of functions not yet defined."""
     frame = adapter_frame()
     if frame is None or not os.path.isfile(path := frame.f_code.co_filename):
         return
@@ -142,7 +143,7 @@ def mark_adapter() -> None:
     places = [at for at, one in enumerate(constants) if isinstance(one, CodeType)]
     marked = [one for one in file_at(path).code.co_consts if isinstance(one, CodeType)]
     if [constants[at].co_name for at in places] != [one.co_name for one in marked]:
-        del Coverage.files[path]  # the file has changed
+        del Coverage.files[path]  # The file has changed since Python read it.
         return
     slots = (ctypes.c_void_p * len(constants)).from_address(id(constants) + tuple.__basicsize__)
     for at, code in zip(places, marked):

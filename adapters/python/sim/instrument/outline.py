@@ -1,18 +1,19 @@
-"""Reads from the user's source what preemptions.py needs to know."""
+"""Finds the neighbours of each call in the user's source, so that preemptions can be skipped."""
 import ast
 from collections.abc import Sequence
 
 MUTATORS = {"add", "append", "appendleft", "discard", "extend", "insert", "pop", "popleft",
             "remove", "setdefault", "update"}
 JUMPS = (ast.Return, ast.Break, ast.Continue, ast.Raise)
-EDGE, SLEEP, OTHER = -1, -2, -3  # the function's beginning or end, time.sleep, and other code
+# A neighbour may be the function's beginning or end, a call of time.sleep, or other code.
+EDGE, SLEEP, OTHER = -1, -2, -3
 
 
 class Outline:
     """Knows what runs just before and just after each line that is only a call or a `with`.
 
-    That is EDGE, SLEEP, OTHER or the number of another such line. The keys have the name of the
-    function too, because a lambda shares its line.
+    A neighbour is EDGE, SLEEP, OTHER, or the number of another line of that form. The keys include
+    the function's name, because a lambda shares its line with other code.
     """
 
     def __init__(self, tree: ast.Module) -> None:
@@ -48,7 +49,7 @@ class Outline:
                     self.add(name, branch, test.lineno if is_call else OTHER, after)
             elif isinstance(one, ast.While):
                 if isinstance(one.test, ast.Constant):
-                    end = mark_of(one.body[-1])  # the first round does not follow its sleep
+                    end = mark_of(one.body[-1])  # No sleep precedes the first iteration.
                     self.add(name, one.body, OTHER if end == SLEEP else end, mark_of(one.body[0]))
                 else:
                     self.add(name, one.body, OTHER, OTHER)

@@ -1,7 +1,7 @@
-"""Notices when the user's code walks a set, whose order differs between real processes.
+"""Notices when the user's code iterates over a set, whose order differs between real processes.
 
-Python has no hook for that. So an import wraps each expression that may be walked in a call, which
-looks at the value and returns it.
+Python has no hook for that. So the import turns `for x in xs` into `for x in __sim_walks__(xs)`.
+That probe looks at the value and returns it.
 """
 import ast
 import builtins
@@ -15,7 +15,7 @@ from ..sched.scheduler import Scheduler
 WALKERS = {"list", "tuple", "iter", "enumerate", "zip", "map", "filter", "dict", "fromkeys", "join",
            "extend", "deque", "chain", "cycle", "islice", "reduce", "combinations", "permutations",
            "product", "str", "repr"}
-SORTERS = {"min", "max", "sorted"}  # with a key, the order decides ties
+SORTERS = {"min", "max", "sorted"}  # With a key, the order decides ties.
 SETS = (set, frozenset, weakref.WeakSet)
 
 
@@ -31,7 +31,7 @@ def walks_as_set(value: Any) -> Any:
 
 
 def watched(node: ast.expr, hook: str = "__sim_walks__") -> ast.expr:
-    """The call has no columns, by which frames.py knows its instructions."""
+    """Wraps an expression in a probe. state/frames.py recognises the probe by its column 0."""
     if isinstance(node, (ast.Starred, ast.Constant)) or hook == "__sim_walks__" and isinstance(
             node, (ast.Tuple, ast.List, ast.ListComp, ast.GeneratorExp, ast.Lambda)):
         return node
@@ -43,7 +43,7 @@ def watch_call(call: ast.Call) -> None:
     name = getattr(call.func, "id", None) or getattr(call.func, "attr", "")
     if name in WALKERS or name in SORTERS and any(one.arg == "key" for one in call.keywords):
         call.args = [watched(one) for one in call.args]
-    elif name == "as_completed" and call.args:  # it puts its futures into a set
+    elif name == "as_completed" and call.args:  # It puts its futures into a set.
         call.args[0] = watched(call.args[0], "__sim_walks_as_set__")
     elif name == "pop" and not call.args and isinstance(call.func, ast.Attribute):
         call.func.value = watched(call.func.value)

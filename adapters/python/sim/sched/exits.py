@@ -1,4 +1,8 @@
-"""What has happened to a node's process in this life, and which of its exits are no bug."""
+"""Decides which exits and uncaught exceptions are bugs.
+
+The answer depends on the incarnation, which is a node's process from one start until it crashes or
+exits. For example, sys.exit(1) is expected after a signal or a failed write.
+"""
 import errno
 import os
 import traceback
@@ -14,18 +18,18 @@ ADVICE = "if this exit is meant, give sim.main may_exit=True"
 
 
 class Incarnation:
-    may_exit: bool | Sequence[str] = False  # the adapter's word
-    may_return = False  # whether the end of `run` can end the process without a signal or a failure
+    may_exit: bool | Sequence[str] = False  # The adapter passes this to sim.main.
+    may_return = False  # The end of `run` may end the process even without a signal or a failure.
     is_first_step = True
-    is_constructing = False  # whether the adapter's `start` has yet to return
-    start_has_failure = False  # whether a call of the store has failed meanwhile
+    is_constructing = False  # The adapter's `start` has not returned yet.
+    start_has_failure = False  # A call to the store has failed during `start`.
     has_signal = False
     has_failure = False
-    # A thread that is no daemon has ended unjoined. It may stand for work that goes on.
+    # A non-daemon thread has ended, and nobody joined it. It may have started work that continues.
     has_loose_thread = False
     is_ending = False
     at_exit: list[Callable[[], object]] = []
-    exit = ""  # how the process has ended
+    exit = ""  # This describes the exit, and is empty while the process runs.
 
     @classmethod
     def begin(cls) -> None:
@@ -46,8 +50,8 @@ class Incarnation:
 
 
 class Writes:
-    count = 0  # in this step
-    failing = 0  # the one that Scrutineer lets fail, from 1 on
+    count = 0  # The step has begun this many writes.
+    failing = 0  # Scrutineer fails the write of this number. The first write is 1.
 
 
 def begin_write() -> None:
@@ -60,7 +64,7 @@ def begin_write() -> None:
 
 
 def is_injected(error: BaseException | None, depth: int = 0) -> bool:
-    """Says whether an error is a failure that Scrutineer has made, or was raised because of one."""
+    """Says whether Scrutineer has injected this error or one of its causes."""
     if error is None or depth > 10:
         return False
     causes = [error.__cause__, error.__context__, *getattr(error, "exceptions", ())]
@@ -91,7 +95,7 @@ def text_of(error: BaseException) -> str:
 
 
 def describe_expected(error: BaseException) -> str:
-    """Describes an uncaught exception that is no bug. Returns "" for any other."""
+    """Describes an uncaught exception if it is expected. Returns "" if it is a bug."""
     text = text_of(error)
     if isinstance(error, SystemExit):
         return text if is_intended(error.code, f"{text} {error.code}") else ""
@@ -101,7 +105,7 @@ def describe_expected(error: BaseException) -> str:
 
 
 def describe_or_panic(error: BaseException) -> str:
-    """Returns the excuse of an uncaught exception. If it has none, the step is a panic."""
+    """Describes an uncaught exception if it is expected. Otherwise the step becomes a panic."""
     description = describe_expected(error)
     if not description:
         panic(error, f"; {ADVICE}" if isinstance(error, SystemExit) else "")

@@ -1,4 +1,9 @@
-"""Runs the threads of one node in turn. A step ends when all of them wait."""
+"""Runs a node's threads one at a time. A step ends when all of them wait.
+
+Each thread is a Strand, which is running, ready, waiting or held. A held strand could run, but the
+scheduler delays it until the search picks its input. A time slice lasts from a switch to a strand
+until that strand waits or ends.
+"""
 import asyncio
 import collections
 import itertools
@@ -18,39 +23,40 @@ from ..choice import Kind
 from ..clock.interface import Alarm, LongWait, Time
 from .exits import Incarnation, describe_or_panic
 
-SWITCHES_MAX = 10_000  # in one step
+SWITCHES_MAX = 10_000  # A step with more switches than this is refused as endless.
 STOPS_MAX = 20
 
 
 def lowest_free(taken: Iterable[int]) -> int:
-    """Names are reused, because a counter would give the states no end."""
+    """Numbers are reused, because a counter would make the states infinite."""
     return min(set(range(1, len(numbers := set(taken)) + 2)) - numbers)
 
 
 class Strand:
-    """The running part of a thread."""
+    """The scheduler's record of a thread. States have these attributes, so keep their names."""
 
     def __init__(self, number: int, label: str, is_main: bool = False) -> None:
         self.number, self.label = number, label
-        self.work: Callable[[], object] | None = None  # until it begins
+        self.work: Callable[[], object] | None = None  # This becomes None when the thread begins.
         self.green: Any = None
-        self.thread: Any = None  # its threading.Thread, once somebody needs one
-        self.locals: list[tuple[Any, dict[str, Any]]] = []  # of each threading.local
-        self.loop: Any = None  # what asyncio.get_event_loop returns
-        self.is_main = is_main  # a signal's handler passes for the main thread too
+        self.thread: Any = None  # The threading.Thread may be created on demand.
+        # Each threading.local has its values here.
+        self.locals: list[tuple[Any, dict[str, Any]]] = []
+        self.loop: Any = None  # asyncio.get_event_loop returns this loop.
+        self.is_main = is_main  # A signal handler also counts as the main thread.
         self.is_handler = self.is_daemon = self.is_timer = False
         self.is_waiting = False
         self.alarms: Sequence[Alarm] = ()
         self.inputs: Sequence[str] = ()
         self.are_inputs_due = False
-        self.handled: BaseException | None = None  # what a bare `raise` would raise
-        self.error: BaseException | None = None  # what a signal's handler has raised in it
-        self.client = 0  # the number of the thread that waits for its work
+        self.handled: BaseException | None = None  # A bare `raise` would raise this exception.
+        self.error: BaseException | None = None  # A signal handler has raised this in the thread.
+        self.client = 0  # The thread of this number waits for this one's work.
         self.must_be_held = False
-        self.held: list[Any] = []  # if it could run but is held: what its wait will return
-        self.preempted: object = None  # if that is why it is held: what it was about to do
-        self.locks = 0  # how many the user's code holds in it, as far as we can tell
-        self.withs = 0  # how many of these by a `with`, which follows from its frames
+        self.held: list[Any] = []  # While the strand is held, this has the result of its wait.
+        self.preempted: object = None  # A preempted strand keeps its pending operation here.
+        self.locks = 0  # The user's code holds this many locks, as far as we can tell.
+        self.withs = 0  # It has taken this many of the locks in `with` statements.
 
     def place(self) -> str:
         """Says where the thread waits or will begin, including a library's line."""
@@ -65,31 +71,32 @@ class Strand:
 class Scheduler:
     host: wire.Host
     main = greenlet.getcurrent()
-    outside = Strand(0, "main", True)  # imports, the view and the store run here, and cannot wait
+    # Imports, the view and the store run in this strand, which cannot wait.
+    outside = Strand(0, "main", True)
     current = outside
     strands: dict[int, Strand] = {}
     ready: collections.deque[tuple[Strand, Any]] = collections.deque()
-    ran: list[Any] = []  # the strands and tasks of this step
-    created: list[Any] = []  # the strands, tasks and timers of event loops that this step has made
-    woken: list[Strand] = []  # whom the running strand has started or woken in this turn
-    served: Strand | None = None  # the client to which it has handed its work back in this turn
-    has_held = False  # whether any strand has ever been held; most programs need not look for one
-    main_strand: Strand | None = None  # while it lives
-    interrupted: Strand | None = None  # it stands still while a signal's handler runs
-    overtakers = 0  # the messages, replies and timers since no strand was held
-    has_resumed = False  # whether a preempted strand has gone on in this step
-    is_draining = False  # whether the held strands are finishing their work, with no further delay
+    ran: list[Any] = []  # These strands and tasks have run in this step.
+    created: list[Any] = []  # This step has created these strands, tasks and asyncio timers.
+    woken: list[Strand] = []  # The current time slice has started or woken these strands.
+    served: Strand | None = None  # The current time slice has handed work back to this client.
+    has_held = False  # Until a strand is first held, nobody needs to look for one.
+    main_strand: Strand | None = None  # This becomes None when the main thread ends.
+    interrupted: Strand | None = None  # This strand pauses while a signal handler runs.
+    overtakers = 0  # This many messages, replies and timers have passed the held strands.
+    has_resumed = False  # A preempted strand has resumed in this step.
+    is_draining = False  # The held strands are finishing, and must not be delayed again.
     takes_messages = False
-    preempts_start = False  # the setting, once the node is made
+    preempts_start = False  # The setting preempt_start applies once the node is constructed.
     has_open_call: Callable[[], bool]
     before_slice: Callable[[], None]
     after_slice: Callable[[Strand], None]
     switches = 0
-    abandons = False  # whether this step has dropped a message that real code would handle
+    abandons = False  # This step has dropped a message that real code would handle.
     is_viewing = False
     is_dropping = False
     cleanups: list[Callable[[], object]] = []
-    unstoppable: list[Strand] = []  # they catch every Stop, so they are kept and never run again
+    unstoppable: list[Strand] = []  # These strands catch every Stop, so we keep them suspended.
 
 
 def spawn(work: Callable[[], object], label: str) -> Strand:
@@ -134,7 +141,7 @@ def block(alarms: Sequence[Alarm] = (), inputs: Sequence[str] = (), is_due: bool
     strand.is_waiting, strand.handled = not is_held, sys.exc_info()[1]
     if is_held:
         strand.held, Scheduler.has_held = [None], True
-    loop = asyncio._get_running_loop()  # Python keeps it for each real thread
+    loop = asyncio._get_running_loop()  # All greenlets share this value, so we restore it.
     try:
         value = Scheduler.main.switch()
     finally:
@@ -171,13 +178,13 @@ def races() -> bool:
 
 
 def is_preempted(kind: Kind, place: str = "") -> bool:
-    # A signal's handler that has no main thread to interrupt would get no input.
+    # Without a main thread to interrupt, a held signal handler would get no input to resume it.
     if Scheduler.is_draining or Scheduler.is_dropping or not choice.is_tried(kind) or (
             Scheduler.interrupted not in (None, Scheduler.main_strand)):
         return False
     if choice.Step.is_start and (Scheduler.preempts_start or not Scheduler.ready):
         return bool(Scheduler.ready)
-    # Scrutineer lists a node's states whatever its budget, so nested preemptions multiply them.
+    # Scrutineer enumerates a node's states regardless of max_preemptions, so we limit the nesting.
     if Scheduler.overtakers >= Scheduler.host.settings["preempt_depth"]:
         kind, place = Kind.LONG_DELAY, Scheduler.ready[0][0].line() if Scheduler.ready else ""
     return choice.choose(kind, 2, place) == 1
@@ -246,7 +253,7 @@ def run_ready() -> None:
 
 
 def offers(timer: str) -> dict[str, tuple[Strand, Any, bool]]:
-    """Returns each input with the strand that it wakes, its value, and whether it is due."""
+    """Maps each input to its strand, the result of that strand's wait, and whether it is urgent."""
     found: dict[str, tuple[Strand, Any, bool]] = {}
 
     def add(word: str, strand: Strand, value: Any, is_urgent: bool) -> None:

@@ -1,9 +1,9 @@
-"""Lets things happen to a node while it waits for a worker thread.
+"""Lets events reach a node while it waits for a worker thread.
 
-A thread that starts or wakes another and then waits for a lock, a condition or its event loop has
-handed over some work. The worker is then held twice: before it begins, and before it wakes its
-client. Each time the step ends, and the input `worker` lets it go on. Beside a store that input is
-due, so time passes there only in a pause.
+A thread hands over work if it starts or wakes another thread, and then waits for a lock, a
+condition or its event loop. We call the two threads client and worker. The worker is held twice:
+before it begins, and before it wakes its client. Each time the step ends, and the input `worker`
+resumes it. With a store that input is due, so only a pause of the node lets time pass meanwhile.
 """
 from .. import choice
 from ..base.pins import pinned
@@ -20,17 +20,18 @@ class Workers:
 
 
 def hand_over() -> None:
-    """The running thread is about to wait for other threads."""
+    """Call this before a wait. The threads that the caller has woken become its workers."""
     if Workers.may_be_held:
         for worker in Scheduler.woken:
             if not worker.is_timer:
                 worker.client = Scheduler.current.number
-                worker.must_be_held = not Incarnation.is_first_step  # there it may set the node up
+                # In the first step, a worker may be initialising the node.
+                worker.must_be_held = not Incarnation.is_first_step
 
 
 @pinned("hand_back:30")
 def hand_back(client: Strand | None) -> None:
-    """The running thread is about to wake another. This may end the step."""
+    """Call this before waking a thread. If that is the caller's client, the step may end."""
     worker = Scheduler.current
     if client and worker.client == client.number and not Scheduler.is_dropping:
         worker.client = 0
@@ -68,12 +69,12 @@ def finish() -> None:
     for strand in held():
         scheduler.resume(strand)
     scheduler.run_ready()
-    Workers.may_be_held |= may_be_held  # the node may have been made meanwhile
+    Workers.may_be_held |= may_be_held  # The adapter's `start` may have returned meanwhile.
     Scheduler.overtakers, Scheduler.is_draining = 0, False
 
 
 def overtake() -> None:
-    """An event comes. If too many have passed the held workers, these finish first."""
+    """Counts an event that passes the held threads. If too many have, the threads finish first."""
     if is_delay_used_up():
         finish()
     elif Scheduler.has_held and held():

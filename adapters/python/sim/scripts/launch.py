@@ -1,7 +1,7 @@
-"""launch.py ADAPTER: runs an adapter as `python ADAPTER` would, on the runtime around this file.
+"""launch.py ADAPTER: runs an adapter as `python ADAPTER` would, on this copy of the runtime.
 
-The runtime has the names `sim` and `wire`. If the user has a module of such a name, ours gets
-another one, and only the imports of the runtime itself and the adapter's `import sim` lead to it.
+The runtime's modules are `sim` and `wire`. If the user has a module of either name, ours gets an
+alias. Only the runtime's own imports and the adapter's `import sim` then resolve to the alias.
 """
 import builtins
 import importlib.util
@@ -47,7 +47,7 @@ class Finder:
 
 
 def main() -> None:
-    if os.environ.get("PYTHONHASHSEED", "random") in ("", "random"):  # see ../__init__.py
+    if os.environ.get("PYTHONHASHSEED", "random") in ("", "random"):  # sim/__init__.py says why.
         os.execve(sys.executable, sys.orig_argv, {**os.environ, "PYTHONHASHSEED": "0"})
     del sys.argv[0]
     adapter, scripts = os.path.realpath(sys.argv[0]), os.path.dirname(os.path.realpath(__file__))
@@ -56,14 +56,14 @@ def main() -> None:
     sys.meta_path.insert(0, finder)
     if finder.aliases:
         setattr(builtins, "__import__", finder.import_by_alias)
-    sys.stdout = sys.stderr  # what an import prints is no answer
+    sys.stdout = sys.stderr  # An import's output must not look like an answer.
     module = sys.modules["__main__"] = types.ModuleType("__main__")
     module.__file__ = adapter
     with open(adapter, "rb") as file:
         code = compile(file.read(), adapter, "exec")
     try:
         exec(code, vars(module))
-    except Exception as error:  # the user's traceback begins in the adapter
+    except Exception as error:  # The traceback should begin in the adapter.
         trace = error.__traceback__ and error.__traceback__.tb_next
         sys.excepthook(type(error), error.with_traceback(trace), trace)
         sys.exit(1)

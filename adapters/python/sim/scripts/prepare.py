@@ -1,7 +1,7 @@
 """prepare.py ADAPTER: prints the command that runs an adapter, or says what is missing.
 
-`--python` runs this once. It never runs the user's file, which may be a real service. It must get
-as far as its complaint on a Python that is too old for the runtime.
+`--python` runs this once. It never runs the user's file, which may be a real service. It avoids new
+syntax, so that an old Python still reaches the check of its version.
 """
 import ast
 import compileall
@@ -54,7 +54,7 @@ def require_modules(names: "list[str]") -> None:
 
 
 def main(adapter: str) -> None:
-    if sys.version_info < (3, 11):  # the runtime itself judges a newer one, in versions.py
+    if sys.version_info < (3, 11):  # versions.py checks for a Python that is too new.
         sys.exit(f"{sys.executable} is Python {sys.version.split()[0]}; accepted: 3.11 or later, "
                  "first on the PATH or named by PYTHON")
     tree = parsed(adapter)
@@ -64,7 +64,7 @@ def main(adapter: str) -> None:
                  f"python {shlex.quote(adapter)}' drafts one")
     require_no_marks(adapter, tree)
     require_modules(["greenlet", *(one for name in sorted(names) for one in NEEDS.get(name, ()))])
-    # With -B nothing gets into the user's tree, but each process would compile the runtime anew.
+    # -B keeps bytecode out of the user's tree. So compile the runtime now, or every process will.
     compileall.compile_dir(os.path.dirname(os.path.dirname(SCRIPTS)), quiet=2)
     print(json.dumps([sys.executable, "-B", os.path.join(SCRIPTS, "launch.py"), adapter]))
 

@@ -1,4 +1,4 @@
-"""`replay --debug`: takes a node through recorded requests, and opens pdb inside one step.
+"""Implements `replay --debug`: repeats a node's requests, and opens pdb inside one step.
 
 pdb needs the terminal, so SCRUTINEER_DEBUG names a folder that has the requests and the place. A
 first run shows which lines the step reaches, and the second one stops.
@@ -50,23 +50,24 @@ class Pdb(pdb.Pdb):
         return stack, len(stack) - 1
 
     def set_continue(self) -> None:
-        getattr(self, "_set_stopinfo")(self.botframe, None, -1)  # the tracing has to stay
+        # The real method would stop our tracing.
+        getattr(self, "_set_stopinfo")(self.botframe, None, -1)
 
     def set_quit(self) -> None:
-        leave()  # the node might catch pdb's exception
+        leave()  # The node might catch pdb's own exception.
 
 
 class Debugger(Server):
     def __init__(self, hello: Json, adapter: Adapter, folder: str) -> None:
         super().__init__(hello, adapter)
-        if folder == "?":  # Scrutineer asks whether this program has a debugger
+        if folder == "?":  # Scrutineer asks whether this program has a debugger.
             leave('"pdb"\n')
         self.folder = Path(folder)
-        self.outcome_file = (self.folder / "outcome").open("w")  # a node cannot open it
+        self.outcome_file = (self.folder / "outcome").open("w")  # Later, opening a file is refused.
         with contextlib.redirect_stdout(TERMINAL):
             self.pdb = Pdb(nosigint=True)
         self.pdb.reset()
-        self.reached: dict[Line, None] = {}  # in the order of the step
+        self.reached: dict[Line, None] = {}  # The lines are in the order of execution.
         self.target: Line | None = None
         self.is_in_step = self.has_stopped = False
 
@@ -77,7 +78,8 @@ class Debugger(Server):
 
     def run_step(self, request: Json, is_replay: bool, is_trial: bool = False) -> None:
         self.is_in_step = "debug" in request and not (is_replay or is_trial)
-        sys.settrace(self.trace)  # in each step, since a frame is traced only from its call on
+        # Trace every step, since Python traces only frames that begin later.
+        sys.settrace(self.trace)
         try:
             super().run_step(request, is_replay, is_trial)
         finally:
@@ -92,7 +94,7 @@ class Debugger(Server):
             self.pdb.trace_dispatch(frame, event, value)
         elif event in ("line", "exception"):
             self.reach(frame)
-        elif event == "return" and frame.f_back:  # a wait ends in the middle of a line
+        elif event == "return" and frame.f_back:  # A wait ends in the middle of a line.
             self.reach(frame.f_back)
         return self.trace
 

@@ -1,12 +1,12 @@
-"""What importing the user's modules has made: a node's process begins with that.
+"""Gives each start of a node the user's modules as they were just after their import.
 
-One import serves all nodes, unless it draws a token or asks for the host's name. Such a value may
-end up anywhere: in a global, a default argument, a closure or a hash. So each node then gets the
-user's modules imported anew, once for each set of tokens. So does an installed library whose import
-has drawn, if it can be imported twice.
+One import serves all nodes, unless it draws a token or asks for the host's name. That value may end
+up anywhere: in a global, a default argument, a closure or a hash. So we then import the user's
+modules again for each node and each set of free tokens. We also repeat the import of an installed
+library that has drawn, if it can be imported twice.
 
-If the import starts a thread, each start imports anew. A copy of the thread would be cheaper, but
-its closures would still lead to the objects of an earlier life.
+If the import starts a thread, each start imports again. A copy of the thread would be cheaper, but
+its closures would still refer to the objects of an earlier incarnation.
 """
 import os
 import sys
@@ -43,14 +43,14 @@ INHERITED = dict(ENVIRONMENT)
 
 
 def set_environment(variables: dict[bytes, bytes]) -> None:
-    """Each process has its own variables, which may have its id."""
+    """Resets os.environ, since the previous node may have stored its id there."""
     if not Quirks.shares_environment and ENVIRONMENT != variables:
         ENVIRONMENT.clear()
         ENVIRONMENT.update(variables)
 
 
 class Import:
-    """Made by sim.main, at the end of the adapter."""
+    """Records what one run of the adapter has created by the time it calls sim.main."""
 
     is_repeating = False
 
@@ -84,7 +84,7 @@ class Import:
         EarlyThreads.start(self.threads)
 
     def state(self, leave_out: Collection[str]) -> wire.Json:
-        """Globals that never change are no part of the state, but their tokens still exist."""
+        """The state omits unchanged globals, but lists their tokens, which are still in use."""
         changed = (() if Quirks.shares_environment else
                    ENVIRONMENT.items() ^ self.environment.items())
         return {"globals": self.globals.state(leave_out), "seed": SHARED.getstate(),
@@ -115,7 +115,7 @@ class Imports:
         frame = adapter_frame()
         self.code = frame and frame.f_code
         self.again: dict[tuple[Any, ...], Import] = {}
-        self.token_count = 0  # the most that an import has drawn
+        self.token_count = 0  # No import has drawn more tokens than this.
         self.can_repeat_libraries = bool(self.first.libraries)
 
     def repeats_libraries(self) -> bool:
@@ -150,7 +150,8 @@ class Imports:
                    "replace that library in the adapter, or the function that starts the thread")
         if not made.threads:
             self.again[self.key()] = made
-        elif shape_of.cache_info().currsize > CLASSES_MAX:  # these would keep every import alive
+        # These caches would keep the classes of every import alive.
+        elif shape_of.cache_info().currsize > CLASSES_MAX:
             shape_of.cache_clear()
             wire.wire_native_base.cache_clear()
 
@@ -167,7 +168,8 @@ class Imports:
         set_environment(INHERITED)
         Import.is_repeating = Draws.is_importing = True
         EarlyThreads.waiting = []
-        is_replay, wire.WireStep.is_replay = wire.WireStep.is_replay, False  # later starts use it
+        # Later starts report this import's fixed choices, so record them even in a replay.
+        is_replay, wire.WireStep.is_replay = wire.WireStep.is_replay, False
         try:
             with isolation.open_for_imports():
                 exec(self.code or "", vars(main))

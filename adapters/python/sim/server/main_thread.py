@@ -1,8 +1,9 @@
 """Runs a node's `run`, and decides whether its end is the end of the process.
 
-In life it is. But an adapter's `run` may only set the node going, and stand for a program that goes
-on. A node that wrongly counts as ended hides its bugs. One that wrongly lives on only lacks a
-restart, which a crash gives it too. So in doubt the node lives on.
+A real process ends with its main function. But an adapter's `run` may only start the node's
+threads, and represent a program that keeps running. If we wrongly end a node, we hide its bugs. If
+we wrongly keep it, it only misses a restart, which a crash also provides. So we keep the node
+unless its end is clear.
 """
 import asyncio
 import inspect
@@ -80,7 +81,8 @@ def is_end(task: Task | None, has_just_won: Test) -> bool:
         return False
     if Incarnation.has_signal:
         return True
-    if Scheduler.has_resumed:  # what `run` has just done lies in an earlier step
+    # An earlier step has run the code before the preemption, so we cannot tell what it has started.
+    if Scheduler.has_resumed:
         return False
     loop = Scheduler.current.loop
     others: list[Strand | Task | Alarm] = [
@@ -88,7 +90,7 @@ def is_end(task: Task | None, has_just_won: Test) -> bool:
     if task and loop:
         others += [*(one for one in loop.tasks if not one.done()), *loop.alarms]
     if any(one is new for one in others for new in Scheduler.created):
-        return False  # `run` has just set them going
+        return False  # `run` has just started other work.
     if Incarnation.has_failure and not Incarnation.is_first_step:
         return True
     if not Incarnation.may_return or Incarnation.has_loose_thread:
@@ -101,8 +103,10 @@ def is_end(task: Task | None, has_just_won: Test) -> bool:
 
 
 def was_awaiting_end(task: Task | None) -> bool:
-    """Says whether `run` has gone on after its own timer or call, or after the end of a thread or a
-    task. Otherwise it may have waited only until those that it has started are ready."""
+    """Says whether `run` was woken by its own timer or call, or by the end of a thread or task.
+
+    Otherwise it may only have waited until the threads or tasks that it has started are ready.
+    """
     if task:
         tasks = [one for one in Scheduler.ran if isinstance(one, Task)]
         return bool(tasks and tasks[0].done())
@@ -110,7 +114,7 @@ def was_awaiting_end(task: Task | None) -> bool:
 
 
 def has_last_thread_ended() -> bool:
-    """After `run` has left the node to its threads, a signal may end them and so the process."""
+    """Says whether this step has ended the last thread that outlived `run`."""
     if (Scheduler.main_strand or Scheduler.interrupted or not Incarnation.may_return
             or shutdown.awaited()):
         return False

@@ -1,4 +1,4 @@
-"""The globals and class attributes of the user's modules: each start gets a fresh copy."""
+"""Gives each start a fresh copy of the globals and class attributes in the user's modules."""
 import copy
 import enum
 import functools
@@ -33,7 +33,7 @@ def classes_in(owner: Any, module: str, found: dict[type, None]) -> None:
 def is_data(name: str, value: Any) -> bool:
     kind: Any = type(value)
     if isinstance(value, types.MethodType) and isinstance(value.__self__, random.Random):
-        return False  # as after `from random import choice`; a copy would miss a later seed
+        return False  # After `from random import choice`, a copy would miss a later seed.
     return not (is_pythons(name) or isinstance(value, (type, types.ModuleType))
                 or hasattr(kind, "__get__") and kind is not functools.partial
                 or shape_of(kind) is OPAQUE
@@ -52,12 +52,13 @@ class ModuleGlobals:
             classes_in(module, module.__name__, classes)
         owners: list[Any] = [*self.modules, *classes]
         self.labels: dict[Any, str] = {}
-        for owner in owners:  # two classes may have one name
+        for owner in owners:  # Two classes may have the same name.
             is_taken = owner.__name__ in self.labels.values()
             self.labels[owner] = owner.__name__ + f"#{len(self.labels)}" * is_taken
         self.originals = [(owner, dict(vars(owner))) for owner in owners]
         self.mutable: list[tuple[Any, str, Any]] = []
-        self.shared: list[tuple[Any, str]] = []  # they cannot be copied, so all starts share them
+        # All starts share the values that cannot be copied.
+        self.shared: list[tuple[Any, str]] = []
         for owner, values in self.originals:
             for name, value in values.items():
                 try:

@@ -15,12 +15,12 @@ from ..standin import disk
 
 @dataclasses.dataclass
 class Node:
-    """What the adapter's `start` returns. `run` and `on_message` may be `async`."""
+    """The adapter's `start` returns this. `run` and `on_message` may be `async`."""
 
-    run: Callable[[], Any] | None = None  # the node's main thread
-    leads: Callable[[], object] | None = None  # gives the view its `role`
-    view: Callable[[], Json] | None = None  # what properties read
-    on_message: Callable[[str, Json], Any] | None = None  # takes a message of a peer
+    run: Callable[[], Any] | None = None  # This runs as the node's main thread.
+    leads: Callable[[], object] | None = None  # This decides the view's `role`.
+    view: Callable[[], Json] | None = None  # Properties read what this returns.
+    on_message: Callable[[str, Json], Any] | None = None  # This handles a peer's message.
 
 
 class Host(disk.Host):

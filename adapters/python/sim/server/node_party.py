@@ -1,4 +1,4 @@
-"""What a node does with a request, and what it reports."""
+"""Applies each request to a node, and reports the node's state, view and inputs."""
 import functools
 import inspect
 from collections.abc import Callable
@@ -33,9 +33,10 @@ from .node import Host, Node, checked_node
 class NodeParty:
     def __init__(self, host: wire.Host, imports: Imports) -> None:
         self.host, self.imports = host, imports
-        self.imported: Import | None = None  # once the node has begun
+        self.imported: Import | None = None  # This is None until the node begins.
         self.node: Node | None = None
-        self.has_led = False  # before this step; known only if the end of `run` asks for it
+        # The node led before this step. We track that only while `run` may return.
+        self.has_led = False
         Signals.handlers, Signals.sleeper, Unread.tasks = {}, [], []
         Workers.may_be_held, Scheduler.overtakers = False, 0
         TimeSlice.view, Scheduler.has_open_call = self.view, lambda: bool(Calls.open)
@@ -54,7 +55,7 @@ class NodeParty:
         Workers.may_be_held = not Quirks.never_holds_workers
         Scheduler.takes_messages = node.on_message is not None
         Scheduler.preempts_start = Time.clock.preempts_start(self.host.settings)
-        TimeSlice.begin()  # the node has a view from now on
+        TimeSlice.begin()  # The node has a view from now on.
         Incarnation.may_return = node.run is not None and node.on_message is None
         return main_thread.run(node.run, inspect.iscoroutinefunction(node.on_message),
                                self.has_just_won)
@@ -80,7 +81,8 @@ class NodeParty:
             else:
                 self.take_message(request["src"], timestamps.from_wire(request["body"], 0))
         scheduler.run_ready()
-        # No further event may pass it, so a state before its turn would show nothing new.
+        # If no more events may pass the preempted thread and the view is unchanged, a separate step
+        # for its resumption would show nothing new.
         if view and workers.is_delay_used_up() and (last := workers.only_preempted()) and (
                 not Incarnation.exit and view == TimeSlice.read_view()):
             workers.note_end_of_delay()
@@ -105,7 +107,7 @@ class NodeParty:
     def take_input(self, name: str) -> None:
         if self.imported is None:
             return self.begin()
-        if name.startswith("(refuse "):  # peers send messages, so no call is open
+        if name.startswith("(refuse "):  # Peers only send messages, so there is no call to fail.
             return None
         if name.startswith("(SIG"):
             return signals.deliver(name[1:-1])
@@ -116,7 +118,7 @@ class NodeParty:
             workers.overtake()
         if isinstance(value, Alarm):
             Time.clock.before_timer()
-        if strand.preempted:  # only an event loop keeps its timers meanwhile
+        if strand.preempted:  # Only an event loop keeps its timers while it is preempted.
             value.handle._loop.fire(value)
         scheduler.wake(strand, value)
 
@@ -127,7 +129,7 @@ class NodeParty:
         if handler is None:
             refuse("a message arrives", "give sim.Node an on_message")
         if inspect.iscoroutinefunction(handler) and not scheduler.running_loop() and workers.held():
-            workers.finish()  # the loop is about to run
+            workers.finish()  # A held thread may be about to start the loop.
         loop = scheduler.running_loop()
         waiting = sum(one.is_handler for one in Scheduler.strands.values())
         waiting += sum(task.get_name() == HANDLER_TASK for task in loop.tasks) if loop else 0
@@ -160,7 +162,8 @@ class NodeParty:
             view = dict(self.node.view()) if self.node.view else {}
             if self.node.leads:
                 leads = self.node.leads()
-                if callable(leads) or inspect.isawaitable(leads):  # these are always true
+                # These would always count as true.
+                if callable(leads) or inspect.isawaitable(leads):
                     refuse(f"leads returns a {type(leads).__name__}",
                            "it must return a truth value, without waiting")
                 view["role"] = "leader" if leads else "follower"
@@ -196,7 +199,7 @@ omit_frames(scheduler.run_strand, shutdown.run_as_main, NodeParty.run_main, main
 
 
 def may_overtake(strand: scheduler.Strand, value: Any) -> bool:
-    """Says whether an input is an event, and neither a worker's turn nor a pick."""
+    """Says whether an input is an event, and neither resumes a held thread nor ends a pick."""
     return isinstance(value, Alarm) or value is not None and not strand.are_inputs_due
 
 

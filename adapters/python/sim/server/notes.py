@@ -1,4 +1,4 @@
-"""The notes of a trace: who ran, where it waits now, and which lines changed the node."""
+"""Writes a trace's notes: who ran, where it waits now, and which lines changed the node."""
 import contextlib
 import os
 import sys
@@ -28,7 +28,8 @@ def status_of(runner: Any) -> str:
         place = place_of(runner.green.gr_frame)
     else:
         who, has_ended = f"task {runner.get_name()}", runner.done()
-        if getattr(runner.get_coro(), "cr_code", None) is calls.acall.__code__:  # asyncio.wait_for has made it
+        # asyncio.wait_for has created this task, not the user.
+        if getattr(runner.get_coro(), "cr_code", None) is calls.acall.__code__:
             return ""
         stack, waiter = [], runner.get_coro()
         while frame := getattr(waiter, "cr_frame", None):
@@ -45,9 +46,9 @@ class Narrator:
         self.party = party
         self.is_leader = False
         self.view: dict[str, str] = {}
-        self.lines: list[Json] = []  # the stack of the line that runs
+        self.lines: list[Json] = []  # This is the call stack of the running line.
         self.events: list[Json] = []
-        self.before: Snapshot | None = None  # that line
+        self.before: Snapshot | None = None  # This was taken before the running line.
 
     def begin_step(self) -> None:
         self.lines, self.events = [], []
@@ -65,7 +66,7 @@ class Narrator:
         return self.trace
 
     def switch(self, *_: object) -> None:
-        """A thread goes on in the middle of a line, for which Python has no event."""
+        """Notes that a thread resumes in the middle of a line, which sys.settrace misses."""
         if not Scheduler.is_viewing:
             self.come_to(sys._getframe())
 
@@ -78,7 +79,7 @@ class Narrator:
 
     def look(self, owner: object = None) -> None:
         """Notes what the last line has done. `owner` is the `self` of the next one."""
-        with contextlib.suppress(Exception):  # between two lines, the view may not be readable
+        with contextlib.suppress(Exception):  # Between two lines, the view may raise an error.
             self.view = {name: str(one) for name, one in self.party.view().items()}
             if self.party.is_leader() != self.is_leader:
                 self.note_role()

@@ -1,4 +1,4 @@
-"""`sim.main`: describes the program to Scrutineer, and serves it."""
+"""Implements `sim.main`, which describes the program to Scrutineer and answers its requests."""
 import dis
 import gc
 import os
@@ -42,7 +42,7 @@ def fill_in(what: str) -> Any:
 
 
 def has_mark(code: CodeType) -> bool:
-    """A search may never reach the mark."""
+    """Looks for sim.fill_in in the bytecode, since a search may never reach the call."""
     names = [one.argval for one in dis.get_instructions(code)] if "fill_in" in code.co_names else []
     return ("sim", "fill_in") in zip(names, names[1:]) or any(
         has_mark(one) for one in code.co_consts if isinstance(one, CodeType))
@@ -55,15 +55,15 @@ def main(name: str, start: Callable[[Host], Node], *, store: Store | None = None
          may_exit: bool | Sequence[str] = False) -> NoReturn:
     """Serves an election through `store`, or among peers if there is none.
 
-    `start` makes a node, again after each crash. `settings` has the default of each setting of your
-    own, or its description as in wire.Program. `leave_out` names attributes and variables that are
-    no part of the state. With `round_up`, a wait that ends between two ticks lasts until the next.
-    `may_exit` says that an exit with a status other than 0 is meant: each, or those whose message
-    or place has one of these texts.
+    `start` makes a node, and runs again after each crash. `settings` has the default of each
+    setting of your own, or its description as in wire.Program. `leave_out` names attributes and
+    variables that the state omits. With `round_up`, a wait that ends between two ticks lasts until
+    the next. `may_exit=True` allows exits with a status other than 0. A list of texts allows only
+    the exits whose message or place contains one of them.
     """
     if Import.is_repeating:
         raise Repeated(Import(start))
-    if Failure.answer:  # an import has caught its refusal
+    if Failure.answer:  # An import has caught its refusal.
         sys.exit(f"sim: {Failure.answer['unsupported']}")
     if (frame := adapter_frame()) and has_mark(frame.f_code):
         sys.exit("sim.main: the adapter is a draft; replace each sim.fill_in")
@@ -83,7 +83,7 @@ def main(name: str, start: Callable[[Host], Node], *, store: Store | None = None
     hello: Json = {"name": name, "sentence": sentence or name, "settings": {**own, **ours},
                    "assumes": list(assumes), "hides": list(hides), "usual": usual or {}}
     if store:
-        # A late release hurts only the third holder.
+        # A late release of the lease needs a third grant to do harm.
         bounds = {"servers": 2, "max_term": 3} if store.is_fenced else {"servers": 2}
         hello.update(service="store", tick=tick or "1s", usual={**bounds, **(usual or {})},
                      hides=[*hides, *store.hides, "form", "grant"])
@@ -91,7 +91,7 @@ def main(name: str, start: Callable[[Host], Node], *, store: Store | None = None
     coverage.end_imports()
     adapter = Adapter(start, store, leave_out, list(own))
     if folder := os.environ.get("SCRUTINEER_DEBUG"):
-        from .debugger import Debugger  # pdb takes long to import
+        from .debugger import Debugger  # pdb takes long to import.
         debugger = Debugger(hello, adapter, folder)
         isolate()
         debugger.run()
@@ -99,7 +99,7 @@ def main(name: str, start: Callable[[Host], Node], *, store: Store | None = None
 
 
 def isolate() -> None:
-    warnings.simplefilter("ignore")  # a dropped node leaves coroutines that never ran
+    warnings.simplefilter("ignore")  # A dropped node leaves coroutines that never ran.
     sys.unraisablehook = lambda _: None
     gc.disable()
     gc.freeze()
@@ -113,4 +113,4 @@ def serve(server: Server) -> NoReturn:
     unused: Any = None
     wire.serve(wire.Program(server.hello["name"], unused))
     sys.stderr.flush()
-    shutdown.real_exit(0)  # Python would unwind the threads that still wait, and run their code
+    shutdown.real_exit(0)  # A normal exit would unwind the waiting threads, and run their code.

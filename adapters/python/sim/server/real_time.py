@@ -1,8 +1,9 @@
-"""Real time: the end of a life in which timers and chance are as on a real machine.
+"""Continues an incarnation in real time, where timers and draws behave as on a real machine.
 
-A search fixes these things, so that its states repeat. That can keep a correct cluster from ever
-electing a leader, so only a run in real time may say that none comes. Nobody stores a state of such
-a run. What it cannot imitate is a `bound`, which voids it.
+A search simplifies timers and draws, so that its states repeat. That can keep a correct cluster
+from ever electing a leader, so only a run in real time may report that no leader comes. These runs
+dump no states. If we cannot simulate something, the answer has a `bound`, and Scrutineer discards
+the run.
 """
 import math
 
@@ -20,7 +21,7 @@ from ..standin.chance.sources import Draws, RealSource
 from . import waits
 from .node_party import NodeParty
 
-FIRINGS_MAX = 100_000  # in one request
+FIRINGS_MAX = 100_000  # One request may fire this many timers.
 MICROSECOND_S = 1e-6
 
 
@@ -30,7 +31,7 @@ def earliest() -> tuple[Alarm, Strand] | None:
 
 
 def microseconds(seconds: float) -> int:
-    return math.ceil(seconds / MICROSECOND_S - 0.01)  # less the noise of floats
+    return math.ceil(seconds / MICROSECOND_S - 0.01)  # The 0.01 absorbs rounding errors.
 
 
 class RealTime:
@@ -38,7 +39,7 @@ class RealTime:
 
     def __init__(self, party: NodeParty, real_clock: clock.RealClock) -> None:
         self.party, self.clock, self.begin_s = party, real_clock, real_clock.begin_s
-        self.ending: Json = {}  # the answer, once the run is over or void
+        self.ending: Json = {}  # Once the run has ended, every request gets this answer.
 
     def answer(self, request: Json) -> Json:
         if self.ending:
@@ -51,7 +52,7 @@ class RealTime:
             pass
         except Exception as error:
             panic(error)
-        if Failure.answer:  # a search may never come here, so a refusal ends only this run
+        if Failure.answer:  # A search may never get here, so a refusal ends only this run.
             refusal = Failure.answer.get("unsupported")
             self.ending = {"bound": refusal} if refusal else Failure.answer
         elif WireStep.bounds:
@@ -88,7 +89,7 @@ class RealTime:
         return bool(Failure.answer or Incarnation.exit or WireStep.bounds)
 
     def settle(self, request: Json | None = None) -> None:
-        """Takes one event, as a step would. Chance decides each sim.pick on the way."""
+        """Handles one event as a step would, and answers each sim.pick at random."""
         Scheduler.ran, Scheduler.created, Scheduler.switches, Time.readings = [], [], 0, 0
         while not self.is_over():
             self.party.handle(request or {"type": "wait"})

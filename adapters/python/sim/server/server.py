@@ -1,4 +1,8 @@
-"""Answers the wire's requests for nodes and the store, and keeps old time stamps honest."""
+"""Answers the wire's requests for the nodes and the store.
+
+Old timestamps stop ageing (see clock/timestamps.py). So the server also tries each step with far
+older ones, and refuses the program if the outcome differs.
+"""
 import dataclasses
 import gc
 import io
@@ -50,20 +54,20 @@ ASSUMES = [
 
 @dataclasses.dataclass
 class Adapter:
-    """The arguments of sim.main that the answer to hello does not have."""
+    """Holds the arguments of sim.main that the answer to hello lacks."""
 
     start: Callable[[Host], Node]
     store: Store | None
     leave_out: Sequence[str]
-    durations: Sequence[str]  # the adapter's own settings, from which `memory` is derived
+    durations: Sequence[str]  # The default of `memory` is derived from these settings.
 
 
 class StateSummary(NamedTuple):
-    """What the server remembers of a state."""
+    """The server remembers this much of each state."""
 
     digest: int
-    has_old: bool  # whether some stamp has stopped ageing
-    must_move: bool  # whether a gap is wider than the span
+    has_old: bool  # Some timestamp has stopped ageing.
+    must_move: bool  # Some gap between timestamps is wider than the span.
 
 
 class Silence(io.TextIOBase):
@@ -79,14 +83,16 @@ class Server(wire.WireServer):
         self.narrator: Narrator | None = None
         self.real_time: RealTime | None = None
         self.explains = False
-        self.memory = 0  # in ticks
+        self.memory = 0  # Timestamps stop ageing after this many ticks.
         self.starts = 0
         self.history: list[Json] = []
         self.summary = StateSummary(0, False, False)
-        self.summaries: dict[int, StateSummary] = {}  # where each step leads; this saves a replay its dumps
-        self.tried: set[int] = set()  # the steps that do the same with far older stamps
-        self.state: Any = None  # of the last step, if it needed a dump
-        self.remarks: tuple[list[str], set[tuple[str, str]]] = [], set()  # of that dump
+        # This caches the result of each step, so that a replay needs no dumps.
+        self.summaries: dict[int, StateSummary] = {}
+        self.tried: set[int] = set()  # These steps have the same outcome with far older timestamps.
+        self.state: Any = None  # This is None if the last step needed no dump.
+        # The latest dump has made these remarks.
+        self.remarks: tuple[list[str], set[tuple[str, str]]] = [], set()
         self.silence: Any = Silence()
 
     def greet(self, request: Json) -> Json:
@@ -120,7 +126,7 @@ class Server(wire.WireServer):
         return duration_text(self.memory * Time.tick_s)
 
     def span_ticks(self) -> int:
-        """A store compares its stamps with those in calls, which have aged on their way."""
+        """Returns the widest gap. A store's is wider, since a call's timestamps age in transit."""
         store = self.adapter.store
         if not (store and isinstance(self.party, StoreParty)):
             return self.memory
@@ -141,7 +147,8 @@ class Server(wire.WireServer):
             if request.get("replay"):
                 self.take(request, is_replay=True)
                 return {}
-            if self.state is not None and is_ignored(request):  # spot checks send thousands
+            # Spot checks send thousands of these replies, so they reuse the last dump.
+            if self.state is not None and is_ignored(request):
                 begin_step({}, is_replay=False)
                 return self.full_report()
             if request["type"] != "start" and self.summary.has_old:
@@ -192,16 +199,17 @@ class Server(wire.WireServer):
                 "ran": coverage.report(is_start), "abandons": Scheduler.abandons,
                 "fixed": isinstance(self.party, NodeParty) and choice.report()}
         members.update((name, one) for name, one in more.items() if one)
-        if Failure.answer:  # the view has caught its refusal
+        if Failure.answer:  # The view has caught its refusal.
             raise Stop
-        if self.explains and isinstance(self.party, StoreParty):  # it notes only surprises
+        # A store notes only surprising behaviour, so each note helps to explain the trace.
+        if self.explains and isinstance(self.party, StoreParty):
             WireStep.places += [{"text": one, "why": True, "quiet": True} for one in WireStep.notes]
         # wire.py adds the sends, the disk and the remarks; it needs only `report` of a node.
         node: Any = types.SimpleNamespace(report=lambda: members)
         return self.report(Scheduler.host, node)
 
     def dump(self, hides_past: bool = False) -> tuple[Any, list[tuple[timestamps.Timestamp, int]]]:
-        """Returns the state, and the stamps in it that have stopped ageing."""
+        """Returns the state, and the timestamps in it that have stopped ageing."""
         assert self.party
         store = self.adapter.store
         dumper = Dumper(self.adapter.leave_out, bool(store and store.numbers_dates), hides_past)
@@ -215,7 +223,7 @@ class Server(wire.WireServer):
         Failure.stack = []
         self.starts += 1
         if self.starts % STARTS_PER_COLLECTION == 0:
-            gc.collect()  # here, because what finalizers do in a step would count
+            gc.collect()  # Collect between incarnations, where finalizers cannot affect a step.
         timestamps.Moved.restore()
         clock.restart()
         Draws.source, PlainTokens.position, self.real_time = SearchSource(), 0, None
@@ -263,7 +271,7 @@ class Server(wire.WireServer):
             raise Stop
 
     def take(self, request: Json, is_replay: bool) -> None:
-        """Runs a step, and then keeps the gaps between its stamps within the span."""
+        """Runs a step, and then keeps the gaps between its timestamps within the span."""
         request.pop("replay", None)
         is_idle = request["type"] == "tick" and isinstance(self.party, NodeParty)
         if self.summary.must_move and not is_idle and request["type"] != "start":
@@ -275,11 +283,13 @@ class Server(wire.WireServer):
         if Incarnation.exit:
             self.summary = StateSummary(0, False, False)
             return
-        # A tick runs no code of a node, so one that has left this state as it was will do so again.
+        # A tick runs none of a node's code. If it has left this state unchanged before, the last
+        # dump is still valid.
         if is_idle and known and known.digest == self.summary.digest:
             self.state = state
         if known and (is_replay or self.state is not None):
-            is_pending = is_idle and self.summary.must_move  # a move can wait until some code runs
+            # Timestamps need not move until some code runs.
+            is_pending = is_idle and self.summary.must_move
             self.summary = known._replace(must_move=True) if is_pending else known
         else:
             self.summaries[step] = self.settle()
@@ -288,7 +298,7 @@ class Server(wire.WireServer):
         return hash((request["type"] != "start" and self.summary.digest, repr(request)))
 
     def settle(self) -> StateSummary:
-        """Moves the stamps and dumps the state. Returns what a replay of the step must know."""
+        """Moves the timestamps and dumps the state. Returns what a replay of the step must know."""
         earlier, WireStep.bounds = WireStep.bounds, []
         self.state, old = self.dump()
         self.remarks, WireStep.bounds = (WireStep.bounds, set(WireStep.gaps)), earlier
@@ -303,7 +313,7 @@ class Server(wire.WireServer):
             self.take(request, is_replay=True)
 
     def outcome(self) -> Any:
-        """Returns all that the last step has done, but not how old its past stamps are."""
+        """Returns all that the last step has done, but not how old its past timestamps are."""
         assert self.party
         if Incarnation.exit:
             return without_past(WireStep.sent), Incarnation.exit, Scheduler.host.load()
@@ -311,7 +321,7 @@ class Server(wire.WireServer):
                 self.dump(hides_past=True)[0])
 
     def outcome_if_older(self, request: Json, ticks: int) -> Any:
-        """Tries a step with the old stamps older still, and returns to the state before it."""
+        """Tries a step with even older timestamps, and returns to the state before the step."""
         history = list(self.history)
         old, gaps, last = self.dump()[1], 0, 0.0
         for (distance, value, _), excess in old:

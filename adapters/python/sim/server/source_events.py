@@ -1,4 +1,4 @@
-"""The lines of the user's code at which a step has done something. A report shows their source."""
+"""Finds source events: the user's lines at which a step changes the node, stores or sends."""
 import functools
 import os
 import sys
@@ -14,13 +14,13 @@ from ..base.places import owner_of
 
 @functools.cache
 def part_of(file: str) -> str:
-    """Returns "adapter", or else what `owner_of` does."""
+    """Works like `owner_of`, but returns "adapter" for the adapter's file."""
     adapter = getattr(sys.modules["__main__"], "__file__", "")
     return "adapter" if os.path.abspath(file) == os.path.abspath(adapter) else owner_of(file)
 
 
 def users_events(events: list[Json]) -> list[Json]:
-    """Drops the deeds of the adapter and of libraries, unless the step has no others."""
+    """Drops the events in the adapter and in libraries, unless the step has no others."""
     return [one for one in events if part_of(one["file"]) == "user"] or events
 
 
@@ -29,7 +29,7 @@ def users_lines(stack: Iterable[tuple[FrameType, int]]) -> list[Json]:
     lines: dict[str, list[Json]] = {"user": [], "adapter": [], "library": [], "runtime": []}
     for frame, line in stack:
         code = frame.f_code
-        if code is wire.serve.__code__:  # beyond it is only the adapter's call of main
+        if code is wire.serve.__code__:  # Only the adapter's call of sim.main lies further out.
             break
         file, name = code.co_filename, getattr(code, "co_qualname", code.co_name)
         lines[part_of(file)].append({"file": file, "line": line, "function": name})
@@ -43,7 +43,7 @@ def event_at(lines: list[Json], text: str, changes: Iterable[str] = ()) -> Json:
 
 
 def outline_of(owner: object) -> dict[str, tuple[int, int]]:
-    """Tells when an attribute is set, or grows. A comparison of values might run user code."""
+    """Returns each attribute's identity and length. Comparing values might run the user's code."""
     try:
         members = object.__getattribute__(owner, "__dict__")
     except AttributeError:
@@ -53,7 +53,7 @@ def outline_of(owner: object) -> dict[str, tuple[int, int]]:
 
 
 class Snapshot:
-    """What a node is like before a line runs."""
+    """Records a node's view, attributes, disk and messages before a line runs."""
 
     def __init__(self, host: wire.Host, view: dict[str, str], owner: object) -> None:
         self.view, self.owner, self.outline = view, owner, outline_of(owner)
@@ -61,7 +61,7 @@ class Snapshot:
         self.sent, self.crash_points = len(WireStep.sent), len(WireStep.crash_points)
 
     def events_until(self, now: "Snapshot") -> Iterator[tuple[str, list[str]]]:
-        """Yields the text of each deed, and what it has changed."""
+        """Yields the text of each source event, and what the event has changed."""
         members = [name for name, value in now.view.items() if value != self.view.get(name)]
         names = [name for name, one in outline_of(self.owner).items()
                  if one != self.outline.get(name)]

@@ -1,4 +1,4 @@
-"""What the store does with a request, and what it reports."""
+"""Applies each request to the store, and reports the store's state and view."""
 from typing import Any
 
 import wire
@@ -16,7 +16,7 @@ class StoreParty:
     def __init__(self, store: Store) -> None:
         self.store = store
         self.fencing = Fencing() if store.is_fenced else None
-        self.renews: bool | None = None  # what the answer to this step says
+        self.renews: bool | None = None  # The answer has this as `renews`, unless it is None.
 
     def handle(self, request: Json) -> None:
         self.renews = None

@@ -1,7 +1,7 @@
 """Finds out whether a node will ever read the exception of a task that has failed.
 
-The search cannot tell, since its bounds may end a run first. So the node runs on alone, on trial:
-its timers fire, its calls fail, and no message comes.
+The search cannot tell, since its bounds may end a run first. So we let the node continue alone: its
+timers fire, its calls fail, and no message comes.
 """
 from collections.abc import Callable
 

@@ -1,4 +1,4 @@
-"""What each thread and task waits for, in words, for a report that no leader comes."""
+"""Describes what each thread and task waits for. A report shows this when no leader comes."""
 import asyncio
 import inspect
 import os
@@ -17,9 +17,9 @@ from ..state.registry import wrapper_codes
 from ..stores import calls
 
 TEXTS_MAX = 6
-FOR_LOCK, FOR_CALL, FOR_OTHERS, FOR_TIMER = range(4)  # the most telling first
+FOR_LOCK, FOR_CALL, FOR_OTHERS, FOR_TIMER = range(4)  # A report lists the waits in this order.
 Wait = tuple[int, str]
-Stack = list[FrameType]  # the innermost frame first
+Stack = list[FrameType]  # The innermost frame comes first.
 
 
 def all_waits() -> list[str]:
@@ -52,7 +52,7 @@ def stack_of_task(task: Any) -> Stack:
     while frame := getattr(waiter, "cr_frame", None):
         stack.insert(0, frame)
         waiter = waiter.cr_await
-    if stack and stack[0].f_code is asyncio.wait_for.__code__:  # it may have made a task
+    if stack and stack[0].f_code is asyncio.wait_for.__code__:  # wait_for may have created a task.
         if hasattr(inner := stack[0].f_locals.get("fut"), "get_coro"):
             return stack_of_task(inner) + stack
     return stack

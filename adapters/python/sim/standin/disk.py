@@ -1,6 +1,6 @@
-"""Timestamps on a node's disk.
+"""Keeps the values of timestamps off a node's disk.
 
-Nobody knows for how long a node is down, and the disk must not differ with the time of a write. So
+A node may be down for any length of time, and the disk must not depend on when it was written. So
 the disk has only a mark for each timestamp. The code may load it, keep it, log it and store it
 again. Whatever needs its value is refused.
 
@@ -46,7 +46,7 @@ class StoredTime:
     def __init__(self, mark: str) -> None:
         self.mark = mark
 
-    __class__: Any = property(lambda self: KINDS[self.mark])  # isinstance asks this too
+    __class__: Any = property(lambda self: KINDS[self.mark])  # isinstance also reads __class__.
 
     def __reduce_ex__(self, _: object) -> Any:
         return StoredTime, (self.mark,)
@@ -69,7 +69,7 @@ class StoredTime:
 
 
 def compare(name: str, other: object) -> Any:
-    """Code often asks only whether the time is set."""
+    """Allows only comparisons such as `time > 0`, which ask whether the time is set."""
     is_unset = type(other) is not StoredTime and not other
     return getattr(operator, name)(WALL_EPOCH, other) if is_unset else refuse_use()
 
@@ -89,7 +89,7 @@ def guarded(real: Any) -> Any:
 
 
 def guard_parsers() -> None:
-    """These would raise a TypeError, which the code might catch or be blamed for."""
+    """Parsers would raise a TypeError for a mark, which the code might catch or be blamed for."""
     for name in ("fromisoformat", "strptime"):
         patching.replace(Datetime, name, classmethod(guarded(vars(RealDatetime)[name])))
     patching.wrap(json.JSONEncoder, "default", guarded)
@@ -111,7 +111,7 @@ def is_time(value: object) -> bool:
 
 
 def long_ago(match: re.Match[str]) -> str:
-    """Returns the match as it is, unless it is a timestamp."""
+    """Replaces a timestamp by the fixed old time, in the same format. Other matches stay."""
     moved = ""
     if match[1].isdigit() and (scale := timestamps.scale_of(int(match[1]))):
         moved = str((scale[0] - DOWNTIME_S) * timestamps.UNITS[scale[1]])
@@ -142,7 +142,7 @@ def with_marks(value: Any) -> Any:
 def marks_times(real: Method) -> Method:
     @functools.wraps(real)
     def store(self: Any, value: Any) -> None:
-        with contextlib.suppress(RecursionError):  # `real` names the cycle
+        with contextlib.suppress(RecursionError):  # `real` will report the cycle.
             value = with_marks(value)
         real(self, value)
     return cast(Method, hide_wrapper(store))

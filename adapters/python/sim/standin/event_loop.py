@@ -1,4 +1,4 @@
-"""An event loop for asyncio that waits on the scheduler, and has no sockets."""
+"""Gives asyncio an event loop that waits on the scheduler, and has no sockets."""
 import asyncio
 import bisect
 import collections
@@ -29,12 +29,12 @@ from . import signals
 HANDLER_TASK = "on_message"  # A task of this name handles a message, and nobody awaits it.
 # These bases are Any, because the code needs private members that their stubs lack.
 BaseLoop: Any = asyncio.BaseEventLoop
-PythonTask: Any = getattr(asyncio.tasks, "_PyTask")  # the dump can read it
+PythonTask: Any = getattr(asyncio.tasks, "_PyTask")  # The dump cannot read the C class.
 PythonFuture: Any = getattr(asyncio.futures, "_PyFuture")
 
 
 class Unread:
-    """The tasks that have failed, and whose exception nobody has asked for yet."""
+    """Tracks the failed tasks whose exception nobody has retrieved yet."""
 
     tasks: list["Task"] = []
 
@@ -45,7 +45,7 @@ class Unread:
 
 
 class Future(PythonFuture):  # type: ignore[misc]
-    __class__: Any = asyncio.Future  # isinstance asks this too
+    __class__: Any = asyncio.Future  # isinstance also reads __class__.
 
 
 class Task(PythonTask):  # type: ignore[misc]
@@ -56,12 +56,12 @@ class Task(PythonTask):  # type: ignore[misc]
     @pinned("__init__:49")
     def __init__(self, coroutine: Any, loop: "Loop", name: str | None, **options: Any) -> None:
         self.number = lowest_free(task.number for task in loop.tasks)
-        # The usual name has a counter in it.
+        # The default name has a counter, which would make the states infinite.
         name = name or getattr(coroutine, "__name__", "task")
         super().__init__(coroutine, loop=loop, name=name, **options)
 
     def __hash__(self) -> int:
-        return self.number  # an address would give a set of tasks another order in each process
+        return self.number  # With addresses, a set's order would differ between processes.
 
 
 class Loop(BaseLoop):  # type: ignore[misc]
@@ -72,7 +72,7 @@ class Loop(BaseLoop):  # type: ignore[misc]
         self.set_debug(False)
         self.alarms: list[Alarm] = []
         self.tasks: list[Task] = []
-        self.idle: Strand | None = None  # the loop's strand, while it has nothing to run
+        self.idle: Strand | None = None  # This is the loop's strand while it has nothing to run.
         self.signals: list[int] = []
         self._thread_id: int | None = None
         self._stopping = False
@@ -121,7 +121,7 @@ class Loop(BaseLoop):  # type: ignore[misc]
         self._write_to_self()
         return super()._call_soon(*args)
 
-    if sys.version_info >= (3, 14):  # the real one no longer calls _call_soon
+    if sys.version_info >= (3, 14):  # The real method no longer calls _call_soon.
         @pinned("call_soon_threadsafe:115")
         def call_soon_threadsafe(self, callback: Callable[..., object], *args: Any,
                                  context: contextvars.Context | None = None) -> Any:
@@ -191,7 +191,8 @@ class Loop(BaseLoop):  # type: ignore[misc]
 
     @pinned("call_exception_handler:178")
     def call_exception_handler(self, context: dict[str, Any]) -> None:
-        if "handle" in context and not Scheduler.is_dropping:  # the rest comes from finalizers
+        # Errors without a handle come from finalizers.
+        if "handle" in context and not Scheduler.is_dropping:
             describe_or_panic(context["exception"])
 
     @pinned("run_in_executor:182", "run:167")

@@ -1,7 +1,8 @@
-"""Tells a store's error that ends the process from a bug.
+"""Decides whether an uncaught error of the store is an exit or a bug.
 
-A service that cannot reach its store while it is constructed ends, and a supervisor starts it
-again. With `may_exit` it may do so at any time. A slip in the handler of that error is still a bug.
+A service may exit if it cannot reach its store during construction, since a supervisor will restart
+it. With `may_exit` it may do so at any time. A mistake in the handler of that error, such as a
+NameError, is still a bug.
 """
 import dis
 import traceback
@@ -16,7 +17,7 @@ calling_modules: set[str] = set()  # A timeout counts as a store's error inside 
 
 
 def is_raised_on_purpose(error: BaseException) -> bool:
-    """Says whether the code has raised this error on purpose, and not by a slip."""
+    """Says whether the error comes from sys.exit or from a deliberate `raise`."""
     if isinstance(error, SystemExit):
         return True
     last = error.__traceback__
@@ -47,7 +48,7 @@ def comes_from_store(error: BaseException | None, depth: int = 0) -> bool:
 
 
 def describe_expected(error: BaseException) -> str:
-    """Describes an error of the main thread that is an exit. Returns "" for any other."""
+    """Describes an error of the main thread if it counts as an exit, and otherwise returns ""."""
     gives_up = Incarnation.start_has_failure and is_raised_on_purpose(error)
     if Quirks.panics_at_store_error or not (gives_up or comes_from_store(error)):
         return ""

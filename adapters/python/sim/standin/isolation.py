@@ -56,7 +56,7 @@ def install() -> None:
 
 
 def end_imports() -> None:
-    """Ends the time of imports."""
+    """From now on, also refuses what only imports may do."""
     sys.dont_write_bytecode = True
     refused.update(REFUSED_IN_NODES)
     patching.replace(select, "select", refusal(*NETWORK))

@@ -1,7 +1,7 @@
 """Keeps the common iterators of `itertools` readable, which pickle cannot read from 3.14 on.
 
-The state needs their position, and each start needs a copy of those in globals. The other iterators
-of that module get the remark about objects that cannot be read.
+The state needs an iterator's position, and each start needs a copy of the iterators in globals. For
+the module's other iterators, the report remarks that they cannot be read.
 """
 import ast
 import copyreg

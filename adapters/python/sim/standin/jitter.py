@@ -1,9 +1,10 @@
-"""Random numbers that may become durations, for nodes beside a store.
+"""Tracks the random numbers that may become durations, for nodes with a store.
 
-When the code draws a number, nobody knows whether it will be an id or a part of a wait. So the
-number keeps its range through sums and products. If it becomes a wait or is added to a time stamp,
-Scrutineer picks each whole tick of that range, as an input. For any other use it is one value near
-the middle.
+When the code draws a number, we cannot know whether it will be an id or a part of a wait. So the
+number keeps its range through sums and products. If it becomes a wait or is added to a timestamp,
+Scrutineer tries each whole tick of that range: sleep(1 + 2 * random()) offers inputs for 1, 2 and 3
+seconds. Any other use gets one value near the middle. A number is open until its range has shrunk
+to one value.
 """
 import builtins
 import copyreg
@@ -26,7 +27,7 @@ from ..clock.interface import Time, duration_text
 from ..sched.scheduler import Scheduler, pick
 from ..state.registry import PARTS, SIMPLIFIERS
 
-FEW = 8  # Scrutineer picks each value of so small a range at once
+FEW = 8  # Scrutineer tries each value of a range that has at most this many.
 TICKS_MAX = 32
 SLACK = 1e-6
 RealTimedelta = datetime.timedelta
@@ -34,19 +35,19 @@ Timeout = TypeVar("Timeout")
 
 
 class Draw:
-    """What is known of a random number. All numbers that are computed from it share this."""
+    """Holds a random number's range and value. All numbers computed from it share this object."""
 
     def __init__(self, low: float, high: float, value: float) -> None:
         self.low, self.high, self.value = low, high, value
 
 
 class Drawn:
-    """The number `offset + scale * draw`. Code in C reads the value that it had at first."""
+    """Represents `offset + scale * draw`. C code still sees the initial value."""
 
     draw: Draw
     scale: float
     offset: float
-    is_ms = False  # whether it is a duration times 1000
+    is_ms = False  # The code has multiplied a duration by 1000.
 
     def plain(self) -> Any:
         value = self.offset + self.scale * self.draw.value
@@ -101,7 +102,8 @@ class Drawn:
 
     @pinned("__int__:93")
     def __int__(self) -> int:
-        if sys._getframe(1).f_globals.get("__name__") == "logging":  # only traces write a log
+        # Only traces write a log, so logging must not fix the number.
+        if sys._getframe(1).f_globals.get("__name__") == "logging":
             return int(self.plain())
         return operator.index(plain(whole(self, math.trunc)))
 
@@ -176,7 +178,7 @@ def in_ticks(value: Drawn, per_second: float, is_wait: bool = False) -> Any:
     ticks = first
     if first < last:
         ticks = ticks_of(pick(*map(name_of, range(first, last + 1))), first)
-    if value.is_open():  # another thread may have fixed it meanwhile
+    if value.is_open():  # Another thread may have fixed it meanwhile.
         value.narrow(*[ticks * Time.tick_s * per_second] * 2)
     return value.plain()
 
@@ -284,7 +286,7 @@ def define_operators() -> None:
         for name in names.split():
             define(name, lambda self, other, one=getattr(operator, name), way=way:
                    way(one, self, other))
-    # A text must not fix the number, since only traces write the lines of a log.
+    # Formatting must not fix the number, since only traces write a log.
     for name in ("repr", "str", "format", "hash", "bool"):
         define(name, lambda self, *more, one=getattr(builtins, name): one(self.plain(), *more))
 
@@ -295,7 +297,7 @@ SIMPLIFIERS[Drawn] = lambda drawn: drawn if drawn.is_open() else drawn.plain()
 
 
 class AnyTimedelta(type):
-    """Makes the stand-in pass for the real class, of which all objects are."""
+    """Makes the stand-in equal to the real class, since all timedeltas have the real class."""
 
     def __instancecheck__(cls, value: object) -> bool:
         return cls.__subclasscheck__(type(value))

@@ -1,6 +1,6 @@
 """Keeps logging, loguru and structlog out of the state, and away from files and threads.
 
-Their lines go where `print` goes: into a trace, and in a search nowhere.
+A trace shows their output, as it does for `print`. A search discards it.
 """
 import functools
 import io
@@ -34,8 +34,9 @@ def patch_logging() -> None:
 
     def add_handler(logger: logging.Logger, hdlr: logging.Handler) -> None:
         if Draws.is_importing and Tokens.node:
-            return  # the first import has added its like
-        if not Draws.is_importing and hdlr not in logger.handlers:  # each start would add one
+            return  # The first import has added the same handler.
+        # Without this cleanup, each start would add one more handler.
+        if not Draws.is_importing and hdlr not in logger.handlers:
             Scheduler.cleanups.append(functools.partial(logger.removeHandler, hdlr))
         real_add(logger, hdlr)
 
@@ -56,13 +57,13 @@ def patch_logging() -> None:
 
 
 def patch_loguru(loguru: Any) -> None:
-    """One sink takes the place of all. So a message is still formatted, which may raise."""
+    """Replaces all sinks by one. Messages are still formatted, since that may raise an error."""
     logger, kind = loguru.logger, type(loguru.logger)
     real_level = patching.original(kind, "level")
 
     def level(self: Any, name: str, *args: Any, **options: Any) -> Any:
         try:
-            return real_level(self, name)  # an earlier start may have added it
+            return real_level(self, name)  # An earlier start may have added the level.
         except ValueError:
             return real_level(self, name, *args, **options)
 

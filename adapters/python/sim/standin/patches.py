@@ -1,4 +1,4 @@
-"""Puts the stand-ins into Python's library, and refuses what would reach the real world."""
+"""Installs all stand-ins. The import of `sim` does this once."""
 import concurrent.futures
 import sys
 from types import ModuleType

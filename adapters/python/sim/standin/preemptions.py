@@ -1,4 +1,4 @@
-"""Lets a thread be preempted before and after each operation by which threads work together.
+"""Lets a thread be preempted before and after each synchronising operation.
 
 An operation is a call from the user's code to a lock, a queue, an event, a thread or a future. What
 Python's library does inside it is atomic, unless it waits. A preemption holds the running thread
@@ -71,16 +71,18 @@ WAITS = (threading.Condition.wait.__code__, threading.Condition.wait_for.__code_
 class TimeSlice:
     """Watches the thread that runs now.
 
-    The view passes all locks. So if a step ended between two changes that belong together, the
-    properties would see what no other thread can. A change counts as complete once the thread has
-    freed the lock under which it has made it.
+    The view ignores locks. So if a step ended between two changes that belong together, the
+    properties would see a state that no other thread can see. A change counts as complete once the
+    thread has released the lock that guards it.
     """
 
     view: Callable[[], object] = dict
-    settled = ""  # the view after the last complete change; only a step with a choice needs it
-    was_settled: list[bool] = []  # when it took each lock of this turn
-    last: object = None  # the code and the line after which a preemption has just been offered
-    marks = 0  # how many of the step's blocks have been searched for writes
+    # This is the view after the last complete change. Only a step with a choice needs it.
+    settled = ""
+    # For each lock taken in this slice, this says whether the view was settled then.
+    was_settled: list[bool] = []
+    last: object = None  # The latest preemption was offered after this code and line.
+    marks = 0  # This many of the step's blocks have been searched for writes.
 
     @classmethod
     def read_view(cls) -> str:
@@ -137,21 +139,25 @@ def neighbour_of(caller: FrameType, side: int) -> tuple[FrameType, int]:
 
 
 def is_needless(caller: FrameType, side: int) -> bool:
-    """A delay at the edge of a handler is like a late message, and one beside a sleep is like a
-    late timer. Between two operations in a row, one preemption is enough."""
+    """Says whether the search covers this preemption in another way.
+
+    A delay at the edge of a handler equals a late message, and a delay beside a sleep equals a late
+    timer. Between two consecutive operations, one preemption is enough.
+    """
     frame, neighbour = neighbour_of(caller, side)
     return (neighbour == SLEEP or neighbour == EDGE and Scheduler.current.is_handler
             or side == BEFORE and TimeSlice.last == (frame.f_code, neighbour))
 
 
 def offer(caller: FrameType, pending: object, side: int = 0) -> None:
-    """`pending` has what the state needs of the operation, whose own frame it lacks."""
+    """Offers a preemption. The state omits the operation's frame, and has `pending` instead."""
     if choice.is_idle() or not scheduler.races():
         return
     if side and is_needless(caller, side) or is_in_service(caller):
         return
     if owner_of(caller.f_code.co_filename) == "library":
-        # Its globals outlive a node, so the number of its operations may depend on earlier runs.
+        # A library's globals outlive a node, so its number of operations may depend on earlier
+        # runs.
         return choice.note_fixed(Kind.LIBRARY)
     if scheduler.is_preempted(Kind.OPERATION):
         delay(pending)
@@ -163,8 +169,11 @@ def offer(caller: FrameType, pending: object, side: int = 0) -> None:
 
 @pinned("may_give_way:152")
 def may_give_way() -> None:
-    """A thread that stayed behind after a start could leave a view without the node's disk. The
-    adapter's function never gives way, since it may still have to connect the node."""
+    """Offers a preemption that ends within the start.
+
+    If a thread were held beyond the start, the view might not reflect the disk yet. The adapter's
+    `start` never yields, since it may still have to connect the node.
+    """
     is_adapters = Incarnation.is_constructing and Scheduler.current is Scheduler.main_strand
     if Scheduler.ready and not is_adapters and choice.choose(Kind.START_ORDER, 2):
         choice.explain(f"thread {Scheduler.current.label} is preempted{here()}")
@@ -185,7 +194,7 @@ def operation(real: Callable[..., Any], flags: int) -> Callable[..., Any]:
     @functools.wraps(real)
     def call(*args: Any, **options: Any) -> Any:
         caller: Any = sys._getframe(1)
-        if caller.f_globals is THREADING and not is_reentry:  # this is most calls
+        if caller.f_globals is THREADING and not is_reentry:  # Most calls end here.
             return real(*args, **options)
         while caller.f_globals is vars(contextlib) or is_reentry and caller.f_code in WAITS:
             caller = caller.f_back
@@ -193,7 +202,7 @@ def operation(real: Callable[..., Any], flags: int) -> Callable[..., Any]:
         if strand is Scheduler.outside or Scheduler.is_dropping or (
                 owner_of(code.co_filename) == "runtime" and code is not threads.Timer.run.__code__):
             return real(*args, **options)
-        # Only code that tries a lock can tell that another thread stands still inside it.
+        # A preemption just before a release matters only to code that tests locks.
         if flags & BEFORE or flags & FREES and coverage.Coverage.tries_locks:
             offer(caller, (real, args, options), flags & BEFORE)
         try:
@@ -213,8 +222,7 @@ def operation(real: Callable[..., Any], flags: int) -> Callable[..., Any]:
 
 
 def with_any_waiter(real: Callable[..., None]) -> Callable[..., None]:
-    """Nobody can see when a thread has begun to wait at a queue or a semaphore. So each waiter may
-    have been the first."""
+    """Lets a queue or a semaphore wake any waiter, since code cannot see which came first."""
     @functools.wraps(real)
     def notify(self: Any, n: int = 1) -> None:
         if len(self._waiters) > n and owner_of(sys._getframe(1).f_code.co_filename) == "runtime":

@@ -1,4 +1,4 @@
-"""The end of a node's process, and the stand-ins for `os._exit` and `atexit`."""
+"""Ends a node's process as Python would, and replaces `os._exit` and `atexit`."""
 import atexit
 import contextlib
 import functools
@@ -20,7 +20,7 @@ real_exit = os._exit
 
 
 def run_as_main(work: Callable[[], object]) -> None:
-    """Ends the process if `work` raises an exception that is no bug, or returns how it ends."""
+    """Ends the process if `work` raises an expected exception, or returns the text of an exit."""
     try:
         how = work()
     except Stop:
@@ -40,7 +40,7 @@ def awaited() -> list[Strand]:
 @pinned("end:35")
 def end(how: str) -> None:
     Incarnation.is_ending = True
-    with giving_up_at_errors():  # a signal's handler may raise one
+    with giving_up_at_errors():  # A signal handler may raise an error here.
         while strands := awaited():
             if pool := threads.pool_of(strands[0]):
                 pool.shutdown(wait=False)
@@ -78,7 +78,7 @@ def exit_at_once(status: int) -> None:
 
 @pinned("register:71")
 def register(function: Callable[..., object], /, *args: Any, **kwargs: Any) -> Any:
-    """What libraries register for themselves while they are imported only tidies up."""
+    """Ignores what a library registers during its import, since that is only cleanup."""
     caller = owner_of(sys._getframe(1).f_code.co_filename)
     if caller == "user" or caller == "library" and Scheduler.current is not Scheduler.outside:
         Incarnation.at_exit.append(functools.partial(function, *args, **kwargs))

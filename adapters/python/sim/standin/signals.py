@@ -1,8 +1,8 @@
-"""The stand-ins for `signal`. A signal is an input, which comes while the main thread waits.
+"""Replaces `signal`. A signal is an input, which comes while the main thread waits.
 
-The handler may wait itself, while the main thread's own wait ends. So it gets a strand of its own,
-which passes for the main thread. That thread stands still meanwhile, and gets what the handler
-raises.
+The main thread's wait may end while the handler itself waits. So the handler gets its own strand,
+which counts as the main thread. The real main thread pauses meanwhile, and receives any exception
+that the handler raises.
 """
 import signal
 from collections.abc import Callable
@@ -20,14 +20,14 @@ from ..sched.exits import Incarnation
 from ..sched.scheduler import Scheduler, Strand
 from . import shutdown
 
-# What an operator or a supervisor sends. The others never come.
+# An operator or a supervisor sends these signals. A search sends no others.
 SENT = ("SIGHUP", "SIGINT", "SIGQUIT", "SIGTERM", "SIGUSR1", "SIGUSR2")
 SIGNAL_TO_ITSELF = ("the code sends a signal", "call the handler, or sys.exit")
 
 
 class Signals:
-    handlers: dict[str, Any] = {}  # only those that differ from the default
-    sleeper: list[Strand] = []  # in signal.pause
+    handlers: dict[str, Any] = {}  # Default handlers have no entry.
+    sleeper: list[Strand] = []  # These strands wait in signal.pause.
 
 
 def default_of(name: str) -> Any:
@@ -91,7 +91,8 @@ def listened_for() -> list[str]:
 
 
 def is_listening(name: str, handler: Any) -> bool:
-    # The handlers of Python and of asyncio.run only end the program, unless it catches that.
+    # The default handlers of Python and asyncio.run matter only if the code catches
+    # KeyboardInterrupt.
     is_stock = (handler is signal.default_int_handler
                 or getattr(getattr(handler, "func", None), "__module__", "") == "asyncio.runners")
     return catches_interrupt() if is_stock and name == "SIGINT" else callable(handler)
@@ -111,7 +112,7 @@ def deliver(name: str) -> None:
     def run() -> None:
         if main:
             interrupt(main, handle)
-        else:  # `run` has returned, and left the node to its threads
+        else:  # `run` has returned, and only other threads are left.
             shutdown.run_as_main(handle)
 
     strand = scheduler.spawn(run, name)

@@ -1,4 +1,4 @@
-"""The stand-ins for `threading`.
+"""Replaces `threading` and `time.sleep`.
 
 Only Lock, Thread, Timer and local are new. Python builds RLock, Condition, Event, Semaphore,
 Barrier and the queues from these, so the code under test gets the real ones.
@@ -66,7 +66,7 @@ class Lock:
 
     @pinned("acquire:48")
     def acquire(self, blocking: bool = True, timeout: float = -1) -> bool:
-        if Scheduler.is_viewing:  # the view passes all locks
+        if Scheduler.is_viewing:  # The view cannot wait, so it ignores locks.
             return True
         if self.is_held and blocking:
             timeout = jitter.waited(timeout)
@@ -150,7 +150,7 @@ class Thread:
         self._joiners: list[Strand] = []
 
     def __hash__(self) -> int:
-        return 0  # an address would give a set of threads another order in each process
+        return 0  # With addresses, a set's order would differ between processes.
 
     def start(self) -> None:
         if self.ident is not None:
@@ -169,7 +169,7 @@ class Thread:
         try:
             self.run()
         except SystemExit:
-            pass  # it ends only this thread
+            pass  # SystemExit ends only this thread.
         if Scheduler.main_strand and not (self.daemon or self._joiners or Scheduler.current.is_timer
                                           or is_pooled(Scheduler.current)):
             Incarnation.has_loose_thread = Incarnation.may_return
@@ -220,7 +220,7 @@ class Thread:
 
 
 class MainThread(Thread):
-    """It outlives a `run` that leaves the node to other threads."""
+    """The main thread counts as alive until the process ends, even if `run` has returned."""
 
     def __init__(self) -> None:
         super().__init__(name="MainThread", daemon=False)
@@ -332,20 +332,20 @@ def all_threads() -> list[Thread]:
 
 def get_ident() -> int:
     strand = Scheduler.current
-    if strand.is_main and strand.number:  # it may be a signal's handler
+    if strand.is_main and strand.number:  # A signal handler has the main thread's id.
         return (Scheduler.main_strand or strand).number
     return strand.number
 
 
 class EarlyThreads:
-    """The threads that an import starts. They begin with the node; see imports.py."""
+    """Holds the threads that an import starts until the node begins; see server/imports.py."""
 
-    waiting: list[Thread] | None = []  # None while no import runs
+    waiting: list[Thread] | None = []  # This is None while no import runs.
     locks: weakref.WeakSet[Any] = weakref.WeakSet()
 
     @classmethod
     def note_lock(cls, lock: object) -> None:
-        """A lock in a closure or a library outlives a node, which may end while it is held."""
+        """Notes an import's lock for resetting, since a node may end while it holds the lock."""
         if cls.waiting is not None:
             cls.locks.add(lock)
 
@@ -376,7 +376,8 @@ def stand_ins() -> list[Patch]:
              "main_thread": lambda: MAIN_THREAD, "enumerate": all_threads,
              "active_count": lambda: len(all_threads()), "get_ident": get_ident,
              "get_native_id": get_ident, "settrace": hooks, "setprofile": hooks,
-             "_shutdown": lambda: None}  # it would not know the main thread, and wait for it
+             # The real function would not recognise our main thread, and would wait for it.
+             "_shutdown": lambda: None}
     return [*((threading, name, one) for name, one in names.items()), (time, "sleep", sleep),
             (_thread, "interrupt_main", refusal("a thread interrupts the main thread",
                                                 "set an Event for which the main thread waits")),

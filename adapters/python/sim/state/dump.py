@@ -1,4 +1,4 @@
-"""Extends the dump of wire.py by waiting threads, shared objects and relative time stamps."""
+"""Extends the dump of wire.py by waiting threads, shared objects and relative timestamps."""
 import collections
 import contextlib
 import copyreg
@@ -26,12 +26,17 @@ from .registry import (ATTRIBUTES, OPAQUE, PARTS, SIMPLIFIERS, UNWATCHED, VALUE,
 
 DATE = r"\d{4}-\d\d-\d\d[ T]\d\d:\d\d:\d\d(?:\.\d+)?"
 LABEL = re.compile(DATE + r"|\(made-up \w+ \d+\)")
-# A started thread is in the frames. Any other is made on demand, even by a line of logging.
+# The state omits these attributes of a Strand. A `thread` that the code has started is in the
+# frames anyway. Any other is created on demand, even by a line of logging.
 NO_STATE = ("green", "number", "is_waiting", "thread", "locks", "withs")
 
 
 class Dumper(wire.WireDumper):
-    """`numbers_dates` keeps of the dates in texts only which are equal, and which are now."""
+    """Dumps one state, and collects its timestamps.
+
+    With `numbers_dates`, the dates in texts become @1, @2 and so on, and the current time is @0.
+    With `hides_past`, all past timestamps look the same.
+    """
 
     def __init__(self, leave_out: Collection[str], numbers_dates: bool, hides_past: bool) -> None:
         super().__init__(leave_out, [])
@@ -67,7 +72,7 @@ class Dumper(wire.WireDumper):
                 id(value.__code__) in wrapper_codes):
             return self.tree(vars(value)["__wrapped__"], name)
         if shape is not VALUE:
-            address = object.__hash__(value)  # id() would call the audit hook
+            address = object.__hash__(value)  # id() would call the audit hook.
             if address in self.seen:
                 return {"same as": self.seen[address][0]}
             self.seen[address] = len(self.seen), value
@@ -82,14 +87,14 @@ class Dumper(wire.WireDumper):
             return {"function": function_name(code),
                     **self.members({**vars(value), **dict(cells),
                                     **{key: one for key, one in defaults.items() if one}})}
-        if shape is ATTRIBUTES:  # most objects; wire.py would look for slots each time
+        if shape is ATTRIBUTES:  # This shortcut saves wire.py's search for slots.
             return {**self.members(vars(value)), "class": kind.__name__}
         if shape in PARTS:
             return self.members(PARTS[shape](value))
         return super().tree(value, name)
 
     def members(self, members: Mapping[str, Any]) -> wire.Json:
-        """Names the members that are None in one text: they are many, and each costs time."""
+        """Lists all members that are None in one text, which is faster than an entry for each."""
         found, empty = {}, []
         for name, one in sorted(members.items()):
             if self.leave_out and wire.unmangled(name) in self.leave_out:
@@ -112,7 +117,7 @@ class Dumper(wire.WireDumper):
     def number(self, value: Any, name: str) -> Any:
         distance = timestamps.distance_of(value)
         if distance is None:
-            if type(value) is int and value.bit_length() >= 64:  # Scrutineer would round it
+            if type(value) is int and value.bit_length() >= 64:  # Scrutineer would round it.
                 return {"int": digits_of(value) or hex(value)}
             return repr(value) if type(value) is float else super().tree(value, name)
         self.timestamps[id(value)] = distance, value, name
@@ -141,7 +146,7 @@ class Dumper(wire.WireDumper):
         return super().contents(value, base, name)
 
     def pickled(self, value: Any, name: str) -> Any:
-        if type(value).__module__ == "itertools":  # see iterators.py
+        if type(value).__module__ == "itertools":  # standin/iterators.py has registered these.
             with contextlib.suppress(KeyError, ValueError):
                 return self.tree(copyreg.dispatch_table[type(value)](value)[1], name)
         return super().pickled(value, name)
@@ -167,14 +172,15 @@ class Dumper(wire.WireDumper):
         if frame is None:
             return "finished"
         if any(getattr(value, flag, False) for flag in ("gi_running", "cr_running")):
-            return "running"  # its frame is on the stack of a thread
+            return "running"  # Its frame is on the stack of a thread.
         handled = [one for one in gc.get_referents(value) if isinstance(one, BaseException)]
         return [self.frame(frame), *(self.tree(one, name) for one in handled)]
 
     def strand(self, strand: Strand) -> wire.Json:
         frames, frame = [], strand.green.gr_frame
         while frame:
-            if frame.f_code.co_name == "<genexpr>":  # as in sum(ask(peer) for peer in peers)
+            # An example is sum(ask(peer) for peer in peers).
+            if frame.f_code.co_name == "<genexpr>":
                 wire.WireStep.gaps.add(("what a function in C has taken from a generator that "
                                         "waits decides nothing", frame.f_code.co_qualname))
             if id(frame.f_code) not in omitted_codes and not frame.f_globals.get(

@@ -2,8 +2,8 @@
 
 The operand stack has the iterators of loops, the objects of `with` and the parts of unfinished
 expressions. Python does not show it, so this file works out its depth from the bytecode and reads
-the interpreter's memory. A variable that the code will not read again is left out; an old time
-stamp in it would multiply the states.
+the interpreter's memory. A variable that the code will not read again is left out, since an old
+timestamp in it would multiply the states.
 """
 import bisect
 import ctypes
@@ -15,7 +15,7 @@ from typing import Any
 
 from ..base.pins import frame_name
 
-# These are offsets in PyFrameObject and _PyInterpreterFrame.
+# These are byte offsets in CPython's PyFrameObject and _PyInterpreterFrame.
 INTERPRETER_FRAME_AT = 24
 SLOTS_AT = 72 if sys.version_info < (3, 14) else 80
 # From 3.14 on, the low bits of a slot are a tag. With both set, the rest is a number.
@@ -42,7 +42,7 @@ def obstacle() -> str:
 
 
 def reads_a_known_frame() -> bool:
-    """Compares only addresses, because a wrong one must not be followed."""
+    """Tests the offsets on a sample. It only compares addresses, since a wrong one would crash."""
     def sample(variable: object, operand: object) -> Any:
         return [operand, (yield), variable]
 
@@ -67,13 +67,13 @@ def first_slot(frame: FrameType) -> int:
 
 
 def watches_sets(one: dis.Instruction) -> bool:
-    """The names of places do not count what set_order.py adds, again for the checkpoints."""
+    """Recognises an instruction from set_order.py. Released states do not count these."""
     return one.opname in ("LOAD_GLOBAL", "PRECALL", "CALL") and bool(
         one.positions and one.positions.end_col_offset == 0)
 
 
 def effect_of(one: dis.Instruction, jumps: bool) -> int:
-    if one.opname == "RETURN_GENERATOR":  # the first resumption pushes a value
+    if one.opname == "RETURN_GENERATOR":  # The first resumption pushes a value.
         return 1
     return dis.stack_effect(one.opcode, one.arg, jump=jumps)
 
@@ -88,7 +88,7 @@ def reads_and_writes(one: dis.Instruction) -> tuple[set[str], set[str]]:
 
 
 class Flow:
-    """The depth of the stack and the live variables at each instruction of one code object."""
+    """Computes the stack's depth and the live variables at each instruction of a code object."""
 
     def __init__(self, code: CodeType) -> None:
         self.code = code
@@ -155,7 +155,7 @@ class Flow:
         """Returns a name for the place, the slots of the live variables, and those of the stack."""
         if offset not in self.layouts:
             index, code = self.index_of(offset), self.code
-            if self.steps[index].opname == "PRECALL":  # once it is hot, it makes the call itself
+            if self.steps[index].opname == "PRECALL":  # In hot code, PRECALL makes the call itself.
                 index += 1
             live = self.live[index] | {*code.co_cellvars, *code.co_freevars}
             if "super" in code.co_names:

@@ -25,26 +25,27 @@ VALUES = (tuple, frozenset, bytes, range, type, types.MethodType, types.BuiltinM
 opaque_classes: list[type] = [wire.Host, logging.Handler, types.TracebackType]
 omitted_codes: set[int] = set()
 wrapper_codes: set[int] = set()
-# A state has the checksum of a function without set_order.py's calls, as released checkpoints do.
+# This maps the address of a user's code object to its version without the probes of set_order.py.
+# States have the checksum of that version.
 UNWATCHED: dict[int, CodeType] = {}
 # For a key of PARTS, this may have a function that returns a simpler, equal value.
 SIMPLIFIERS: dict[Any, Callable[[Any], Any]] = {}
 
 
 def omit_frames(*functions: Callable[..., object]) -> None:
-    """Leaves the frames of these functions out of the state, since the inner ones say it all."""
+    """Leaves these functions' frames out of the state. They must hold nothing that matters."""
     omitted_codes.update(id(function.__code__) for function in functions)
 
 
 def hide_wrapper(wrapper: Callable[..., Any]) -> Callable[..., Any]:
-    """Lets the state have the wrapped function, and neither the wrapper nor its frames."""
+    """Makes the state show the wrapped function, and neither the wrapper nor its frames."""
     omit_frames(wrapper)
     wrapper_codes.add(id(wrapper.__code__))
     return wrapper
 
 
 def make_opaque(*classes: type) -> None:
-    """Leaves all objects of these classes out of the state. A fake names its clients here."""
+    """Leaves all objects of these classes, such as a store's clients, out of the state."""
     opaque_classes.extend(classes)
     shape_of.cache_clear()
     for kind in classes:
@@ -53,9 +54,10 @@ def make_opaque(*classes: type) -> None:
 
 
 class ClientFrames:
-    """What the state leaves out of the frames of a store's client, by the names of modules."""
+    """Says what the state omits from the frames of client libraries, by module name."""
 
-    modules: tuple[str, ...] = ()  # A thread's frames in modules that begin so are left out.
+    # A thread's frames are omitted if their module has one of these prefixes.
+    modules: tuple[str, ...] = ()
     variables: dict[str, Collection[str]] = {}
 
 
@@ -64,7 +66,8 @@ def future_parts(future: Any) -> wire.Json:
     return {**getattr(future, "__dict__", {}), **{one: getattr(future, one, None) for one in names}}
 
 
-# What matters of the objects that wire.py would read wrongly, slowly, or not at all.
+# wire.py would read these classes wrongly, slowly, or not at all. Each function returns the members
+# that belong in the state.
 PARTS: dict[Any, Callable[[Any], wire.Json]] = {
     Alarm: lambda alarm: {"ticks": Time.clock.ticks_left(alarm), "handle": alarm.handle},
     random.Random: vars,
@@ -85,7 +88,7 @@ WRAPPERS = ("FutureIter", "TaskStepMethWrapper", "coroutine_wrapper",
 
 @functools.cache
 def shape_of(kind: Any) -> Any:
-    """Says how to read objects of a class: a key of PARTS, or a word."""
+    """Says how the dump reads the objects of a class."""
     if any(issubclass(kind, one) for one in opaque_classes):
         return next((base for base in kind.__mro__ if base in PARTS), OPAQUE)
     if any(issubclass(kind, one) for one in VALUES):

@@ -33,7 +33,7 @@ class End:
 def waits_at(side: int, module: ModuleType, waits: Callable[[], list[float]]) -> list[float]:
     setattr(module, "random", End(side))
     try:
-        # A user's own backoff draws from our usual stand-in, whose numbers know their range.
+        # A user's own backoff draws from the usual stand-in, whose numbers carry their range.
         return [max(one.ends()[side] if isinstance(one, jitter.Drawn) else one, 0)
                 for one in waits()]
     finally:
@@ -46,7 +46,10 @@ def ticks_in(waits: list[float]) -> int:
 
 @pinned("ticks_of_last:44", "<genexpr>:46")
 def ticks_of_last(module: ModuleType, waits: Callable[[], list[float]]) -> range:
-    """`waits` computes all waits of this command so far, with the `random` of `module`."""
+    """Returns the ticks that the latest wait may take.
+
+    `waits` computes all waits of this command so far, and draws from `module.random`.
+    """
     shortest, longest = (waits_at(side, module, waits) for side in (0, 1))
     if Time.clock.is_between_ticks(sum(longest)):
         choice.note_fixed(choice.Kind.BACKOFF)

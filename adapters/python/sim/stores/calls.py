@@ -15,19 +15,19 @@ from ..sched.scheduler import Scheduler, Strand, block, lowest_free, pick, wake
 from ..standin import fatal_errors, jitter
 from ..store import CallFailed, Store
 
-REFUSED = "(refused)"  # in a reply
+REFUSED = "(refused)"  # A reply has this key if the store cannot simulate the call.
 ERROR_SETTINGS: Json = {"store_errors": {
     "default": False, "optional": True,
     "sentence": "a failed call may also be the server's own error, and not only a lost connection"}}
 
 
 class Calls:
-    """The node's side of the wire to the store."""
+    """Holds what the running node knows of the store."""
 
     store: Store | None = None
-    open: dict[int, Any] = {}  # the strand or the future that waits for each call
-    heard = 0  # the last grant of which the node has heard
-    kept: Json = {}  # what a fake's client remembers for the whole node
+    open: dict[int, Any] = {}  # Each open call has a strand or a future that waits for it.
+    heard = 0  # This is the latest grant that a reply has shown to the node.
+    kept: Json = {}  # A patched client keeps its data for the whole node here.
 
 
 def need_store(kind: type[Store]) -> Any:
@@ -81,10 +81,10 @@ def is_ignored(request: Json) -> bool:
 
 def end_call(name: str, body: Json | None, age_ticks: int) -> None:
     waiter = Calls.open.get(int(name[1:]))
-    if waiter is None:  # its caller has given up
+    if waiter is None:  # The caller has given up.
         return
     reply = timestamps.from_wire(body, age_ticks)
-    if reply and "grant" in reply:  # it may have been overtaken by that of a later grant
+    if reply and "grant" in reply:  # A reply with a later grant may have come first.
         Calls.heard = max(reply.pop("grant"), 0 if Quirks.fences_by_last_reply else Calls.heard)
     if isinstance(waiter, Strand):
         wake(waiter, reply)
@@ -109,7 +109,7 @@ def call(body: Json, timeout: float | None = None) -> Json:
 
 @pinned("acall:155")
 async def acall(body: Json, timeout: float | None = None) -> Json:
-    """The same for asyncio. A task that is cancelled ignores the reply."""
+    """Works like `call`, for asyncio. A cancelled task ignores the reply."""
     timeout = jitter.waited(timeout)
     future: asyncio.Future[Json | None] = asyncio.get_running_loop().create_future()
     number = begin_call(body, future)

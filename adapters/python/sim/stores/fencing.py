@@ -1,11 +1,12 @@
 """Numbers the grants of a lease, and finds the grant for which a protected write counts.
 
-A write counts for its sender's grant whose token it carries. Without such a token it counts for the
-last grant of which its sender had heard when it left. store.go has the same rule for Go.
+If a write carries a fencing token of its sender, it belongs to that token's grant. Otherwise it
+belongs to the latest grant that the sender knew when it sent the write. Go has the same rule.
 
-The code under test never sees these numbers. A reply to the holder has the number of its grant, and
-each call has the last number that its sender has heard. The tokens are the code's own: they are the
-values of a counter in the store that each call that has won the lease has raised.
+The code under test never sees the grants' numbers. A reply to the holder has the number of its
+grant, and each call has the latest number that its sender knows. The tokens come from the code
+itself: if every call that wins the lease raises some counter in the store, we take that counter's
+values for tokens.
 """
 from collections.abc import Sequence
 from typing import Any
@@ -16,7 +17,8 @@ class Fencing:
         self.term, self.write_term = 0, 0
         self.grant: Any = None
         self.holder: str | None = None
-        self.tokens: dict[str, list[tuple[int, str]]] = {}  # each grant's value and its holder
+        # For each counter, this lists the value and the holder of every grant.
+        self.tokens: dict[str, list[tuple[int, str]]] = {}
 
     def follow(self, grant: Any, src: str | None) -> bool:
         """Returns whether src has won a new grant."""

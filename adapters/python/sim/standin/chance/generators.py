@@ -1,9 +1,7 @@
-"""The stand-ins for `random`, `secrets`, `os.urandom`, `uuid`, and what names a machine.
+"""Replaces `random`, `secrets` and `os.urandom`.
 
-A real generator would never repeat a state. So a draw is near the middle of its range, where each
-node has a value of its own. tokens.py makes the values that are meant to be unique, and jitter.py
-follows those that become durations. What a generator with a fixed seed gives depends on that seed,
-and not on the node. In real time, real_chance.py makes all draws.
+These functions guess whether a draw is an id, a choice among a few values, or a number that may
+become a duration. sources.py then decides its value.
 """
 import os
 import random
@@ -24,7 +22,7 @@ from . import tokens
 from .sources import Draws, is_plain, seed_of, with_range
 from .tokens import stable_hash
 
-SHARED: Any = getattr(random, "_inst")  # behind the functions of `random`
+SHARED: Any = getattr(random, "_inst")  # The functions of `random` use this generator.
 real_randrange: Any = random.Random.randrange
 real_choice: Any = random.Random.choice
 real_choices: Any = random.Random.choices
@@ -36,9 +34,10 @@ def set_seed(generator: Any, a: object = None, version: int = 2) -> None:
     vars(generator).pop("_fixed", None)
     Draws.source.reseed(generator)
     if a is not None and timestamps.distance_of(a) is None:
-        generator._fixed = stable_hash(a), 0  # the seed, and the number of its next token
+        generator._fixed = stable_hash(a), 0  # The 0 is the number of the next token.
     elif type(a) is int and timestamps.scale_of(a) == (WALL_EPOCH, "s"):
-        generator._fixed = None, 0  # two nodes may start in one second, and then draw the same ids
+        # Two nodes may start in the same second, and then draw the same ids.
+        generator._fixed = None, 0
 
 
 def can_try_all(generator: object, count: int) -> bool:
@@ -135,7 +134,7 @@ def stand_ins() -> list[Patch]:
 
     draws = {"random": fraction, "_randbelow": below, "getrandbits": bits, "randrange": randrange,
              "randbytes": randbytes, "choice": choice, "choices": choices, "sample": sample}
-    if sys.version_info >= (3, 14):  # the real one no longer calls randrange
+    if sys.version_info >= (3, 14):  # The real randint no longer calls randrange.
         draws["randint"] = lambda generator, a, b: generator.randrange(a, b + 1)
     methods: dict[str, Any] = {**draws, "seed": set_seed, "setstate": set_state,
                                "getstate": lambda generator: vars(generator).get("_fixed")}

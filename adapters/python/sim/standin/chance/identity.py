@@ -73,7 +73,7 @@ def machine_stand_ins() -> list[Patch]:
         return real_platform()
 
     def pid() -> int:
-        # Loggers and pools ask for it too, which is no reason to import anything again.
+        # Loggers and pools read the pid too. That must not cause an import for each node.
         caller = sys._getframe(1)
         if Draws.is_importing and (owner_of(caller.f_code.co_filename) == "runtime"
                                    or is_service(caller)):
@@ -81,7 +81,8 @@ def machine_stand_ins() -> list[Patch]:
         return real_pid() if is_plain() else 1000 + Tokens.node
 
     def environment(self: Any, key: str) -> Any:
-        if key == "HOSTNAME" and self._data.get(b"HOSTNAME") == inherited:  # the adapter may set it
+        # A value that the adapter has set stays as it is.
+        if key == "HOSTNAME" and self._data.get(b"HOSTNAME") == inherited:
             return variable(self, key) if is_plain() else name()
         return variable(self, key)
 

@@ -15,7 +15,7 @@ SOURCE = re.compile(r"uuid\d|u?rand\w+|secrets|token_\w+|get(randbits|hostname|f
 
 class ImportDraws:
     by_user = False
-    by_libraries: dict[str, str] = {}  # the place of the draw, by the name of the package
+    by_libraries: dict[str, str] = {}  # This maps a package's name to the line of its draw.
 
 
 def is_other_layer(frame: types.FrameType) -> bool:
@@ -23,11 +23,11 @@ def is_other_layer(frame: types.FrameType) -> bool:
 
 
 def note(frame: types.FrameType) -> None:
-    """`frame` belongs to the stand-in that draws."""
+    """Attributes a draw to the module that is being imported. `frame` is the stand-in's frame."""
     stack = list(outward(frame))
     modules = [one for one in stack if one.f_code.co_name == "<module>"]
     if not modules or any(map(is_other_layer, stack[:stack.index(modules[0])])):
-        return  # a store sets itself up
+        return  # The runtime itself draws, as when it creates a store.
     module, owner = modules[0], owner_of(modules[0].f_code.co_filename)
     if owner == "user":
         ImportDraws.by_user = True
@@ -46,8 +46,10 @@ def note_early_draws() -> None:
 
 
 def libraries() -> dict[str, types.ModuleType]:
-    """Returns the modules of the packages that have drawn. A package with a part in C cannot be
-    imported twice."""
+    """Returns the modules of the packages that have drawn and can be imported again.
+
+    A package with a C extension cannot be imported twice.
+    """
     found: dict[str, types.ModuleType] = {}
     for package in ImportDraws.by_libraries:
         modules = {name: one for name, one in sys.modules.items()

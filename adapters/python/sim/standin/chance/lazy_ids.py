@@ -1,9 +1,9 @@
-"""Ids that the code draws at their first use, and keeps where no start would reset them.
+"""Resets the ids that the code draws on first use, and keeps outside the user's globals.
 
-One process plays all nodes. So an id in a `functools.cache`, a closure, a default argument or a
-library's global would be the id of them all. When the code draws, we note the empty places of that
-kind which the running functions can reach. What they then get is a part of the state, and the next
-start empties them again.
+One process simulates all nodes. So they would share an id in a `functools.cache`, a closure, a
+default argument or a library's global. We call these containers holders. When the code draws, we
+note the holders that the running functions can reach. Whatever is added to them becomes a part of
+the state, and the next start removes it.
 """
 import functools
 import gc
@@ -22,7 +22,7 @@ CACHE: Any = type(functools.cache(id))
 class LazyIds:
     # Each holder comes with a name, and with the keys that were filled before the draw.
     holders: dict[int, tuple[str, Any, set[Any]]] = {}
-    idle_stacks: set[object] = set()  # they reach no holder, as with most draws
+    idle_stacks: set[object] = set()  # These call stacks are known to reach no holder.
 
 
 def contents_of(holder: Any) -> dict[Any, Any]:
@@ -66,7 +66,7 @@ def holders_in_function(value: Any, running: tuple[types.CodeType, ...]) -> Iter
         yield value
     elif issubclass(type(value), types.FunctionType) and value.__code__ in running:
         cells = value.__closure__ or ()
-        if value.__name__ in value.__code__.co_names:  # it may set its own attributes
+        if value.__name__ in value.__code__.co_names:  # The function may set its own attributes.
             yield vars(value)
         parts = [*gc.get_referents(*cells), *(value.__defaults__ or ()),
                  *(value.__kwdefaults__ or {}).values()]

@@ -1,9 +1,9 @@
 """Decides the value of each random draw.
 
 A real generator would never repeat a state. So in a search, a number lies near the middle of its
-range, where each node has its own value, and tokens.py makes the values that must be unique. In real
-time, draws are pseudo-random. In both cases, a generator with a fixed seed gives all nodes the same
-values.
+range, where each node has its own value, and tokens.py makes the values that must be unique. In
+real time, draws are pseudo-random. In both cases, a generator with a fixed seed gives all nodes the
+same values.
 """
 import _random
 import abc
@@ -25,8 +25,8 @@ from .. import jitter
 from . import import_draws, lazy_ids, tokens
 from .tokens import Tokens, stable_hash
 
-NARROW = 16  # a wider range may serve as an id, so the nodes draw different numbers from it
-SEEDED_TOKENS = 4  # a generator with a fixed seed cycles through so many
+NARROW = 16  # A wider range may serve for ids, so each node draws a different number from it.
+SEEDED_TOKENS = 4  # A generator with a fixed seed cycles through this many tokens.
 
 
 class Source(abc.ABC):
@@ -183,7 +183,10 @@ class Draws:
 
 
 def is_plain() -> bool:
-    """Says whether to draw as edition 1 does. So do the store and the first import."""
+    """Notes a draw, and says whether it is plain: its range and its uniqueness are not tracked.
+
+    The store and the first import belong to no node, so their draws are always plain.
+    """
     if not Draws.is_importing:
         lazy_ids.note_draw()
     elif Tokens.node == 0:
@@ -208,8 +211,8 @@ def next_seeded(generator: Any) -> tuple[int, int]:
 
 
 def end_of_range() -> int:
-    """Returns 0 for the middle, or as a choice 1 for the lowest value and 2 for the highest."""
-    if Tokens.node:  # what the first import draws is drawn again
+    """Chooses the middle of a range (0), its lowest value (1), or its highest (2)."""
+    if Tokens.node:  # Each node repeats the draws of the first import.
         note_fixed(Kind.RANDOM_NUMBER)
     return 0 if Scheduler.current is Scheduler.outside else choose(Kind.END_OF_RANGE, 3)
 

@@ -1,8 +1,9 @@
-"""Unique values: uuids, random bytes, wide random numbers and runs of random letters.
+"""Makes tokens: uuids, random bytes, wide random numbers and strings of random letters.
 
-A node has a few tokens, and the node and the token's number decide its value. The answer names
-pieces of each token that the step has drawn. If Scrutineer finds one in the state, it asks again
-and says that this number is taken. So a new token differs from each that exists, in few states.
+A node has a few numbered tokens, each with a fixed value. The answer lists texts by which each
+token of the step can be recognised. If Scrutineer finds one of them in the current state, it
+repeats the request and marks that number as taken. So a new token differs from all that are in use,
+and the states stay finite.
 """
 import base64
 import functools
@@ -18,16 +19,17 @@ from ...clock.timestamps import digits_of
 
 NUMBERS = 8
 TEXT_MIN = 8
-WIDE = 10**8  # a number from such a range has a text that is long enough
+WIDE = 10**8  # A number from a range this wide has enough digits to be recognised.
 
 
 class Tokens:
     node = 0
     taken: Sequence[int] = ()
-    drawn: list[tuple[int, Sequence[str]]] = []  # in this step: the numbers, with their texts
-    letters: list[str] = []  # all random letters of a step are one token
+    # Each token of this step has its number and its texts.
+    drawn: list[tuple[int, Sequence[str]]] = []
+    letters: list[str] = []  # All random letters of a step form one token.
     number_of_letters = 0
-    seeded_letters = 0  # how many letters generators with a fixed seed have given in this step
+    seeded_letters = 0  # Generators with a fixed seed have drawn this many letters in this step.
 
     @classmethod
     def begin_step(cls, taken: Sequence[int]) -> None:
@@ -64,8 +66,11 @@ def long_enough(*texts: str) -> tuple[str, ...]:
 
 @functools.cache
 def bytes_of(node: int, number: int, count: int, version: int) -> tuple[bytes, tuple[str, ...]]:
-    """Begins with the node and the number, so that a trace shows whose token it is: 6130 is the
-    first of n1. Letters follow, which JSON does not escape. It has the bits of a uuid."""
+    """Returns a token, and the texts by which it can be recognised.
+
+    The first two bytes show the node and the number: n1's first token begins with 6130 in hex.
+    Letters follow, because JSON does not escape them. The version bits make it a valid uuid.
+    """
     value = bytearray(hashlib.shake_128(repr((node, number)).encode()).digest(max(count, 9)))
     value[:8] = bytes([(0x60 + node) % 256, 0x30 + number,
                        *(ord(string.ascii_lowercase[one % 26]) for one in value[2:8])])
@@ -87,7 +92,7 @@ def new_bytes(count: int, version: int = 4) -> bytes:
 
 
 def number_of(key: object, start: int, width: int) -> int:
-    """Returns a number from the upper half of the range that does not look like a time stamp."""
+    """Returns a number from the upper half of the range that does not look like a timestamp."""
     for attempt in range(20):
         digest = hashlib.shake_128(repr((key, attempt)).encode()).digest(width.bit_length())
         value = start + width - 1 - int.from_bytes(digest, "big") % (width // 2)

@@ -1,6 +1,6 @@
 """Connects the Kubernetes client to the store, beneath its models and urllib3's retries.
 
-The client gets a pool of urllib3 in which only the single attempt is ours.
+The client gets a subclass of urllib3's pool, which replaces only the sending of one attempt.
 """
 import copy
 import fractions
@@ -38,7 +38,7 @@ LEASE_LOCK = "kubernetes.leaderelection.resourcelock.leaselock"
 # An open Request has all that matters in the frames of these modules.
 CLIENT_MODULES = ("kubernetes.client.", "urllib3.", "pydantic._internal.", __name__)
 OPEN_REQUEST = "request"
-HOST = "https://store"  # A real loader would have named one.
+HOST = "https://store"  # A real kubeconfig would name a host.
 
 
 def callers() -> Iterator[str]:
@@ -46,7 +46,7 @@ def callers() -> Iterator[str]:
 
 
 class Body(io.BytesIO):
-    """Only the client's models refuse what our objects lack, so nobody else may read the JSON."""
+    """Refuses raw reads, because only the client's models can guard the members that we omit."""
 
     def read(self, size: int | None = -1) -> bytes:
         if not any(name.startswith("kubernetes.client.") for name in callers()):
@@ -69,18 +69,18 @@ def status(reason: str, message: str = "") -> Any:
 
 
 def too_many_requests() -> Any:
-    """The server chooses the seconds, so ours takes the fewest that are whole ticks."""
+    """A server may choose any Retry-After, so we take the fewest seconds that are whole ticks."""
     seconds = fractions.Fraction(round(Time.tick_s * 1000), 1000).numerator
     return response(429, "Too many requests, please try again later.\n",
                     {"Content-Type": "text/plain; charset=utf-8", "Retry-After": str(seconds)})
 
 
 class Injected(str):
-    """The reason of a response that stands for a failed call."""
+    """Marks the `reason` of a response that represents a failed call."""
 
 
 def link_to_failure(real: Callable[..., None]) -> Callable[..., None]:
-    """Wraps ApiException's constructor. The cause tells an uncaught store's error from a bug."""
+    """Gives an injected ApiException the cause CallFailed, so that it can count as an exit."""
     def make(error: Any, *arguments: Any, **options: Any) -> None:
         real(error, *arguments, **options)
         if isinstance(error.reason, Injected):
@@ -209,7 +209,7 @@ def patch_configuration() -> None:
     real, usual = client.Configuration.__init__, client.Configuration(host=HOST)
 
     def make(self: Any, *arguments: Any, **options: Any) -> None:
-        """Before version 37 each model makes a configuration, and the real way is slow."""
+        """Copies the defaults, which is faster. Before version 37, every model does this."""
         if arguments or options:
             real(self, *arguments, **options)
             self.host = self.host or HOST

@@ -1,4 +1,4 @@
-"""Refuses what the fake of Kubernetes lacks, where a client would get None or an error."""
+"""Refuses what the simulated Kubernetes lacks, where a client would get None or an error."""
 import importlib
 import os
 import sys
@@ -24,7 +24,7 @@ LOADERS = ("load_config", "load_kube_config", "load_kube_config_from_dict", "loa
 
 
 class Version(str):
-    """A made-up resourceVersion."""
+    """Allows a placeholder for a resourceVersion to be compared only for equality."""
 
     __int__ = __float__ = __lt__ = __le__ = __gt__ = __ge__ = isdigit = refusal(
         "a resourceVersion is read as a number, or ordered", "the fake's are good only for ==")
@@ -37,7 +37,7 @@ PARTS[Version] = lambda version: {"version": str.__str__(version)}
 
 
 def lost_member(name: str) -> property:
-    """The client's own code reads all members, to print or to compare an object."""
+    """Refuses reads of an omitted member, except when the client prints or compares an object."""
     def read(metadata: Any) -> Any:
         value = vars(metadata)[PREFIX + name]
         if value is None and not sys._getframe(1).f_code.co_filename.startswith(MODELS):
@@ -78,7 +78,7 @@ def refuse_asyncio(package: str) -> None:
 
 @pinned("guard_parser:74", "parse:79")
 def guard_parser(owner: Any, name: str) -> None:
-    """The code under test would take a made-up date for a malformed one."""
+    """Refuses to parse a placeholder, which the code would take for a malformed date."""
     is_class = isinstance(owner, type)
     real = patching.original(owner, name)
 
@@ -93,7 +93,7 @@ def guard_parser(owner: Any, name: str) -> None:
 
 
 def add_refusals() -> None:
-    dateutil = importlib.import_module("dateutil.parser")  # the client needs it
+    dateutil = importlib.import_module("dateutil.parser")  # The client depends on this package.
     for owner, name in ((Datetime, "fromisoformat"), (Datetime, "strptime"), (time, "strptime"),
                         (dateutil, "parse"), (dateutil, "isoparse")):
         guard_parser(owner, name)

@@ -1,6 +1,6 @@
 """Turns the client's HTTP requests into calls to the store, and the replies into the API's JSON.
 
-kubernetes.py explains the bit that stands for a version.
+sim/kubernetes.py explains the bit that replaces a version.
 """
 import datetime
 import json
@@ -49,7 +49,7 @@ def with_texts(value: Any, change: Any) -> Any:
 
 
 class MadeUp:
-    """The state has only which made-up texts are equal, so this counter is no part of it."""
+    """Makes placeholders. The state records only which are equal, so it omits the counter."""
 
     count = 0
 
@@ -60,7 +60,7 @@ class MadeUp:
 
     @classmethod
     def time(cls) -> str:
-        """Returns a time that can be parsed, and that is too old to pass for a timestamp."""
+        """Returns a time that can be parsed, but is too old to count as a timestamp."""
         cls.count += 1
         return Datetime.fromtimestamp(cls.count, datetime.timezone.utc).isoformat()
 
@@ -90,10 +90,10 @@ def record_of(kind: str, body: Json, compares_times: bool) -> Json:
 
 
 class Request:
-    """One request with all of its attempts. While it is open, it stands for the client's frames.
+    """Covers all attempts of one request. The state has this object, not the client's frames.
 
-    With `compares_times`, the caller only tests the times of a Lease for equality. They then stay
-    at home like the dates in texts, and a reader gets made-up ones.
+    With `compares_times`, the caller only tests the times of a Lease for equality. The call then
+    omits them, as it omits dates in texts, and a reader gets placeholders.
     """
 
     def __init__(self, method: str, url: str, text: str | None, compares_times: bool) -> None:
@@ -158,7 +158,7 @@ class Request:
 
 
 def with_dates(record: Json) -> Json:
-    date = MadeUp.text("date")  # It cannot be parsed, so code that tries to fails visibly.
+    date = MadeUp.text("date")  # Code that tries to parse this date is refused.
     filled: Json = with_texts(record, lambda text: text.replace(LEFT_OUT, date))
     time, spec = MadeUp.time(), filled.get("spec", {})
     spec.update({name: time for name in TIMES if isinstance(spec.get(name), str)})

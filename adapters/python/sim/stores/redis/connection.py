@@ -29,7 +29,7 @@ from .. import backoff, calls
 from .link import Link, bodies_of
 from .replies import REJECTIONS, parsed, rejection_of
 
-# These variables feed redis-py's metrics, or are closures over what an outer frame has too.
+# The state omits these variables. They feed metrics, or repeat what an outer frame has.
 NO_STATE = ("start_time", "start_time_acquired", "start_time_created", "actual_retry_attempts",
             "failure_callback", "do", "fail")
 
@@ -55,7 +55,7 @@ class TickBackoff:
 
 
 class SimulatedConnection:
-    """What the connections of threads and of asyncio have in common."""
+    """Implements what the connections for threads and for asyncio have in common."""
 
     store_class: type[store.Store]
     link: Link
@@ -127,7 +127,7 @@ class SimulatedConnection:
 class Connection(SimulatedConnection):
     @pinned("connect:119")
     def connect(self) -> None:
-        """A connect that fails looks like a call that fails, so it is no step of its own."""
+        """A failure to connect looks like a failed call, so connecting needs no step."""
 
     def disconnect(self, *_: object, **__: object) -> None:
         self.link.close()
@@ -186,7 +186,7 @@ def simulated_class(ours: type, real: Any) -> Any:
 
 
 def at_restart(cleanup: Callable[[], object]) -> None:
-    """A client in a global serves all lives of all nodes, and each must find it unused."""
+    """Registers a cleanup once. All incarnations share a global client, and need it unused."""
     if cleanup not in Scheduler.cleanups:
         Scheduler.cleanups.append(cleanup)
 

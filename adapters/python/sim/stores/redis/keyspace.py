@@ -8,14 +8,15 @@ from ...clock.interface import Time
 from . import lua_scripts
 from .session import NO_SCRIPT, Error, Session, ask, pairs_of
 
-# How to read and write each type of value.
+# These commands read and write each type of value.
 ACCESS = {"string": (["GET"], "SET"), "hash": (["HGETALL"], "HSET"), "set": (["SMEMBERS"], "SADD"),
           "list": (["LRANGE", "0", "-1"], "RPUSH"),
           "zset": (["ZRANGE", "0", "-1", "WITHSCORES"], "ZADD")}
-# Whether these spoil a watch on a key that exists and stays as it is. fakeredis gets that wrong.
+# This says whether a write invalidates a watch even if it leaves an existing key unchanged.
+# fakeredis gets these commands wrong.
 IDLE_WRITES = {"SADD": False, "SETBIT": False, "SMOVE": False, "LTRIM": True, "SDIFFSTORE": True,
                "SINTERSTORE": True, "SUNIONSTORE": True}
-# A key's name, type and contents, the ms that it has left or -1, and the most that TTL may show.
+# A key has a name, a type, contents, its remaining ms or -1, and the most that TTL may show.
 Key = tuple[str, str, tuple[str, ...], int, int]
 
 
@@ -39,15 +40,15 @@ def read_key(name: str, session: Session) -> Key:
 
 class Result(NamedTuple):
     keys: tuple[Key, ...]
-    values: list[Any]  # one for each command
-    has_written: bool  # to the watched key
+    values: list[Any]  # Each command has one value.
+    has_written: bool  # A command has written to the watched key.
     notes: list[str]
 
 
-@functools.lru_cache(maxsize=100_000)  # a script takes a millisecond, and replays repeat it
+@functools.lru_cache(maxsize=100_000)  # A script takes a millisecond, and replays repeat it.
 def execute(keys: tuple[Key, ...], commands: tuple[tuple[str, ...], ...], watched: str | None,
             shift_ms: int | None) -> Result:
-    ticks, Time.ticks = Time.ticks, 0  # the result must not depend on the time
+    ticks, Time.ticks = Time.ticks, 0  # The cached result must not depend on the time.
     try:
         ask("UNWATCH", line=1)
         ask("FLUSHALL")
@@ -68,7 +69,7 @@ def execute(keys: tuple[Key, ...], commands: tuple[tuple[str, ...], ...], watche
 
 def touches(keys: tuple[Key, ...], commands: tuple[tuple[str, ...], ...], name: str,
             shift_ms: int | None) -> bool:
-    """Says whether the commands spoil a watch on the key of this name."""
+    """Says whether the commands invalidate a watch on the named key."""
     for command in commands:
         result = execute(keys, (command,), name, shift_ms)
         before, after = ([key[:4] for key in some if key[0] == name]
@@ -90,7 +91,7 @@ def touches(keys: tuple[Key, ...], commands: tuple[tuple[str, ...], ...], name: 
 
 def reply_to(session: Session, name: str, *words: str) -> Any:
     try:
-        if name == "EVALSHA":  # the client has not found the script, and the server keeps none
+        if name == "EVALSHA":  # The client turns each script that it knows into an EVAL.
             raise Error(NO_SCRIPT)
         value = (lua_scripts.evaluate(session, *words) if name == "EVAL"
                  else session.run(name, *words))

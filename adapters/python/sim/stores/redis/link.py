@@ -22,7 +22,7 @@ from ..calls import Calls
 from .replies import replies_to
 
 ROUNDINGS = {"ttl_is_exact": 0, "ttl_rounds_up": 1, "ttl_rounds_down": -1}
-imported_scripts: dict[str, str] = {}  # by their hashes
+imported_scripts: dict[str, str] = {}  # Imports have loaded these scripts. The keys are hashes.
 
 
 @pinned("with_whole_ticks:24")
@@ -91,13 +91,13 @@ def owner_name() -> str:
 
 
 class Link:
-    """All that changes in one connection. It is empty while the connection is idle."""
+    """Holds the state of one connection, which is empty while the connection is idle."""
 
     def __init__(self, protocol: int) -> None:
         self.protocol = protocol
         self.bodies: list[Json] = []  # Each becomes a call once the client waits for its reply.
         self.replies: list[bytes] = []
-        self.watch = ""  # redis_watches.py explains this name.
+        self.watch = ""  # watches.py explains the name of a watch.
 
     def next_call(self) -> Json | None:
         """Returns the call that brings the next reply, or None if that reply is there."""

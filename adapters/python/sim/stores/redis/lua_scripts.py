@@ -1,6 +1,6 @@
-"""Runs a script of Redis in Lua 5.1, where each name is either as in Redis or refused.
+"""Runs a Redis script in Lua 5.1. Each global either behaves as in Redis, or is refused.
 
-A gap raises an error in Lua, which the script could catch. So it is also remembered.
+A refusal raises an error in Lua, which the script could catch. So we also record it in Python.
 """
 import functools
 import hashlib
@@ -12,8 +12,8 @@ from typing import Any
 from ...store import Unsupported
 from .session import Error, Session, Status
 
-# Takes the functions of Python, and returns one that runs a script. Each run gets new tables, so
-# that no script leaves anything behind.
+# This chunk takes three Python functions, and returns a function that runs a script. Each run gets
+# new tables, so that no script leaves anything behind.
 RUNNER = b"""
 local command, sha1hex, note_unsupported = ...
 local function refuse(what) note_unsupported(what) error(what) end
@@ -74,7 +74,7 @@ end
 
 
 class Script:
-    """The script that runs now."""
+    """Holds the context of the running script."""
 
     session: Session
     unsupported: Unsupported | None = None
@@ -82,7 +82,7 @@ class Script:
 
 @functools.cache
 def lua() -> tuple[Any, Any, Any]:
-    """Returns lupa, its Lua, and what RUNNER returns if that Lua is the one of Redis."""
+    """Returns lupa, its Lua runtime, and the runner of scripts, which is None without Lua 5.1."""
     try:
         # Debian's lupa has only one Lua.
         lupa = importlib.import_module(
@@ -122,7 +122,7 @@ def to_lua(value: Any) -> Any:
         return lua()[1].table_from({b"ok": value.encode("latin-1")})
     if isinstance(value, (list, tuple)):
         return lua()[1].table_from([to_lua(part) for part in value])
-    if isinstance(value, float):  # a newer fakeredis gives scores so
+    if isinstance(value, float):  # A newer fakeredis returns scores as floats.
         value = f"{value:.17g}"
     return value.encode("latin-1") if isinstance(value, str) else value is not None and value
 
@@ -156,7 +156,7 @@ def evaluate(session: Session, script: str, count: str = "", *words: str) -> Any
                          to_lua(words[int(count):]))
     if Script.unsupported:
         raise Script.unsupported
-    if isinstance(result, BaseException):  # from the functions above, so it is no error of Redis
+    if isinstance(result, BaseException):  # Our own callbacks have failed, not the script.
         raise Unsupported(f"the fake cannot run a script of Redis ({result!r})", "simplify it")
     reply = from_lua(result)
     if end == b"uncompiled":

@@ -19,7 +19,7 @@ from .session import NO_SCRIPT, pairs_of, parts_of
 
 OK, QUEUED = b"+OK\r\n", b"+QUEUED\r\n"
 ABORTED = b"-EXECABORT Transaction discarded because of previous errors.\r\n"
-# A replica gives the first to each write, as after a failover. The second hits reads too.
+# A replica answers each write with READONLY, as after a failover. BUSY also affects reads.
 REJECTIONS = {
     "read_only": b"-READONLY You can't write against a read only replica.\r\n",
     "busy": b"-BUSY Redis is busy running a script. You can only call SCRIPT KILL or "
@@ -79,7 +79,7 @@ def is_rejected(body: Json, kind: str) -> bool:
 
 
 def rejection_of(body: Json, kind: str) -> list[bytes]:
-    """Returns the replies of a server in this kind of trouble, or [] if it would serve the call."""
+    """Returns the replies for a key of REJECTIONS, or [] if the server would serve the call."""
     error = REJECTIONS[kind]
     if "commands" in body:
         queued = [error if is_rejected(one, kind) else QUEUED for one in body["commands"]]

@@ -1,8 +1,8 @@
-"""Runs one command of Redis: only those that a test compares with a real redis-server.
+"""Runs single commands of Redis.
 
-fakeredis keeps the values while a command runs. Its versions lack different commands and options,
-and say so by ordinary errors. So the options of expiry are done here, and only the errors that
-depend on the data reach the client.
+fakeredis keeps the values while a command runs. Each of its versions lacks some commands and
+options, and reports them as ordinary errors. So this module implements the options of expiry, and
+passes on only the errors that depend on the data.
 """
 import functools
 import re
@@ -36,11 +36,11 @@ def pairs_of(parts: Sequence[str]) -> list[tuple[str, str]]:
 
 
 class Status(str):
-    """A reply such as OK. Only a script can tell it from a text."""
+    """Marks a status reply such as OK. Only a script can distinguish it from a text."""
 
 
 class Error(Exception):
-    """An error that a real server gives too."""
+    """A real server would give this error too."""
 
 
 @functools.cache
@@ -129,16 +129,16 @@ def fails_comparison(key: str, options: dict[str, str]) -> bool:
 
 
 class Session:
-    """The commands of one call, during which the clock stands still.
+    """Runs the commands of one call, during which the clock stands still.
 
-    TTL rounds to whole seconds, and a real call lies somewhere between two ticks. So TTL sees
-    `shift_ms` more than is left; without that number it is refused. But it never shows more than
-    `ceilings` has for the key: the time that the key was given, or what TTL has shown before.
+    TTL rounds to whole seconds, and a real call lies somewhere between two ticks. So TTL adds
+    `shift_ms` to the remaining time, and is refused if that is None. The result never exceeds the
+    key's entry in `ceilings`, which is its full lifetime or the previous result of TTL.
     """
 
     def __init__(self, ceilings: dict[str, int], shift_ms: int | None) -> None:
         self.ceilings, self.shift_ms = ceilings, shift_ms
-        self.fresh: set[str] = set()  # the keys that have got their time in this call
+        self.fresh: set[str] = set()  # This call has set the lifetimes of these keys.
         self.notes: list[str] = []
 
     def run(self, name: str, *arguments: str) -> Any:
@@ -181,7 +181,7 @@ class Session:
 
     def expire(self, name: str, key: str, amount: str, option: str = "") -> int:
         ms, left = milliseconds(name, amount), ask("PTTL", key)
-        # A little time has passed since an earlier call, so the same time again is a greater one.
+        # A little time has passed since any earlier call, so an equal lifetime ends later.
         is_longer = left >= 0 and (ms > left or ms == left and key not in self.fresh)
         allows = {"": True, "NX": left < 0, "XX": left >= 0, "GT": is_longer,
                   "LT": left < 0 or ms < left}

@@ -1,8 +1,8 @@
-"""The server's side of WATCH: a watch lasts until one of its keys is written to or expires.
+"""Implements WATCH in the store. A watch is valid until one of its keys is written or expires.
 
-Versions of keys would give the states no end, so the store keeps only the watches that are still
-good. A watch has the name "OWNER TOKEN". The owner is a thread or a task, and its next watch
-replaces one that a failed call has left behind. The token tells a late EXEC from the current one.
+A version for each key would make the states infinite, so the store keeps only the valid watches. A
+watch has the name "OWNER TOKEN". The owner is a thread or a task, and its next watch replaces any
+that a failed call has left behind. The token distinguishes a late EXEC from the current one.
 """
 from collections.abc import Callable
 

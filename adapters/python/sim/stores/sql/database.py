@@ -27,11 +27,11 @@ NO_ROWID = -2**62
 class Result:
     reply: Json
     rows: Rows
-    read: set[str]  # the names of tables
+    read: set[str]  # This and `written` have the names of tables.
     written: set[str]
     changes: int = 0
-    rowid: int | None = None  # of an inserted row, if a column has it
-    error: str = ""  # SQLite's name for it
+    rowid: int | None = None  # An insert has a rowid here only if a column shows it.
+    error: str = ""  # This is SQLite's name for the error.
 
 
 class Database:
@@ -56,7 +56,7 @@ class Database:
         return self.real.execute("select type, name, tbl_name, sql from sqlite_master").fetchall()
 
     def columns_of(self, table: str) -> str:
-        """Leaves out the generated ones."""
+        """Lists the table's columns, except for generated ones."""
         query = "select name from pragma_table_xinfo(?) where not hidden"
         return ", ".join(f'"{name}"' for name, in self.real.execute(query, [table]))
 
@@ -72,7 +72,8 @@ class Database:
         triggers = [(name, sql) for kind, name, _, sql in self.schema if kind == "trigger"]
         for name, _ in triggers:
             self.real.execute(f'drop trigger "{name}"')
-        for table in sorted(rows, key="sqlite_sequence".__eq__):  # inserts change it, so it is last
+        # Inserts change sqlite_sequence, so it is loaded last.
+        for table in sorted(rows, key="sqlite_sequence".__eq__):
             self.real.execute(f'delete from "{table}"')
             for row in rows[table]:
                 marks = ", ".join("?" * len(row))
@@ -96,7 +97,7 @@ class Database:
         if (pragma := PRAGMA.fullmatch(sql)) and (reply := self.setting(*pragma.groups())):
             return Result(reply, rows, set(), set())
         self.load(rows)
-        self.real.execute("begin")  # so that a refused statement leaves nothing behind
+        self.real.execute("begin")  # A refused statement must leave nothing behind.
         try:
             return self.run(sql, arguments)
         finally:
@@ -129,7 +130,7 @@ class Database:
             reply = {"type": "IntegrityError", "text": str(error), "rows": []}
             error_name = error.sqlite_errorname
         except (sqlite3.Error, OverflowError) as error:
-            # The client would take it for a failure, and never lead.
+            # The client would take this error for an outage, and never lead.
             reasons = filter(None, (unsupported_part(*action) for action in self.actions))
             what, advice = next(reasons, (str(error), "write it in SQLite's dialect"))
             raise Unsupported(f"SQLite cannot run `{' '.join(sql.split())}`: {what}", advice)
@@ -147,7 +148,7 @@ class Database:
 
 
 def unsupported_part(action: int, first: str | None, second: str | None) -> tuple[str, str] | None:
-    """Returns what the fake lacks of one part of a statement, and a way on."""
+    """Returns a refusal and its advice if we cannot simulate this action of a statement."""
     if action == sqlite3.SQLITE_FUNCTION and second in LACKING_FUNCTIONS:
         return f"the fake lacks {second}()", LACKING_FUNCTIONS[second]
     if action == sqlite3.SQLITE_PRAGMA and not str(first).lower().startswith(("table_", "index_")):

@@ -1,4 +1,4 @@
-"""The stand-ins for sqlite3's Connection, Cursor and Row, which call the SQL store.
+"""Replaces sqlite3's Connection, Cursor and Row by classes that call the SQL store.
 
 The store commits each statement at once. That is exact for a transaction with one write, if the
 client commits it before it waits for anything else. All other transactions are refused.
@@ -36,12 +36,13 @@ OPTIONS = ("database timeout detect_types isolation_level check_same_thread fact
            "cached_statements uri").split()
 ERRORS = ("Warning Error InterfaceError DatabaseError DataError OperationalError IntegrityError "
           "InternalError ProgrammingError NotSupportedError").split()
-UNCOMMITTED = "uncommitted"  # in Calls.kept: the connections with such a write, and its place
+# Under this key, Calls.kept lists the connection and the line of each uncommitted write.
+UNCOMMITTED = "uncommitted"
 ADVICE = "the fake runs single statements; keep this call out of the check"
 
 
 class Store(store.Store):
-    """What the client needs of the store."""
+    """Declares the part of sim.sql.Store that the driver uses."""
 
     __module__ = f"{PACKAGE}.sql"  # A refusal names the module that users import.
 
@@ -66,7 +67,7 @@ def each(change: Any, values: Any) -> Any:
 
 
 def packed(value: Any) -> Any:
-    """Makes a parameter or a column fit for a body."""
+    """Converts a parameter or a column for the body of a call or a reply."""
     value = parse_text(value)
     if isinstance(value, TimeText):
         return {"time": vars(value)}
@@ -84,7 +85,7 @@ def unpacked(value: Any) -> Any:
 
 
 def adapted(value: Any) -> Any:
-    """Returns a parameter as SQLite would get it. A stamp stays a datetime until the store."""
+    """Returns a parameter as SQLite would get it, except that a timestamp stays a datetime."""
     adapter = sqlite3.adapters.get((type(value), sqlite3.PrepareProtocol))
     if isinstance(value, RealDatetime) and (not adapter or adapter.__module__ == "sqlite3.dbapi2"):
         return value if timestamps.distance_of(value) is not None else str(value)
@@ -175,7 +176,8 @@ class Cursor:
     def __init__(self, connection: "Connection") -> None:
         self.connection = connection
         self._rows: list[tuple[Any, ...]] = []
-        self._count: int | None = None  # SQLite shows it only after the last row of `returning`
+        # With `returning`, SQLite sets rowcount only after the last row.
+        self._count: int | None = None
         self._rowid: int | str | None = None
         self._is_closed = False
 
@@ -279,7 +281,7 @@ class Cursor:
 
     @pinned("__enter__:268")
     def __enter__(self) -> "Cursor":
-        """Other drivers have this."""
+        """Other drivers allow `with cursor`, although sqlite3 does not."""
         return self
 
     def __exit__(self, *_: object) -> None:
@@ -288,11 +290,11 @@ class Cursor:
 
 @stands_in_for(sqlite3.Connection, ADVICE)
 class Connection:
-    """A connection of the DB-API. A failed call raises sqlite3.OperationalError."""
+    """Implements a DB-API connection. A failed call raises sqlite3.OperationalError."""
 
     row_factory: Any = None
     text_factory: Callable[[bytes], Any] = str
-    autocommit: Any = -1  # leaves the matter to isolation_level
+    autocommit: Any = -1  # With -1, isolation_level decides.
     vars().update({name: getattr(sqlite3, name) for name in ERRORS})
 
     def __init__(self, *arguments: Any, **options: Any) -> None:
@@ -301,7 +303,7 @@ class Connection:
             refuse("sqlite3.connect gets detect_types", "convert the columns yourself")
         self._level, self._is_sqlite = options.get("isolation_level", ""), True
         self._thread = options.get("check_same_thread", True) and thread_number()
-        self._has_begun = False  # a transaction
+        self._has_begun = False  # A transaction is open.
         self._is_closed = False
         self._open_calls = 0
         self.autocommit = options.get("autocommit", -1)
@@ -422,7 +424,7 @@ def connect_to_sqlite(*arguments: Any, **options: Any) -> Any:
 
 @pinned("connect:405")
 def connect(*_: object, **options: Any) -> Connection:
-    """Stands in for any driver, and heeds only whether the arguments ask for autocommit."""
+    """Replaces any driver's `connect`. It ignores all arguments except for autocommit."""
     connection = Connection(check_same_thread=False, autocommit=options.get("autocommit") is True
                             or options.get("isolation_level", "") is None)
     connection._is_sqlite = False
@@ -430,7 +432,7 @@ def connect(*_: object, **options: Any) -> Connection:
 
 
 class AsyncConnection:
-    """A connection for asyncio, in autocommit. `execute` returns a cursor that has all rows."""
+    """Connects asyncio code, in autocommit. `execute` returns a cursor that has all rows."""
 
     row_factory: Any = None
 

@@ -1,10 +1,10 @@
-"""The clock of the SQL store, and the times in its rows.
+"""Implements SQL's time functions, and converts the times in rows.
 
-In life a call falls anywhere inside a second, and unixepoch() or CURRENT_TIMESTAMP cut the fraction
-off. The extremes decide: a lease is shortest if it is taken at the very end of a second, and
-longest if at the beginning. So a second of the database turns within a tick. A call comes either a
-millisecond before that turn or after it, as its client has picked. Once a call has come after the
-turn, all later ones do.
+A real call falls anywhere inside a second, and unixepoch() or CURRENT_TIMESTAMP drop the fraction.
+Only the extremes matter: a lease is shortest if it is taken at the very end of a second, and
+longest if at the beginning. So the database's next second begins within a tick. The client picks
+whether its call comes a millisecond before that boundary, or after it. Once a call has come after
+the boundary, all later calls do.
 """
 import dataclasses
 import datetime
@@ -19,13 +19,13 @@ from ...clock.readings import WALL_EPOCH, Datetime, RealDatetime
 from ...clock.timestamps import UNITS, WINDOW_S
 
 TIME_FUNCTIONS = {"date": 0, "time": 0, "datetime": 0, "julianday": 0, "unixepoch": 0,
-                  "strftime": 1}  # how many arguments come before the time
+                  "strftime": 1}  # This many arguments come before the time.
 DATE = re.compile(r"(\d{4}-\d\d-\d\d)([ T])(\d\d:\d\d:\d\d)(\.\d+)?(Z|\+00:00)?")
 JULIAN_1970 = 2440587.5
 DAY_S = 86400
 UNIX_EPOCH = RealDatetime(1970, 1, 1)
-# A fine clock has moved on since any earlier call, so `until < now()` is true at the very tick.
-# This also exceeds the noise of julianday, and vanishes when a stamp is rounded to milliseconds.
+# A clock with fractions has advanced since any earlier call, so `until < now()` is true in the tick
+# of `until`. This amount exceeds julianday's rounding error, but rounds to 0 ms.
 MOMENT_S = 0.0002
 FINE = re.compile(r"\bnow\s*\(\s*\)|\bjulianday\s*\(\s*(?:['\"]now['\"]|\))"
                   r"|\w+\s*\([^()]*(?:subsec|%f|(?-i:%J))[^()]*", re.I)
@@ -41,13 +41,13 @@ def reads_whole_seconds(sql: str) -> bool:
 
 
 def may_round(sql: str) -> bool:
-    """A statement can also cut the fraction off a fine clock by itself."""
+    """Says whether a statement reads whole seconds, or may drop the fraction by itself."""
     rest, count = FINE.subn("", sql)
     return bool(WHOLE.search(rest) or count and CUTS.search(rest))
 
 
 def counts_milliseconds(sql: str) -> bool:
-    """Such a reading is too coarse for MOMENT_S, so its clock has moved on by a millisecond."""
+    """Says whether a reading is too coarse for MOMENT_S, and must advance by 1 ms instead."""
     rest, count = FINE.subn("", sql)
     return bool(count and CUTS.search(rest) or FINE_TEXT.search(sql))
 
@@ -69,7 +69,7 @@ class Functions:
 
     def __init__(self, database: sqlite3.Connection, plain: sqlite3.Connection) -> None:
         self.plain = plain
-        self.offset_ms = 0  # from the tick; -1 if the second has yet to turn
+        self.offset_ms = 0  # This is added to the tick's time. It is -1 just before a new second.
         self.moment_s = MOMENT_S
         for name in TIME_FUNCTIONS:
             database.create_function(name, -1, functools.partial(self.evaluate, name))
@@ -85,7 +85,7 @@ class Functions:
         return self.plain.execute(f"select {name}({marks})", arguments).fetchone()[0]
 
     def evaluate(self, name: str, *arguments: Any) -> Any:
-        """Also has `subsec`, for which an SQLite before 3.42 would return null."""
+        """Evaluates a time function. It adds `subsec`, which SQLite lacks before 3.42."""
         form, words = arguments[:TIME_FUNCTIONS[name]], arguments[TIME_FUNCTIONS[name]:]
         rest = [one for one in words[1:] if str(one).lower() not in ("subsec", "subsecond")]
         when = words[0] if words else "now"
@@ -110,7 +110,7 @@ class Functions:
 
 @dataclasses.dataclass
 class TimeText:
-    """A text that is a time, as CURRENT_TIMESTAMP gives it."""
+    """Represents a time as a text, such as the value of CURRENT_TIMESTAMP."""
 
     moment: RealDatetime
     separator: str
@@ -124,10 +124,10 @@ class TimeText:
 
 @dataclasses.dataclass
 class TimeNumber:
-    """A time that the runtime would not know as a stamp, or could not move by a tick."""
+    """Wraps a time that the dump would not recognise, or could not move by a tick."""
 
     moment: float
-    form: str  # "julian day", or the whole seconds as an "int" or a "str"
+    form: str  # This is "julian day", or "int" or "str" for whole seconds.
 
 
 def parse_text(value: Any) -> Any:
@@ -140,10 +140,10 @@ def parse_text(value: Any) -> Any:
 
 
 def from_database(value: Any, offset_ms: int) -> Any:
-    """Turns a time of the database into a stamp on the store's clock, which may run a bit ahead."""
+    """Turns a time of the database into a timestamp on the store's clock, which counts strides."""
     def timestamp_of(seconds: float) -> float:
         ms = round(seconds * 1000) - now_ms()
-        if (ms - offset_ms) % tick_ms() == 0:  # a fine reading counts as one at the tick
+        if (ms - offset_ms) % tick_ms() == 0:  # The stored time omits this call's offset.
             ms -= offset_ms
         return WALL_EPOCH + (Time.ticks + ms / tick_ms()) * Time.stride_s
 
