@@ -27,7 +27,9 @@ def replace_everywhere(patches: list[Patch]) -> None:
         real = patching.original(owner, name)
         if isinstance(owner, ModuleType) and name not in ("get_ident", "_allocate_lock", "Lock"):
             replaced[id(real)] = real, stand_in
-        patching.replace(owner, name, stand_in)
+    # All targets are checked first, since Python cannot exit while `threading` is half replaced.
+    for patch in patches:
+        patching.replace(*patch)
     for name, module in list(sys.modules.items()):
         if isinstance(module, ModuleType) and name.split(".")[0] != PACKAGE and (
                 name == "__main__" or not name.startswith("_") and name != "posix"):
