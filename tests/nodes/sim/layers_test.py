@@ -1,0 +1,122 @@
+"""Tests the structure of the package sim: its layers, its patches and its pinned names."""
+import ast
+import importlib.util
+import os
+import shutil
+import subprocess
+import sys
+import tempfile
+import types
+import unittest
+from pathlib import Path
+from unittest import mock
+
+from player import Player, import_alone
+
+SIM = Path(importlib.util.find_spec("sim").origin).parent
+# A module may import from its own part, and from the parts in earlier rows.
+LAYERS = [
+    ["base", "draft", "scripts"],
+    ["compat", "clock", "versions", "redis_commands"],
+    ["choice"],
+    ["sched"],
+    ["state"],
+    ["instrument", "store"],
+    ["standin"],
+    ["stores"],
+    ["server"],
+    ["__init__", "redis", "sql", "kubernetes"],
+]
+LEVELS = {part: level for level, parts in enumerate(LAYERS) for part in parts}
+# Only their own part may import these, so no other part can depend on the kind of clock.
+PRIVATE = [["clock", "ticking"], ["clock", "jumping"], ["clock", "real"]]
+
+
+def imports_in(path, source):
+    """Yields the line and the full name of each import, including those inside functions."""
+    package = ".".join(["sim", *Path(path).parent.parts])
+    for node in ast.walk(ast.parse(source)):
+        if isinstance(node, ast.Import):
+            yield from ((node.lineno, one.name) for one in node.names)
+        elif isinstance(node, ast.ImportFrom):
+            module = importlib.util.resolve_name("." * node.level + (node.module or ""), package)
+            yield from ((node.lineno, f"{module}.{one.name}") for one in node.names)
+
+
+def violations(path, source):
+    own = Path(path).with_suffix("").parts[0]
+    if own not in LEVELS:
+        return [f"{path} is in no layer"]
+    found = []
+    for line, name in imports_in(path, source):
+        top, *rest = name.split(".")
+        part = rest[0] if rest and rest[0] in LEVELS else "__init__"
+        if top == "sim" and part != own and (LEVELS[part] >= LEVELS[own] or rest[:2] in PRIVATE):
+            found.append(f"{path}:{line} must not import {name}")
+    return found
+
+
+class Layers(unittest.TestCase):
+    def test_no_module_imports_upwards(self):
+        paths = [path.relative_to(SIM) for path in SIM.rglob("*.py")]
+        self.assertEqual({path.with_suffix("").parts[0] for path in paths}, LEVELS.keys())
+        for path in paths:
+            self.assertEqual(violations(path, (SIM / path).read_text()), [])
+
+    def test_each_form_of_a_wrong_import_is_found(self):
+        for source in ("from ..state.dump import Dumper", "from .. import choice, server",
+                       "import sim.standin.threads", "import sim", "from sim import Node",
+                       "def late(): from ..server import notes", "from ..clock import real"):
+            self.assertRegex(str(violations("sched/new.py", source)), "new.py:1 must not", source)
+        self.assertTrue(violations("clock/new.py", "from ..compat import editions"))
+        self.assertEqual(violations("new.py", ""), ["new.py is in no layer"])
+
+
+class Patches(unittest.TestCase):
+    def test_a_missing_target_is_an_error(self):
+        patching, library = import_alone("base.patching"), types.ModuleType("library")
+        for patch in (lambda: patching.replace(library, "gone", id),
+                      lambda: patching.wrap(library, "gone", id),
+                      lambda: patching.any_of(library, "gone", "lost"),
+                      lambda: patching.replace(type("library", (), {}), "__call__", id)):
+            self.assertRaisesRegex(SystemExit, r"library\..* cannot be replaced", patch)
+        library.kept = 1
+        self.assertEqual(patching.any_of(library, "gone", "kept"), ["kept"])
+
+    def test_a_library_that_lacks_a_target_ends_the_program(self):
+        for module, target, ours in (("threading", "get_native_id", "sim"),
+                                     ("queue", "Queue.full", "sim"),
+                                     ("sqlite3.dbapi2", "Row", "sim.sql")):
+            code = f"import {module}; del {module}.{target}; import {ours}"
+            done = subprocess.run([sys.executable, "-Bc", code], capture_output=True, text=True)
+            self.assertEqual(done.returncode, 1)
+            self.assertIn(f"{target} cannot be replaced", done.stderr)
+
+
+class Pins(unittest.TestCase):
+    def states(self):
+        node = Player("cases.py", "1s")
+        self.addCleanup(node.close)
+        return [node.begin(case)["state"] for case in ("sleeps", "gives_up", "has_two_timers")]
+
+    def test_moving_the_runtimes_code_changes_no_state(self):
+        folder = Path(self.enterContext(tempfile.TemporaryDirectory()))
+        shutil.copy(SIM.parent / "wire.py", folder)
+        for path in shutil.copytree(SIM, folder / "sim").rglob("*.py"):
+            path.write_text("\n" * 7 + path.read_text())
+        before = self.states()
+        self.assertIn("sleep:23+", str(before))
+        with mock.patch.dict(os.environ, PYTHONPATH=str(folder)):
+            self.assertEqual(self.states(), before)
+
+    def test_each_pin_is_unique_and_each_checksum_has_its_pin(self):
+        pins = [name.value for path in SIM.rglob("*.py")
+                for node in ast.walk(ast.parse(path.read_text()))
+                if isinstance(node, ast.Call) and getattr(node.func, "id", "") == "pinned"
+                for name in node.args]
+        self.assertCountEqual(pins, set(pins))
+        self.assertLessEqual(import_alone("compat.checksums").CHECKSUMS.keys(), set(pins))
+
+
+if __name__ == "__main__":
+    unittest.main()
