@@ -160,6 +160,27 @@ class Names(Case):
             self.assertEqual(self.seen(run), eval(run, {"itertools": itertools}))
 
 
+class Caches(Case):
+    ADAPTER = """
+@functools.cache
+def ballot(): return []
+def plain(host):
+    def run():
+        while True:
+            sim.wait_for("again")
+            eval(host.settings["run"])
+    return sim.Node(run=run, view=lambda: {"votes": len(ballot())})
+"""
+
+    def test_a_view_that_depends_on_a_cached_object_names_the_cache(self):
+        self.project(self.ADAPTER, "return plain(host)")
+        self.first("ballot().count(1)")
+        self.assertIn("state", self.node.input("again"))
+        self.first("ballot().append(1)")
+        self.assertRegex(self.node.input("again").get("unsupported", ""),
+                         r"`ballot` \(adapter.py:6\).* in a global")
+
+
 class Disk(Case):
     def test_a_stored_time_may_be_kept_but_not_used(self):
         self.project()
