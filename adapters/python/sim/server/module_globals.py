@@ -11,7 +11,8 @@ from typing import Any
 import wire
 
 from ..base.failures import refuse
-from ..base.places import user_modules
+from ..base.places import line_of_function, user_modules
+from ..standin.chance.lazy_ids import CACHE
 from ..state.registry import OPAQUE, shape_of
 
 MISSING = object()
@@ -56,6 +57,11 @@ class ModuleGlobals:
             is_taken = owner.__name__ in self.labels.values()
             self.labels[owner] = owner.__name__ + f"#{len(self.labels)}" * is_taken
         self.originals = [(owner, dict(vars(owner))) for owner in owners]
+        members = (one.__func__ if type(one) in (staticmethod, classmethod) else one
+                   for _, values in self.originals for one in values.values())
+        self.caches = list(dict.fromkeys(
+            one for one in members if type(one) is CACHE and hasattr(one, "__name__")
+            and line_of_function(one.__wrapped__)))
         self.mutable: list[tuple[Any, str, Any]] = []
         # All starts share the values that cannot be copied.
         self.shared: list[tuple[Any, str]] = []

@@ -35,6 +35,7 @@ from ..state.dump import Dumper
 from ..store import Store
 from ..stores.calls import Calls, is_ignored
 from . import unread_errors, waits
+from .caches import CacheGuard
 from .imports import Imports
 from .node import Host, Node
 from .node_party import NodeParty
@@ -93,11 +94,12 @@ class Server(wire.WireServer):
         self.state: Any = None  # This is None if the last step needed no dump.
         # The latest dump has made these remarks.
         self.remarks: tuple[list[str], set[tuple[str, str]]] = [], set()
+        self.cache_guard = CacheGuard()
         self.silence: Any = Silence()
 
     def greet(self, request: Json) -> Json:
         self.nodes, self.explains = request["nodes"], request.get("explain", False)
-        self.summaries, self.tried = {}, set()
+        self.summaries, self.tried, self.cache_guard = {}, set(), CacheGuard()
         defaults = {name: one["default"] for name, one in self.hello["settings"].items()}
         self.settings = {**defaults, **request.get("settings", {})}
         PlainTokens.cycle_length = self.settings["tokens"]
@@ -305,6 +307,8 @@ class Server(wire.WireServer):
         if has_moved := timestamps.narrow_gaps(old):
             self.state = self.dump()[0]
         digest = hash(marshal.dumps((Scheduler.host.name, Scheduler.host.load(), self.state), 2))
+        if isinstance(self.party, NodeParty):
+            self.cache_guard.check(self.party, digest)
         self.summary = StateSummary(digest, bool(old), must_move=False)
         return self.summary._replace(must_move=has_moved)
 
