@@ -4,8 +4,8 @@
 // terminal, the node reads its requests from a file, and we only wait. No timeout can fire.
 //
 // The session has a temporary folder. In its file `requests`, the member `debug` counts the
-// requests of the step down to 1. `adapters/go/delve/seek.star` or `sim/debugger.py` finds the
-// line, and writes 1 into the file `outcome`, or 0 if the step has no line of the user's.
+// requests of the step down to 1. `adapters/go/delve/seek.star` or `sim/server/debugger.py` finds
+// the line, and writes 1 into the file `outcome`, or 0 if the step has no line of the user's.
 //
 // Rejected: a conditional breakpoint on the line alone. A runtime runs the same line for trials and
 // views, and a step often begins in the middle of a line.
