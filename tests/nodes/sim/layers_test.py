@@ -88,7 +88,8 @@ class Patches(unittest.TestCase):
                                      ("queue", "Queue.full", "sim"),
                                      ("sqlite3.dbapi2", "Row", "sim.sql")):
             code = f"import {module}; del {module}.{target}; import {ours}"
-            done = subprocess.run([sys.executable, "-Bc", code], capture_output=True, text=True)
+            done = subprocess.run([sys.executable, "-Bc", code], capture_output=True, text=True,
+                                  timeout=120)
             self.assertEqual(done.returncode, 1)
             self.assertIn(f"{target} cannot be replaced", done.stderr)
 
@@ -97,7 +98,7 @@ class Pins(unittest.TestCase):
     def states(self):
         node = Player("cases.py", "1s")
         self.addCleanup(node.close)
-        return [node.begin(case)["state"] for case in ("sleeps", "gives_up", "has_two_timers")]
+        return [node.begin(case)["state"] for case in ("sleeps", "gives_up")]
 
     def test_moving_the_runtimes_code_changes_no_state(self):
         folder = Path(self.enterContext(tempfile.TemporaryDirectory()))

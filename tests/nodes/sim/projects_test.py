@@ -179,6 +179,7 @@ def plain(host):
         self.first("ballot().append(1)")
         self.assertRegex(self.node.input("again").get("unsupported", ""),
                          r"`ballot` \(adapter.py:6\).* in a global")
+        self.assertEqual(self.node.start()["view"], {"votes": 0})
 
 
 class Disk(Case):

@@ -24,5 +24,7 @@ class CacheGuard:
         if self.views.setdefault(digest, view) != view and used:
             names = " or ".join(f"`{one.__name__}` ({line_of_function(one.__wrapped__)})"
                                 for one in used)
+            for cache in used:  # Otherwise the changed object would reach the next start.
+                cache.cache_clear()
             refuse(f"one state has two views, and the state omits the cache of {names}",
                    "if a cached object changes, keep it in a global instead")
