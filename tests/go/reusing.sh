@@ -177,7 +177,8 @@ check_unwritable_caches() {
 check_killed_build() {
   edit main.go 's/Println("big"/Println("cut"/'
   setsid sh "$runtime/src/scrutineer/rewriter/run" program "$module" >"$work/answer" &
-  until [ -s "$work/answer" ] || [ -n "$(find "$runtime"/packages/*/temporary -name b001 2>&-)" ]; do
+  until [ -s "$work/answer" ] ||
+    [ -n "$(find "$runtime"/packages/*/temporary -name b001 2>&-)" ]; do
     kill -0 $!
     sleep 0.02
   done

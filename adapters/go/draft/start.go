@@ -83,8 +83,7 @@ func (d *drafter) construct(variable string, t *types.Named, f *types.Func, argu
 	}
 	if len(results) < s.Results().Len() {
 		d.addLine("%s, $err := %s(%s)\nif $err != nil {\npanic($err)\n}", commas(results),
-			d.nameText(f),
-			arguments)
+			d.nameText(f), arguments)
 	} else {
 		d.addLine("%s := %s(%s)", commas(results), d.nameText(f), arguments)
 	}

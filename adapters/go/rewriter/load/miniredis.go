@@ -52,8 +52,7 @@ func (p *Project) listMiniredis() []*ListedPackage {
 	if own := p.Listed[miniredis]; own != nil && own.Dir != all[len(all)-1].Dir {
 		try.Fail("%s: the code imports a miniredis of its own, but the store needs %s from the "+
 			"cache of modules; put that import behind //go:build !%s", p.TypedDir,
-			miniredisVersion,
-			workspace.BuildTag)
+			miniredisVersion, workspace.BuildTag)
 	}
 	return all
 }

@@ -33,19 +33,23 @@ func (f *Fingerprint) Add(texts ...string) {
 	*f = Fingerprint(Digest(string(*f), Digest(texts...)))
 }
 
+func (w *Workspace) sharedFile(digest string) string {
+	return filepath.Join(w.RuntimeGopath, "shared", digest)
+}
+
 // ReadShared returns the text that any workspace has stored under this digest. The digest must
 // cover everything that the text depends on, except for the version of the runtime.
 func (w *Workspace) ReadShared(digest string) (text string, isStored bool) {
-	content, err := os.ReadFile(filepath.Join(w.RuntimeGopath, "shared", digest))
+	content, err := os.ReadFile(w.sharedFile(digest))
 	return string(content), err == nil
 }
 
 // WriteShared stores a text atomically, so a parallel build never reads half of it.
 func (w *Workspace) WriteShared(digest, text string) {
-	part, folder := filepath.Join(w.TempDir, "part"), filepath.Join(w.RuntimeGopath, "shared")
-	try.Check(os.MkdirAll(folder, 0o777))
+	part, file := filepath.Join(w.TempDir, "part"), w.sharedFile(digest)
+	try.Check(os.MkdirAll(filepath.Dir(file), 0o777))
 	try.Check(os.WriteFile(part, []byte(text), 0o666))
-	try.Check(os.Rename(part, filepath.Join(folder, digest)))
+	try.Check(os.Rename(part, file))
 }
 
 var isDigest = regexp.MustCompile(`^[0-9a-f]{16}$`)

@@ -110,6 +110,7 @@ func (w *Workspace) ExportFiles(importPaths []string) map[string]string {
 		files[importPath] = file
 	}
 	w.WriteShared(digest, string(try.Must(json.Marshal(files))))
+	Prune(w.sharedFile(digest), 7*Day)
 	return files
 }
 
