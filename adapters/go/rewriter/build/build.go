@@ -1,0 +1,69 @@
+// Package build turns a loaded project into a program. It reuses an earlier program if that was
+// built from exactly the same inputs.
+package build
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"regexp"
+
+	"scrutineer/rewriter/load"
+	"scrutineer/rewriter/rewrite"
+	"scrutineer/rewriter/try"
+	"scrutineer/rewriter/workspace"
+)
+
+// Program returns the path of the project's program. A standalone program runs the user's main
+// function instead of an adapter.
+//
+// The file's name identifies its contents, so a new build never replaces a program that a running
+// check may start again.
+func Program(p *load.Project, isStandalone bool) string {
+	folder := filepath.Join(p.Dir, "programs")
+	program := filepath.Join(folder, workspace.Digest(p.Fingerprint(), fmt.Sprint(isStandalone)))
+	if _, err := os.Stat(program); err != nil {
+		Prepare(p)
+		built := compile(p, isStandalone)
+		if p.HasCgo {
+			// C code may include any header on the machine, which the fingerprint does not cover. Under
+			// this other name, the program is never reused.
+			program = filepath.Join(folder, workspace.Digest(string(try.Must(os.ReadFile(built)))))
+		}
+		try.Check(os.Rename(built, program))
+	} else if p.IsForDebugger {
+		rewrite.CopyDependencies(p) // the debugger shows these copies
+	}
+	workspace.Prune(program, 7*workspace.Day)
+	return program
+}
+
+// Prepare compiles the dependencies, and type-checks the packages that will be rewritten.
+func Prepare(p *load.Project) {
+	rewrite.CopyDependencies(p)
+	p.TypeCheck()
+}
+
+// fileConflict matches the compiler's error for a line that mixes our os.File with the real one.
+var fileConflict = regexp.MustCompile(`([^/\s]+\.go:\d+):.*/standin/os"\.File`)
+
+// compile rewrites the project and returns the program, which is still in the temporary folder.
+func compile(p *load.Project, isStandalone bool) string {
+	program := filepath.Join(p.TempDir, "program")
+	if p.IsForDebugger {
+		for _, one := range p.Packages {
+			p.AddCompilerFlags(one.Path, "-N -l") // optimisation would hide variables
+		}
+	}
+	err := p.Build(rewrite.Program(p, isStandalone), program)
+	if match := fileConflict.FindStringSubmatch(fmt.Sprint(err)); match != nil {
+		p.FileConflict = match[1]
+		err = p.Build(rewrite.Program(p, isStandalone), program)
+	}
+	if err != nil {
+		try.Fail("%s does not compile on Scrutineer's runtime. If a lock or a timer goes to a package "+
+			"that runs as it is, add %s PACKAGE to the adapter:\n%v",
+			p.TypedDir, load.RewriteDirective, err)
+	}
+	return program
+}
