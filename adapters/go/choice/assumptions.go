@@ -1,13 +1,18 @@
 package choice
 
-import "strings"
+import (
+	"strings"
 
-// Assumptions returns the lines that a report lists under "rests on".
-func Assumptions(hasStore bool) []string {
+	"scrutineer/lists"
+)
+
+// Assumptions returns the lines that a report lists under "rests on". It leaves out the `absent`
+// kinds, which cannot occur with the node's clock.
+func Assumptions(absent ...Kind) []string {
 	var usual, fixed, limits []string
-	for _, entry := range Table {
+	for kind, entry := range Table {
 		switch {
-		case entry.assumes == "" || entry.isUntimed && hasStore:
+		case entry.assumes == "" || lists.Has(absent, Kind(kind)):
 		case entry.Treatment == Preemption:
 			usual = append(usual, entry.assumes)
 		case entry.isLimit:

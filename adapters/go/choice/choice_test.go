@@ -6,6 +6,8 @@ import (
 	"reflect"
 	"regexp"
 	"testing"
+
+	"scrutineer/compat"
 )
 
 func expect[T any](t *testing.T, got, want T) {
@@ -36,11 +38,11 @@ func TestEachFixedKindHasAnAssumption(t *testing.T) {
 	}
 }
 
-// ways returns what each number on the wire means in a step with four choices.
-func ways() (all []string) {
+// variants returns what each number on the wire means in a step with four choices.
+func variants() (all []string) {
 	var counts Counts
 	for number := 0; number <= counts.Offered(); number++ {
-		s := Step{Way: counts.Way(number)}
+		s := Step{Variant: counts.Variant(number)}
 		places := fmt.Sprint(s.Choose(Operation, 2), s.Choose(Callback, 2), s.Choose(SelectCase, 3),
 			s.Choose(MapOrder, 2))
 		all, counts = append(all, fmt.Sprint(places, " ", s.Stalls)), s.Counts
@@ -48,12 +50,12 @@ func ways() (all []string) {
 	return all
 }
 
-func TestNewChoicesFollowThoseOfStoredTraces(t *testing.T) {
+func TestNewChoicesKeepTheNumbersOfStoredTraces(t *testing.T) {
 	old := []string{"0 0 0 0 false", "0 0 1 0 false", "0 0 2 0 false", "0 1 0 0 false"}
-	expect(t, ways(), append(old, "1 0 0 0 true", "0 0 1 0 true", "0 0 2 0 true"))
-	IsOldEdition = true
-	defer func() { IsOldEdition = false }()
-	expect(t, ways(), old)
+	expect(t, variants(), append(old, "1 0 0 0 true", "0 0 1 0 true", "0 0 2 0 true"))
+	compat.Select(2)
+	defer compat.Select(0)
+	expect(t, variants(), old)
 }
 
 func TestAStepNamesWhatItCannotOffer(t *testing.T) {

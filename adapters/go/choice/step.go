@@ -1,22 +1,24 @@
-// The choices of one step, and their numbers on the wire.
-//
-// A step takes at most one preemption. So that a run can still have several in a row, some
-// preemptions stall the node: each goroutine then stops before its next operation, and goes on in a
-// step of its own, which may take the next preemption.
+// A step takes at most one preemption. To allow several in a row, some preemptions stall the node:
+// each goroutine then stops before its next operation. It continues in a step of its own, which may
+// take the next preemption.
 
 package choice
 
-// A Group is a range of numbers. A step numbers all preemptions of one group before those of the
-// next, so a stored trace keeps its meaning when a group is added.
+import "scrutineer/compat"
+
+// A Group is a range of numbers on the wire. A step numbers the preemptions group by group, so a
+// stored trace keeps its meaning when a group is added.
 type Group int
 
 const (
 	First Group = iota
 	Second
-	Third // since edition 3, as is the next
-	Last  // these are the first to go if a step has too many
+	Third
+	Last // a step with too many preemptions drops these first
 	groups
 )
+
+func (g Group) isNumbered() bool { return int(g) < compat.ChoiceGroups(int(groups)) }
 
 // stalling says whether a preemption stalls the node.
 type stalling int
@@ -27,33 +29,26 @@ const (
 	always
 )
 
-// Scrutineer tries only so many choices of a step.
+// Scrutineer tries at most this many choices of a step.
 const numbersMax = 32
 
-// IsOldEdition says that a trace of edition 1 or 2 is replayed. Its steps have only two groups, and
-// its waiters have no queue.
-var IsOldEdition bool
-
-// IsBeforeEdition4 says that a trace is replayed in which no goroutine gives way, and a start has
-// no choice.
-var IsBeforeEdition4 bool
-
-// Group returns the group that has the preemptions of this kind.
+// Group returns the group that numbers the preemptions of this kind.
 func (k Kind) Group() Group { return Table[k].group }
 
-// A Way names one preemption of a step. The zero value is the usual way.
-type Way struct {
+// A Variant names the preemption that a step takes. The zero value means none.
+type Variant struct {
 	Group  Group
 	Number int // counts from 1 within the group
 }
 
-// Counts has the size of each group.
+// Counts holds the size of each group.
 type Counts [groups]int
 
 func (c Counts) total() int { return c[First] + c[Second] + c[Third] + c[Last] }
 
-// Offered returns the member `choices` of an answer. Scrutineer has a remark for a number that it
-// cannot try, and the newer groups must not bring that remark to a suite that has passed before.
+// Offered returns the member `choices` of an answer. Scrutineer adds a remark to its report if the
+// number exceeds numbersMax. Only the first two groups may cause that remark, so that the newer
+// groups cannot make a suite fail that has passed before.
 func (c Counts) Offered() int {
 	if old := c[First] + c[Second]; old > numbersMax {
 		return old
@@ -63,40 +58,39 @@ func (c Counts) Offered() int {
 	return c.total()
 }
 
-// Way translates the member `choice` of a request. The counts are those of the usual way.
-func (c Counts) Way(number int) Way {
+// Variant translates the member `choice` of a request. The counts must come from the same step
+// without a preemption.
+func (c Counts) Variant(number int) Variant {
 	group := First
 	for ; group < Last && number > c[group]; group++ {
 		number -= c[group]
 	}
-	return Way{group, number}
+	return Variant{group, number}
 }
 
 // A Step decides the choices of one event.
 type Step struct {
-	Way    Way
-	Place  func() string // returns the user's present line; it is nil if nobody reads Fixed
-	Counts Counts
-	Stalls bool
-	Fixed  []string // the fixed choices that have met two candidates
+	Variant Variant
+	Place   func() string // returns the user's running line; nil if nobody reads Fixed
+	Counts  Counts
+	Stalls  bool
+	Fixed   []string // the fixed choices that have met two candidates
 
 	hasNamed [kinds]bool
 }
 
-// Choose returns the place of one of n candidates. The usual one has the place 0. The kind must not
-// be an explored one, since its candidates are steps of their own.
+// Choose returns the index of one of n candidates. The usual candidate has the index 0. The kind
+// must not be Explored, because each candidate of that treatment is a step of its own.
 func (s *Step) Choose(kind Kind, n int) int { return s.ChooseIn(kind.Group(), kind, n) }
 
-// ChooseIn is Choose with the numbers of another group.
+// ChooseIn is like Choose, but numbers the preemptions in another group.
 func (s *Step) ChooseIn(group Group, kind Kind, n int) int {
 	entry := &Table[kind]
 	if n < 2 {
 		return 0
 	} else if entry.Treatment == Explored {
 		panic(entry.Name + " needs an input for each candidate")
-	} else if kind == StartOrder && IsBeforeEdition4 {
-		return 0
-	} else if entry.Treatment == Fixed || entry.group == Third && IsOldEdition {
+	} else if entry.Treatment == Fixed || !entry.group.isNumbered() {
 		s.name(kind)
 		return 0
 	}
@@ -111,22 +105,23 @@ func (s *Step) ChooseIn(group Group, kind Kind, n int) int {
 }
 
 func (s *Step) count(group Group, n int) int {
-	if group >= Third && IsOldEdition {
+	if !group.isNumbered() {
 		return 0
 	}
-	chosen := s.Way.Number - s.Counts[group]
-	if s.Counts[group] += n - 1; s.Way.Number == 0 && s.Counts.total() > numbersMax {
+	chosen := s.Variant.Number - s.Counts[group]
+	if s.Counts[group] += n - 1; s.Variant.Number == 0 && s.Counts.total() > numbersMax {
 		s.name(Surplus)
 	}
-	if group != s.Way.Group || chosen < 0 || chosen >= n {
+	if group != s.Variant.Group || chosen < 0 || chosen >= n {
 		return 0
 	}
 	return chosen
 }
 
-// IsWayAhead says whether the step has yet to come to its preemption.
-func (s *Step) IsWayAhead() bool { return s.Way.Number > s.Counts[s.Way.Group] }
+// IsPreemptionAhead reports whether the step has yet to reach its preemption.
+func (s *Step) IsPreemptionAhead() bool { return s.Variant.Number > s.Counts[s.Variant.Group] }
 
+// name adds a fixed choice and its place to the report, once.
 func (s *Step) name(kind Kind) {
 	if s.Place == nil || s.hasNamed[kind] && Table[kind].isLimit {
 		return

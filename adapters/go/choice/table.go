@@ -1,5 +1,5 @@
-// Package choice lists all that Go leaves open, and says what a search does with each kind. The
-// scheduler counts the candidates, and asks this package which one to take.
+// Package choice lists every decision that Go leaves open, and says how a search treats each kind.
+// The scheduler counts the candidates, and asks this package which one to take.
 package choice
 
 // A Treatment is what a search does with a kind of choice.
@@ -55,14 +55,13 @@ type Entry struct {
 	Name      string // a noun phrase, which " at FILE:LINE" may follow
 	Treatment Treatment
 
-	assumes   string // what a search does unless it takes another candidate; it may be empty
-	group     Group
-	stalls    stalling
-	isUntimed bool // the kind does not occur beside a store
-	isLimit   bool // a step names only the first place, since the others mostly follow from it
+	assumes string // the report's sentence about the usual candidate; may be empty
+	group   Group
+	stalls  stalling
+	isLimit bool // a step reports only the first place, which mostly causes the others
 }
 
-// Table has each kind. A test compares it with docs/go-support.md.
+// Table describes each kind. A test compares it with docs/go-support.md.
 //
 // The waiter that Cond.Signal wakes is not a choice. The code can know the order of these waiters,
 // since they hold the lock when they join the queue, and Go always wakes the first.
@@ -82,11 +81,11 @@ var Table = [kinds]Entry{
 	SelectCase: {Name: "the case of a select", Treatment: Preemption, group: First,
 		stalls: optionally, assumes: "a select takes its first ready case"},
 	FirstTimer: {Name: "the first timer", Treatment: Preemption, group: First, stalls: optionally},
-	PendingTimer: {Name: "a late timer", Treatment: Preemption, group: First, isUntimed: true,
+	PendingTimer: {Name: "a late timer", Treatment: Preemption, group: First,
 		assumes: "time passes until the node sends or its view changes"},
 	NewTimer: {Name: "a late new timer", Treatment: Preemption, group: Third},
 	HandlerSleep: {Name: "a handler's first sleep", Treatment: Preemption, group: First,
-		isUntimed: true, assumes: "a handler's first sleep takes no time"},
+		assumes: "a handler's first sleep takes no time"},
 	FailingCall: {Name: "the call that fails", Treatment: Preemption, group: First,
 		stalls: optionally, assumes: "the open calls of a node fail together"},
 	StartOrder: {Name: "the order within a start", Treatment: Preemption, group: Third},
@@ -100,11 +99,11 @@ var Table = [kinds]Entry{
 	RandomNumber: {Name: "a random number", Treatment: Fixed,
 		assumes: "random numbers are fixed unless they are a lease's jitter"},
 	RandomID: {Name: "a random id", Treatment: Fixed, assumes: "random ids never collide"},
-	StoredDate: {Name: "the age of a date on the disk", Treatment: Fixed, isUntimed: true,
+	StoredDate: {Name: "the age of a date on the disk", Treatment: Fixed,
 		assumes: "a stored date in an unusual layout does not age"},
 	PoolValue: {Name: "the value of a sync.Pool", Treatment: Fixed,
 		assumes: "a sync.Pool keeps one value"},
-	TimerTie: {Name: "the order of equal timers", Treatment: Fixed, isUntimed: true,
+	TimerTie: {Name: "the order of equal timers", Treatment: Fixed,
 		assumes: "equal timers fire in one order"},
 	Start: {Name: "a race in the start", Treatment: Fixed, isLimit: true,
 		assumes: "a start has at most one preemption, which spares the adapter's function and ends " +

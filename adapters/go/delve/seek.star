@@ -68,7 +68,7 @@ def find():
     own = [one.Value for one in read("ownFiles").Children]
     links = [own[k] for k, one in enumerate(read("realFiles").Children) if one.Value == FILE]
     targets = [([FILE] + links, LINE)] if FILE else []
-    targets += [(own, 0), ([read("AdapterFile").Value], 0)]
+    targets += [(own, 0), ([read("adapterFile").Value], 0)]
     for files, line in targets:
         if seek(files, line):
             if FILE and not line:

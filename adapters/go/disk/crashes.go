@@ -1,18 +1,21 @@
-// What a crash leaves.
+// This file works out which files a crash leaves.
 
 package disk
 
 import (
 	"path"
 	"strings"
+
+	"scrutineer/lists"
 )
 
-// An Image has the text of each file by its path, and true for a log. A folder's path ends in "/".
+// An Image maps the path of each file to its content, or to true for a log. The path of an empty
+// folder ends in "/".
 type Image = map[string]any
 
-// Mount makes the disk of a new life. All that has survived counts as synced.
+// Mount makes the disk of a new incarnation. All that has survived counts as synced.
 func Mount(image Image) {
-	Root, missedFolders = NewFolder(), nil
+	Root, hasChanged, missedFolders = NewFolder(), false, nil
 	Root.add(Temporary[1:]+"/", "")
 	for name, content := range image {
 		Root.add(name, content)
@@ -50,18 +53,18 @@ func (n *Inode) syncEntry(name string) {
 	n.syncedEntries[name] = n.Entries[name]
 }
 
-// Sync keeps the data of a file, or the names in a folder. It also keeps the way from the root to
-// this inode, as Linux's file systems do, though POSIX does not promise it.
+// Sync makes the data of a file durable, or the names in a folder. It also syncs the path from the
+// root to this inode, as Linux's file systems do, although POSIX does not promise it.
 func (n *Inode) Sync() {
 	if LosesPower {
 		n.syncContent()
-		Root.syncWayTo(n)
+		Root.syncPathTo(n)
 	}
 }
 
-func (n *Inode) syncWayTo(end *Inode) bool {
+func (n *Inode) syncPathTo(end *Inode) bool {
 	for name, one := range n.Entries {
-		if one == end || one.syncWayTo(end) {
+		if one == end || one.syncPathTo(end) {
 			n.syncEntry(name)
 			return true
 		}
@@ -69,13 +72,13 @@ func (n *Inode) syncWayTo(end *Inode) bool {
 	return false
 }
 
-// A Loss says what a crash drops of all that is not synced.
+// A Loss says whether a crash drops the unsynced names, the unsynced data, or both.
 type Loss struct {
 	OfNames, OfData bool
 }
 
-// Losses returns the ways in which a crash may go, the worst first. A file system may store a new
-// name before the data behind it, and leave an empty file.
+// Losses returns the possible losses of a crash, the worst first. A file system may store a new
+// name before the data behind it, and so leave an empty file.
 func Losses() []Loss {
 	if LosesPower {
 		return []Loss{{true, true}, {false, true}, {false, false}}
@@ -83,7 +86,7 @@ func Losses() []Loss {
 	return []Loss{{}}
 }
 
-// Image returns what this loss leaves.
+// Image returns the files that remain after this loss.
 func (l Loss) Image() Image {
 	image := Image{}
 	l.walk(Root, "", image, map[*Inode]bool{})
@@ -91,8 +94,9 @@ func (l Loss) Image() Image {
 	return image
 }
 
-// If a folder and its parent have swapped places, the synced names may lead round in a circle. No
-// file system puts a folder inside itself, so the walk skips the folders that it is inside.
+// walk adds an inode to the image. If a folder and its parent have swapped places, the synced names
+// may form a cycle. No file system puts a folder inside itself, so the walk skips its own
+// ancestors.
 func (l Loss) walk(n *Inode, name string, image Image, isInside map[*Inode]bool) {
 	entries, data := n.Entries, n.Data
 	if l.OfNames {
@@ -129,5 +133,5 @@ func (l Loss) Lost() []string {
 			}
 		}
 	}
-	return namesIn(lost)
+	return lists.SortedKeys(lost)
 }

@@ -7,7 +7,8 @@ import (
 	"testing"
 
 	"scrutineer/disk"
-	"scrutineer/sched"
+	"scrutineer/state"
+	"scrutineer/step"
 )
 
 var (
@@ -40,7 +41,7 @@ func TestWhatALossOfPowerLeaves(t *testing.T) {
 			"[b/a/:] [b/a/:] [b/a/:]"},
 	} {
 		script, want := one[0], one[1]
-		boot(t, oldVote, sched.Way{}, func() { expect(t, run(script), nil) })
+		boot(t, oldVote, step.Options{}, func() { expect(t, run(script), nil) })
 		var images []string
 		for _, loss := range disk.Losses() {
 			images = append(images, strings.TrimPrefix(fmt.Sprint(loss.Image()), "map"))
@@ -61,12 +62,12 @@ func TestWhatACrashAtAnyPointLeavesOfAVote(t *testing.T) {
 		for _, losesPower := range []bool{false, true} {
 			votes := map[any]bool{"old": true}
 			set(t, &disk.LosesPower, losesPower)
-			set(t, &disk.AfterChange, func(string) {
+			note := func(string) {
 				for _, loss := range disk.Losses() {
 					votes[loss.Image()["vote"]] = true
 				}
-			})
-			boot(t, oldVote, sched.Way{}, func() { expect(t, run(one.script), nil) })
+			}
+			boot(t, oldVote, step.Options{OnCrashPoint: note}, func() { expect(t, run(one.script), nil) })
 			want := map[any]bool{"old": true, "new": true}
 			if one.crashEmpties || losesPower && one.lossEmpties {
 				want[""] = true
@@ -79,8 +80,8 @@ func TestWhatACrashAtAnyPointLeavesOfAVote(t *testing.T) {
 func TestACrashPointComesAfterEachChange(t *testing.T) {
 	forSeeds(t, 100, func(random *rand.Rand) {
 		last := disk.Image{}
-		set(t, &disk.AfterChange, func(string) { last = disk.Loss{}.Image() })
-		boot(t, nil, sched.Way{}, func() {
+		note := func(string) { last = disk.Loss{}.Image() }
+		boot(t, nil, step.Options{OnCrashPoint: note}, func() {
 			for k := 0; k < 50 && !t.Failed(); k++ {
 				_ = randomChange(random)(ours)
 				expect(t, last, disk.Loss{}.Image())
@@ -99,7 +100,7 @@ func syncAll(n *disk.Inode) {
 func TestNothingIsLostAfterSyncingAllOrAfterARestart(t *testing.T) {
 	set(t, &disk.LosesPower, true)
 	forSeeds(t, 200, func(random *rand.Rand) {
-		boot(t, oldVote, sched.Way{}, func() {
+		boot(t, oldVote, step.Options{}, func() {
 			for k := 0; k < 30; k++ {
 				_ = randomChange(random)(ours)
 			}
@@ -118,7 +119,7 @@ func TestNothingIsLostAfterSyncingAllOrAfterARestart(t *testing.T) {
 
 func TestLostNamesTheFilesThatDiffer(t *testing.T) {
 	set(t, &disk.LosesPower, true)
-	boot(t, disk.Image{"kept": "1", "moved": "2", "written": "3"}, sched.Way{}, func() {
+	boot(t, disk.Image{"kept": "1", "moved": "2", "written": "3"}, step.Options{}, func() {
 		expect(t, run("rename moved there; write written 4; mkdir empty"), nil)
 	})
 	expect(t, allLost.Lost(), []string{"moved", "there", "written"})
@@ -126,13 +127,13 @@ func TestLostNamesTheFilesThatDiffer(t *testing.T) {
 	expect(t, disk.Loss{}.Lost(), nil)
 }
 
-// What was synced would tell states apart that have the same future.
+// Without a loss of power, a sync must not distinguish states that have the same future.
 func TestWithoutALossOfPowerSyncLeavesNoTrace(t *testing.T) {
 	stateAfter := func(script string) string {
-		boot(t, oldVote, sched.Way{}, func() { expect(t, run(script), nil) })
-		return sched.State()
+		boot(t, oldVote, step.Options{}, func() { expect(t, run(script), nil) })
+		state.AddRoot("disk", &disk.Root)
+		return state.Text()
 	}
-	set(t, &sched.Roots, []sched.Global{{Name: "disk", Address: &disk.Root}})
 	for _, losesPower := range []bool{false, true} {
 		set(t, &disk.LosesPower, losesPower)
 		expect(t, stateAfter("write vote new") != stateAfter("write vote new; sync vote"), losesPower)

@@ -1,38 +1,42 @@
-// Package disk has the files of a node, and says what a crash leaves of them. The stand-ins of os
-// make Linux's errors on top of it. There are no links, owners, permissions or times, and the
+// Package disk holds the files of a node in memory, and knows which of them survive a crash. The
+// stand-in of package os builds on it. There are no links, owners, permissions or times, and the
 // working folder is the root.
 package disk
 
 import (
 	"fmt"
 	"path"
-	"sort"
 	"strings"
 	"syscall"
 
+	"scrutineer/lists"
+	"scrutineer/node"
+	"scrutineer/program"
 	"scrutineer/sched"
+	"scrutineer/step"
+	"scrutineer/trail"
 )
 
 // An Inode is a file or a folder.
 type Inode struct {
 	Data    string
 	Entries map[string]*Inode // nil for a file
-	IsLog   bool              // what is written here is dropped, since it would have no end
+	IsLog   bool              // writes are dropped, because a log would grow for ever
 
-	// Only with a loss of power.
+	// These fields are used only if LosesPower is set.
 	syncedData    string
 	syncedEntries map[string]*Inode
 }
 
 var (
-	// Root is the disk of the current life.
+	// Root is the top folder of the current incarnation.
 	Root = NewFolder()
 	// LosesPower says whether a crash may drop what was not synced.
 	LosesPower bool
-	// AfterChange is called at each place where a crash may come. Its text is only for traces.
-	AfterChange = func(what string) {}
 
-	missedFolders map[string]string // with the line that has missed each, in this step
+	// These describe the current step.
+	hasChanged    bool
+	missedFolders map[string]string // maps each folder to the line that has missed it
 )
 
 // Temporary is the one folder that a new disk has.
@@ -43,19 +47,11 @@ func init() { Mount(nil) }
 // NewFolder returns an empty folder that has no name yet.
 func NewFolder() *Inode { return &Inode{Entries: map[string]*Inode{}} }
 
-// IsFolder is false for nil too.
+// IsFolder reports whether the inode is a folder. The inode may be nil.
 func (n *Inode) IsFolder() bool { return n != nil && n.Entries != nil }
 
-// Names returns the entries of a folder in their order.
-func (n *Inode) Names() []string { return namesIn(n.Entries) }
-
-func namesIn[T any](entries map[string]T) (names []string) {
-	for name := range entries {
-		names = append(names, name)
-	}
-	sort.Strings(names)
-	return names
-}
+// Names returns the sorted names in a folder.
+func (n *Inode) Names() []string { return lists.SortedKeys(n.Entries) }
 
 // A Place is a name in a folder. Its Inode is nil if nothing has that name.
 type Place struct {
@@ -64,7 +60,7 @@ type Place struct {
 	*Inode
 }
 
-// Find fails if a folder on the way is missing.
+// Find resolves a path. It fails if one of the folders in the path is missing.
 func Find(name string) (Place, error) {
 	sched.Admit()
 	sched.Poll()
@@ -88,7 +84,7 @@ func Find(name string) (Place, error) {
 	return at, nil
 }
 
-// Existing also fails if the name itself is missing.
+// Existing is like Find, but also fails if the last name is missing.
 func Existing(name string) (Place, error) {
 	at, err := Find(name)
 	if err == nil && at.Inode == nil {
@@ -97,49 +93,52 @@ func Existing(name string) (Place, error) {
 	return at, err
 }
 
-// Put gives the name to an inode; nil removes it.
+// Put links an inode under the name. With nil, it removes the name.
 func (p Place) Put(n *Inode) {
 	if p.Folder.Entries[p.Name] = n; n == nil {
 		delete(p.Folder.Entries, p.Name)
 	}
 }
 
-// Changed comes after each operation that changes the disk.
+// Changed is called after each operation that changes the disk. A crash may come there.
 func Changed(verb, name string) {
 	what := ""
-	if sched.Watching {
-		what = sched.DidHere(verb+" "+name, sched.ChangesDisk)
+	if trail.Watching {
+		what = trail.DidHere(verb+" "+name, trail.ChangesDisk)
 	}
-	AfterChange(what)
+	hasChanged = true
+	step.CrashPoint(what)
 }
 
-// Fails comes before each operation that changes or syncs the disk. It returns `number` if the
-// search lets the operation fail, which then changes nothing.
+// Fails is called before each operation that changes or syncs the disk. It returns `number` if the
+// search lets the operation fail. The operation must then change nothing.
 func Fails(verb, name string, number syscall.Errno) error {
-	if sched.Fails(sched.WriteFault, verb, name) {
+	if sched.Fails(step.WriteFault, verb, name) {
 		return number
 	}
 	return nil
 }
 
-// MissFolder notes that a file could not be made for want of its folder.
+// MissFolder records that a file could not be created because its folder is missing.
 func MissFolder(file string) {
-	if sched.Live.HasHadTrouble { // the code may have failed to make it
+	if node.Current.HasHadTrouble { // a failed Mkdir may be the cause
 		return
 	} else if missedFolders == nil {
 		missedFolders = map[string]string{}
 	}
-	missedFolders[path.Dir(file)] = sched.Callers()
+	missedFolders[path.Dir(file)] = program.Callers()
 }
 
-// EndStep refuses a step that has not made such a folder. A real machine would have it, and code
-// that ignores the error would be checked without its disk.
-func EndStep() {
-	for _, folder := range namesIn(missedFolders) {
+// EndStep refuses the code if a missed folder still does not exist. A real machine would have it,
+// and code that ignores the error would be checked without its disk. EndStep also reports whether
+// the step has changed the disk.
+func EndStep() (hasWritten bool) {
+	for _, folder := range lists.SortedKeys(missedFolders) {
 		if _, err := Existing(folder); err != nil {
-			sched.Live.Unsupported = fmt.Sprintf("%s: the folder %s does not exist, since the disk "+
-				"starts empty; let the adapter call os.MkdirAll", missedFolders[folder], folder)
+			node.MarkUnsupported(fmt.Sprintf("%s: the folder %s does not exist, since the disk "+
+				"starts empty; let the adapter call os.MkdirAll", missedFolders[folder], folder))
 		}
 	}
-	missedFolders = nil
+	hasWritten, hasChanged, missedFolders = hasChanged, false, nil
+	return hasWritten
 }

@@ -15,19 +15,23 @@ import (
 	"testing"
 
 	"scrutineer/disk"
+	"scrutineer/node"
+	"scrutineer/program"
 	"scrutineer/sched"
 	standin "scrutineer/standin/os"
+	"scrutineer/state"
+	"scrutineer/step"
 )
 
 // boot runs f as the first step of a node that finds this image on its disk.
-func boot(t *testing.T, image disk.Image, way sched.Way, f func()) {
+func boot(t *testing.T, image disk.Image, options step.Options, f func()) {
 	t.Helper()
 	sched.Restart()
 	disk.Mount(image)
-	sched.BeginStep(false, way)
-	g := sched.Spawn(&sched.Site{Where: "the test"}, f)
-	if sched.Settle(); !g.HasEnded() || sched.Live.IsOver() {
-		t.Fatal("the node has stopped:", sched.Live.Panic, sched.Live.Unsupported)
+	sched.BeginStep(options)
+	g := sched.Spawn(&program.Site{Where: "the test"}, f)
+	if sched.Settle(); !g.HasEnded() || node.IsOver() {
+		t.Fatal("the node has stopped:", node.Ending())
 	}
 }
 
@@ -105,7 +109,7 @@ func realImage(t *testing.T, root string) disk.Image {
 func TestChangesHaveTheErrorsAndTheEffectsOfARealDisk(t *testing.T) {
 	forSeeds(t, 40, func(random *rand.Rand) {
 		real := system{t.TempDir(), os.WriteFile, os.Mkdir, os.Rename, os.Truncate, os.Remove}
-		boot(t, nil, sched.Way{}, func() {
+		boot(t, nil, step.Options{}, func() {
 			for k := 0; k < 50 && !t.Failed(); k++ {
 				change := randomChange(random)
 				got, want := change(ours), change(real)
@@ -120,7 +124,7 @@ func TestChangesHaveTheErrorsAndTheEffectsOfARealDisk(t *testing.T) {
 }
 
 func TestFindSaysWhyANameIsMissing(t *testing.T) {
-	boot(t, disk.Image{"folder/file": "x"}, sched.Way{}, func() {
+	boot(t, disk.Image{"folder/file": "x"}, step.Options{}, func() {
 		for name, want := range map[string]error{
 			"/": nil, "tmp": nil, "folder/": nil, "/../folder//./file": nil,
 			"": syscall.ENOENT, "other": syscall.ENOENT, "other/file": syscall.ENOENT,
@@ -145,17 +149,17 @@ func TestEachWriteCanFailAndThenChangesNothing(t *testing.T) {
 		{syscall.ENOSPC, disk.Image{"vote": "old", "next": "new"}},
 		{syscall.EIO, disk.Image{"vote": "new"}},
 	} {
-		boot(t, oldVote, sched.Way{Fault: sched.WriteFault, FaultAt: number}, func() {
+		boot(t, oldVote, step.Options{Fault: step.WriteFault, FaultAt: number}, func() {
 			expect(t, errors.Unwrap(run("write next new; sync next; rename next vote; sync /")), want.err)
 		})
 		expect(t, disk.Loss{}.Image(), want.image)
-		expect(t, sched.Live.HasHadTrouble, want.err != nil)
+		expect(t, node.Current.HasHadTrouble, want.err != nil)
 	}
 }
 
 func TestAFileThatIsLeftOutKeepsOnlyItsName(t *testing.T) {
-	set(t, &sched.LeftOut, map[string]bool{"*.csv": true})
-	boot(t, nil, sched.Way{Fault: sched.WriteFault, FaultAt: 1}, func() {
+	state.LeaveOut("*.csv")
+	boot(t, nil, step.Options{Fault: step.WriteFault, FaultAt: 1}, func() {
 		expect(t, run("write times.csv 1,2; sync times.csv"), nil)
 	})
 	expect(t, disk.Loss{}.Image(), disk.Image{"times.csv": true})
@@ -164,12 +168,12 @@ func TestAFileThatIsLeftOutKeepsOnlyItsName(t *testing.T) {
 func TestAFolderThatNobodyMakesIsRefused(t *testing.T) {
 	for repair, refusal := range map[string]string{"mkdir state": "", "mkdir other": ": the folder " +
 		"state does not exist, since the disk starts empty; let the adapter call os.MkdirAll"} {
-		boot(t, nil, sched.Way{}, func() {
+		boot(t, nil, step.Options{}, func() {
 			expect(t, errors.Unwrap(run("write state/vote n1")), error(syscall.ENOENT))
 			expect(t, run(repair), nil)
 			disk.EndStep()
-			expect(t, sched.Live.Unsupported, refusal)
-			sched.Live.Unsupported = ""
+			expect(t, node.Ending(), refusal)
+			node.Current.Refusal = nil
 		})
 	}
 }

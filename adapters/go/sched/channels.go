@@ -1,5 +1,3 @@
-// Channels. The user's channel stays empty and open: it is only the key of our own.
-
 package sched
 
 import (
@@ -7,38 +5,44 @@ import (
 	"unsafe"
 
 	"scrutineer/choice"
+	"scrutineer/program"
+	"scrutineer/state"
+	"scrutineer/trail"
 )
 
+// A channel simulates one of the user's channels. The real channel stays empty and open, and only
+// serves as the key under which we find this one.
 type channel struct {
-	Mark
+	point    state.WaitPoint
 	queue    []any
-	room     int
+	capacity int
 	isClosed bool
-	owner    any    // the stand-in that closes it, so a goroutine that waits for it is never dead
-	timer    *Timer // that sends on it
+	owner    any    // the stand-in that will close it, such as a context; mostly nil
+	timer    *Timer // the timer that sends on it; mostly nil
 
-	hadSender   bool `state:"-"` // most channels never have one that waits
-	mayBeSignal bool `state:"-"` // see queues.go
+	hadSender   bool // a sender has waited here; if not, nobody needs to look for one
+	mayBeSignal bool // see queues.go
 }
 
 func channelOf(v reflect.Value) *channel {
 	key := unsafe.Pointer(v.Pointer())
-	c := Live.channels[key]
+	c := live.channels[key]
 	if c == nil && key != nil {
-		c = &channel{room: v.Cap(), mayBeSignal: mayBeSignal(v.Type().Elem())}
-		Live.channels[key] = c
+		c = &channel{capacity: v.Cap(), mayBeSignal: mayBeSignal(v.Type().Elem())}
+		live.channels[key] = c
 	}
 	return c
 }
 
-// OwnedChannel returns a channel that the owner will close. Whoever has it reaches the owner.
+// OwnedChannel returns a channel that the owner will close. The state shows the owner with the
+// channel, and a goroutine that waits for it never counts as dead.
 func OwnedChannel(owner any) chan struct{} {
 	c := make(chan struct{})
 	channelOf(reflect.ValueOf(c)).owner = owner
 	return c
 }
 
-// Waiter returns a goroutine that waits to receive from the channel; nil if none does.
+// Waiter returns a goroutine that waits to receive from the channel, or nil.
 func Waiter(c <-chan struct{}) *Goroutine { return channelOf(reflect.ValueOf(c)).waiter(false) }
 
 // A Case is a send or a receive.
@@ -49,7 +53,7 @@ type Case struct {
 	value   any
 }
 
-// Receiver is the case of a receive, with the type of its value.
+// A Receiver is the Case of a receive, with the type of its value.
 type Receiver[T any] struct{ *Case }
 
 // In returns the case `<-c`.
@@ -63,27 +67,27 @@ func (r Receiver[T]) Value() T {
 	return value
 }
 
-// Both also says whether the channel was open.
+// Both returns the two results of `value, ok := <-c`.
 func (r Receiver[T]) Both() (T, bool) { return r.Value(), r.ok }
 
-// BothAs is Both for a variable that has its own type of bool.
+// BothAs is like Both, for an `ok` whose type is a named bool.
 func BothAs[B ~bool, T any](r Receiver[T]) (T, B) { return r.Value(), B(r.ok) }
 
-// Out returns the case `c <- value`. The value comes in a second call, so Go converts it to T.
+// Out(c)(value) returns the case `c <- value`. With a second call, Go converts the value to T.
 func Out[T any](c chan<- T) func(T) *Case {
 	return func(value T) *Case {
 		return &Case{channel: channelOf(reflect.ValueOf(c)), isSend: true, value: value}
 	}
 }
 
-// Receive is `<-c`.
+// Receive implements `<-c`.
 func Receive[T any](c <-chan T) Receiver[T] {
 	r := In(c)
 	Select(r.Case)
 	return r
 }
 
-// Len is len of a channel.
+// Len implements len for a channel.
 func Len(of any) int {
 	v := reflect.ValueOf(of)
 	if v.Kind() != reflect.Chan { // a type parameter may allow other kinds too
@@ -92,16 +96,16 @@ func Len(of any) int {
 	Poll()
 	Touch()
 	c := channelOf(v)
-	if c == nil || c.timer != nil && HasSynchronousTimers {
+	if c == nil || c.timer != nil && program.Build.HasNewTimers {
 		return 0
 	}
 	return len(c.queue)
 }
 
-// Cap is cap of a channel. Go hides the buffer of a synchronous timer.
+// Cap implements cap for a channel. Since Go 1.23, the channel of a timer hides its buffer.
 func Cap(of any) int {
 	v := reflect.ValueOf(of)
-	if v.Kind() == reflect.Chan && HasSynchronousTimers {
+	if v.Kind() == reflect.Chan && program.Build.HasNewTimers {
 		if c := channelOf(v); c != nil && c.timer != nil {
 			return 0
 		}
@@ -113,9 +117,10 @@ func Cap(of any) int {
 type runtimeError string
 
 func (e runtimeError) Error() string { return string(e) }
-func (runtimeError) RuntimeError()   {}
 
-// Close is close.
+func (runtimeError) RuntimeError() {}
+
+// Close implements close.
 func Close(of any) {
 	c := channelOf(reflect.ValueOf(of))
 	if c == nil {
@@ -139,21 +144,24 @@ func (g *Goroutine) caseOn(c *channel, isSend bool) int {
 	return -1
 }
 
+func (c *channel) waiters(isSend bool) candidates {
+	return candidates{queue: queue{&c.point, isSend}, channel: c}
+}
+
 func (c *channel) waiter(isSend bool) *Goroutine {
 	if isSend && !c.hadSender {
 		return nil
 	}
-	return queue{&c.Mark, isSend}.first(func(g *Goroutine) bool { return g.caseOn(c, isSend) >= 0 })
+	return c.waiters(isSend).first()
 }
 
-// wake ends the wait of a sender or a receiver, and returns its case.
+// wake ends the wait of a sender or a receiver, and returns its case. It returns nil if none waits.
 func (c *channel) wake(isSend bool) *Case {
 	g := c.waiter(isSend)
 	if g == nil {
 		return nil
 	} else if !c.isClosed {
-		g = queue{&c.Mark, isSend}.choose(choice.ChannelWaiter, g,
-			func(g *Goroutine) bool { return g.caseOn(c, isSend) >= 0 })
+		g = c.waiters(isSend).choose(choice.ChannelWaiter, g)
 	}
 	g.chosen = g.caseOn(c, isSend)
 	taken := g.cases[g.chosen]
@@ -167,11 +175,11 @@ func (k *Case) isReady() bool {
 	if c == nil {
 		return false
 	}
-	hasWay := k.isSend && len(c.queue) < c.room || !k.isSend && len(c.queue) > 0
-	return c.isClosed || hasWay || c.waiter(!k.isSend) != nil
+	fitsBuffer := k.isSend && len(c.queue) < c.capacity || !k.isSend && len(c.queue) > 0
+	return c.isClosed || fitsBuffer || c.waiter(!k.isSend) != nil
 }
 
-// take needs a case that is ready.
+// take carries out a case that is ready.
 func (k *Case) take() {
 	c := k.channel
 	if c.isClosed && (k.isSend || len(c.queue) == 0) {
@@ -192,16 +200,16 @@ func (k *Case) take() {
 	}
 }
 
-// Select returns the place of the case that it takes.
+// Select implements select, and returns the index of the case that it takes.
 func Select(cases ...*Case) int { return selectAmong(cases, false) }
 
-// TrySelect is a select with a default, for which it returns -1.
+// TrySelect implements a select with a default, for which it returns -1.
 func TrySelect(cases ...*Case) int { return selectAmong(cases, true) }
 
 func selectAmong(cases []*Case, hasDefault bool) int {
 	g := me
 	g.beforeSelect(cases, hasDefault)
-	g.IsFresh = false
+	g.isFresh = false
 	ready := make([]int, 0, 8)
 	for i, one := range cases {
 		if one.isReady() {
@@ -211,14 +219,8 @@ func selectAmong(cases []*Case, hasDefault bool) int {
 	chosen := -1
 	switch {
 	case len(ready) > 0:
-		chosen = ready[0]
-		if chance := realChance(); chance != nil {
-			chosen = ready[chance.Intn(len(ready))]
-		} else {
-			chosen = ready[g.choose(choice.SelectCase, len(ready))]
-		}
-		if chosen != ready[0] {
-			Say("the select at " + g.Where() + " takes another of its ready cases")
+		if chosen = ready[live.policy.selectCase(len(ready))]; chosen != ready[0] {
+			trail.Say("the select at " + g.Where() + " takes another of its ready cases")
 		}
 		cases[chosen].take()
 	case hasDefault:

@@ -1,5 +1,5 @@
-// Go's own channels say what is right. Ours use a real channel only as a key, so one channel can
-// serve both sides of a comparison.
+// These tests compare our channels with Go's own. Ours use a real channel only as a key, so one
+// channel can serve both sides of a comparison.
 
 package sched
 
@@ -10,13 +10,13 @@ import (
 	"testing"
 )
 
-// An operation never waits. It says what has happened, once with Go's channels and once with ours.
-type operation struct {
+// An action never waits. It says what has happened, once with Go's channels and once with ours.
+type action struct {
 	real, ours func(c chan int, value int) string
 }
 
 var (
-	trySend = operation{
+	trySend = action{
 		func(c chan int, value int) string {
 			select {
 			case c <- value:
@@ -31,7 +31,7 @@ var (
 			}
 			return "waits"
 		}}
-	tryReceive = operation{
+	tryReceive = action{
 		func(c chan int, _ int) string {
 			select {
 			case value, ok := <-c:
@@ -46,10 +46,10 @@ var (
 			}
 			return "waits"
 		}}
-	measure = operation{
+	measure = action{
 		func(c chan int, _ int) string { return fmt.Sprint(len(c), cap(c)) },
 		func(c chan int, _ int) string { return fmt.Sprint(Len(c), Cap(c)) }}
-	shut = operation{
+	shut = action{
 		func(c chan int, _ int) string { close(c); return "closed" },
 		func(c chan int, _ int) string { Close(c); return "closed" }}
 )
@@ -64,7 +64,7 @@ func orPanic(f func(chan int, int) string, c chan int, value int) (text string) 
 }
 
 func TestOperationsThatDoNotWaitAreAsInGo(t *testing.T) {
-	common := []operation{trySend, trySend, tryReceive, measure}
+	common := []action{trySend, trySend, tryReceive, measure}
 	forSeeds(t, 200, func(random *rand.Rand) {
 		channels := []chan int{nil, make(chan int), make(chan int, 1), make(chan int, 3)}
 		start(func() {
@@ -90,7 +90,7 @@ func TestASelectTakesExactlyTheCasesThatGoCouldTake(t *testing.T) {
 			for filled[k] = random.Intn(cap(channels[k]) + 1); len(channels[k]) < filled[k]; {
 				channels[k] <- 0
 			}
-			if []operation{trySend, tryReceive}[k%2].real(channels[k], 0) != "waits" {
+			if []action{trySend, tryReceive}[k%2].real(channels[k], 0) != "waits" {
 				want = append(want, fmt.Sprint(k))
 			}
 		}
@@ -146,7 +146,7 @@ func (m machine) pipeline(rooms, lines []int) (result []int) {
 	return result
 }
 
-func TestAPipelineGivesGosResultInEveryWay(t *testing.T) {
+func TestAPipelineGivesGosResultInEveryVariant(t *testing.T) {
 	real := machine{func(_ int, f func()) { go f() }, func(c chan int, value int) { c <- value },
 		func(c chan int) (int, bool) { value, ok := <-c; return value, ok },
 		func(c chan int) { close(c) }}
@@ -177,7 +177,7 @@ func TestCloseWakesAllWhoWait(t *testing.T) {
 			}, sites[2])
 		}
 	})
-	step(Way{}, func() { Close(empty); Close(full) })
+	nextStep(func() { Close(empty); Close(full) })
 	sort.Strings(seen)
 	expect(t, seen, []string{"0 false", "0 false", "panic: send on closed channel",
 		"panic: send on closed channel"})
@@ -191,14 +191,14 @@ func TestAWaitingSelectTakesOneCaseAndLeavesTheOthers(t *testing.T) {
 		chosen := Select(first.Case, second.Case)
 		got = fmt.Sprint(chosen, first.Value(), second.Value())
 	})
-	step(Way{}, func() {
+	nextStep(func() {
 		expect(t, trySend.ours(b, 7), "sent")
 		expect(t, trySend.ours(a, 8), "waits")
 	})
 	expect(t, got, "1 0 7")
 }
 
-func TestAChannelIsEmptyAndOpenInTheNextLife(t *testing.T) {
+func TestAChannelIsEmptyAndOpenInTheNextIncarnation(t *testing.T) {
 	c := make(chan int, 1)
 	start(func() { send(c, 1); Close(c) })
 	start(func() { expect(t, tryReceive.ours(c, 0), "waits") })

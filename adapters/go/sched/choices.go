@@ -1,45 +1,27 @@
-// How the scheduler puts its choices to package choice.
+// This file offers the scheduler's choices to the search, and limits them in loops.
 
 package sched
 
 import (
-	"runtime"
 	"time"
 
 	"scrutineer/choice"
+	"scrutineer/clock"
+	"scrutineer/program"
+	"scrutineer/step"
+	"scrutineer/trail"
 )
 
-// Choose returns the place of one of n candidates. The usual one has the place 0.
-func Choose(kind choice.Kind, n int) int { return chooseIn(kind.Group(), kind, n) }
-
-func chooseIn(group choice.Group, kind choice.Kind, n int) int {
-	if Live.isEnding {
-		return 0
-	} else if Live.number == 0 && choice.Table[kind].Treatment == choice.Preemption {
-		if Live.Choices.Choose(choice.Start, n); Live.Choices.Stalls {
-			return 0
-		}
-		group, kind = choice.StartOrder.Group(), choice.StartOrder
-	}
-	return Live.Choices.ChooseIn(group, kind, n)
-}
-
-// ChooseAt is Choose for a choice that comes between two turns, where no line runs.
-func ChooseAt(site *Site, kind choice.Kind, n int) int {
-	Live.lastChoice = site
-	return Choose(kind, n)
-}
-
-// meet says that the running code has come to a fixed choice with several candidates.
-func meet(kind choice.Kind) {
+// MeetFixed reports that the running code has met a choice of which the search tries only one side.
+func MeetFixed(kind choice.Kind) {
 	if me != outside {
-		Choose(kind, 2)
+		step.Choose(kind, 2)
 	}
 }
 
-// A visit counts how often a goroutine has come to one choice in this step.
+// A visit counts how often a goroutine has met one choice in this step.
 type visit struct {
-	site  *Site
+	site  *program.Site
 	group choice.Group
 	kind  choice.Kind
 	count int
@@ -47,90 +29,131 @@ type visit struct {
 }
 
 const (
-	// A loop that sleeps and polls comes to the same place hundreds of times in a step.
+	// visitsMax limits a loop that sleeps and polls, which meets a choice hundreds of times.
 	visitsMax = 2
-	// A loop in which no time passes mostly has other work in each turn.
+	// quickVisitsMax limits a loop in which no time passes. Its iterations mostly differ.
 	quickVisitsMax = 8
 )
 
 func (g *Goroutine) visit(kind choice.Kind) *visit {
-	if g.step != Live.number {
-		g.step, g.visits = Live.number, g.visits[:0]
+	if g.visitsStep != step.Current.Number {
+		g.visitsStep, g.visits = step.Current.Number, g.visits[:0]
 	}
 	site, group := g.site(), kind.Group()
 	for i := range g.visits {
-		// The numbers of stored traces need the kinds of an old group to share their count.
+		// The kinds in each of the first two groups share one count, as stored traces expect.
 		if v := &g.visits[i]; v.site == site && v.group == group &&
 			(group < choice.Third || v.kind == kind) {
 			v.count++
 			return v
 		}
 	}
-	g.visits = append(g.visits, visit{site, group, kind, 1, Live.Now})
+	g.visits = append(g.visits, visit{site, group, kind, 1, clock.SinceEpoch()})
 	return &g.visits[len(g.visits)-1]
 }
 
-// choose is Choose for a choice that the goroutine may come to again and again.
+// choose is like step.Choose, but offers preemptions only at the goroutine's first few visits.
 func (g *Goroutine) choose(kind choice.Kind, n int) int {
-	if n < 2 || g == outside || IsTimeReal() || Live.way.IsRepeated ||
-		kind.Group() > choice.First && (g.repeatsIn == Live.number && Live.number > 0 || g.Hurries) {
+	if n < 2 || g == outside || step.Current.Options.SkipsChoices {
+		return 0
+	}
+	isRepetition := g.repeatsIn == step.Current.Number && !step.IsStart()
+	if kind.Group() > choice.First && (isRepetition || g.Hurries) {
 		return 0
 	}
 	v := g.visit(kind)
-	switch Live.lastChoice = v.site; {
+	switch step.Current.ChoiceSite = v.site; {
 	case v.count <= visitsMax:
-		return Choose(kind, n)
-	case v.first != Live.Now:
+		return step.Choose(kind, n)
+	case v.first != clock.SinceEpoch():
 		return 0
 	case v.count <= quickVisitsMax:
-		return chooseIn(choice.Last, kind, n)
+		return step.ChooseIn(choice.Last, kind, n)
 	}
-	return Choose(choice.Surplus, n)
+	return step.Choose(choice.Surplus, n)
 }
 
-// choose returns one of the goroutines that are meant. `usual` is one of them.
-func (q queue) choose(kind choice.Kind, usual *Goroutine, isMeant func(*Goroutine) bool,
-) *Goroutine {
-	if IsTimeReal() || Live.way.IsRepeated {
+// choose offers preemptions in which another candidate overtakes the usual one.
+func (c candidates) choose(kind choice.Kind, usual *Goroutine) *Goroutine {
+	if step.Current.Options.SkipsChoices {
 		return usual
 	}
 	count := 0
-	for _, g := range Live.all {
-		if isMeant(g) {
+	for _, g := range live.all {
+		if c.has(g) {
 			count++
 		}
 	}
-	place := usual.choose(kind, count)
-	if place == 0 {
+	index := usual.choose(kind, count)
+	if index == 0 {
 		return usual
 	}
-	chosen, isPassed := usual, map[*Goroutine]bool{}
-	for ; place > 0; place-- {
-		isPassed[chosen] = true
-		chosen = q.first(func(g *Goroutine) bool { return isMeant(g) && !isPassed[g] })
+	chosen := usual
+	for c.passed = map[*Goroutine]bool{}; index > 0; index-- {
+		c.passed[chosen] = true
+		chosen = c.first()
 	}
-	Say(chosen.name() + " overtakes " + usual.name() + " at " + usual.Where())
+	trail.Say(chosen.name() + " overtakes " + usual.name() + " at " + usual.Where())
 	return chosen
 }
 
-// Reading the lines of a stack takes long, and the same few stacks come again and again.
-var placesOfStacks = map[[16]uintptr]string{}
-
-func placeOfChoice() string {
-	place := ""
+func placeOfChoice() (place string) {
 	if me != outside {
-		var counters [16]uintptr
-		runtime.Callers(3, counters[:])
-		isKnown := false
-		if place, isKnown = placesOfStacks[counters]; !isKnown {
-			if lines := usersLines(stack()); len(lines) > 0 {
-				place = linesText(lines[:1])
-			}
-			placesOfStacks[counters] = place
-		}
+		place = program.UsersLine()
 	}
-	if site := Live.lastChoice; place == "" && site != nil && site.Order > 0 {
+	if site := step.Current.ChoiceSite; place == "" && site != nil && site.IsInSource() {
 		return site.Where
 	}
 	return place
+}
+
+// An openDraw is a choice whose candidates are inputs of the node.
+type openDraw struct {
+	values int
+	chosen int `state:"-"`
+}
+
+var draws = &program.Site{Where: "a random draw", Names: []string{"draw"}}
+
+// AwaitDraw returns a number below `values`, and the search tries each one. The goroutine waits
+// until an input brings the number. No time passes meanwhile.
+func AwaitDraw(kind choice.Kind, values int) int {
+	if values < 2 {
+		return 0
+	}
+	g, draw, wasFresh := me, &openDraw{values: kind.Inputs(values)}, me.isFresh
+	frame := Enter()
+	defer frame.Leave()
+	frame.At(draws, draw)
+	Park(nil)
+	g.isFresh = wasFresh
+	return draw.chosen
+}
+
+func (g *Goroutine) isDrawing() bool {
+	return g.isParked && g.thread.depth > 0 && g.thread.frames[g.thread.depth-1].Site == draws
+}
+
+func nextDraw() (*Goroutine, *openDraw) {
+	g := candidates{test: (*Goroutine).isDrawing}.first()
+	if g == nil {
+		return nil, nil
+	}
+	return g, g.thread.frames[g.thread.depth-1].Variables[0].(*openDraw)
+}
+
+// DrawValues returns how many values the next open draw has, or 0 if none is open.
+func DrawValues() int {
+	if g, draw := nextDraw(); g != nil {
+		return draw.values
+	}
+	return 0
+}
+
+// CompleteDraw gives the next open draw its value.
+func CompleteDraw(value int) {
+	if g, draw := nextDraw(); g != nil && value < draw.values {
+		draw.chosen = value
+		g.Wake("")
+	}
 }

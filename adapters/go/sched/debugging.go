@@ -1,35 +1,41 @@
-// The places and variables by which delve/seek.star finds the user's line for `replay --debug`.
+// For `replay --debug`, delve/seek.star sets breakpoints on the empty functions in this file, and
+// reads its variables.
 
 package sched
 
 import (
 	"encoding/json"
-	"fmt"
 	"os"
 	"path/filepath"
+
+	"scrutineer/console"
+	"scrutineer/coverage"
+	"scrutineer/node"
+	"scrutineer/program"
 )
 
 var (
-	isDebugged bool     // the step itself runs, and no trial or replay of it
-	ownFiles   []string // the user's, without the adapter
-	realFiles  []string // the same, with their links resolved
+	isDebugged  bool     // the debugged step itself is running, and not a trial or a replay of it
+	ownFiles    []string // the user's files, without the adapter
+	realFiles   []string // the same paths with their links resolved
+	adapterFile string
 )
 
-// Debug begins a request of the step that the user debugs. The caller defers the result.
+// Debug is called before each request of the debugged step. The caller defers the result.
 func Debug(isLast bool) (end func()) {
-	isDebugged, ownFiles, realFiles = true, nil, nil
-	for _, one := range CoveredFiles {
+	isDebugged, ownFiles, realFiles, adapterFile = true, nil, nil, program.AdapterFile
+	for _, one := range coverage.Files {
 		var file struct{ Path string }
 		_ = json.Unmarshal([]byte(one.Description), &file) // the rewriter has marshalled it
-		resolved, _ := filepath.EvalSymlinks(file.Path)    // a file that is gone has no blamed line
+		resolved, _ := filepath.EvalSymlinks(file.Path)    // a missing file has no line to stop at
 		ownFiles, realFiles = append(ownFiles, file.Path), append(realFiles, resolved)
 	}
 	stepBegins()
 	return func() {
-		// The view and the undo would run into the user's breakpoints again.
+		// The process ends here, because the view and the undo would hit the user's breakpoints.
 		if isDebugged = false; isLast {
 			stepEnds()
-			fmt.Fprintln(realStderr, "The step is over.", Live.Panic+Live.Exit+Live.Unsupported)
+			console.Println("The step is over.", node.Ending())
 			os.Exit(0)
 		}
 	}

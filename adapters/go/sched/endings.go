@@ -1,4 +1,5 @@
-// How a life ends by itself: by an exit that is meant, by a finding, or by a refusal.
+// An incarnation can end by itself in three ways: by an intended exit, by a bug, or by a refusal of
+// something that the runtime does not simulate.
 
 package sched
 
@@ -7,33 +8,23 @@ import (
 	"runtime"
 	"strings"
 	"syscall"
+
+	"scrutineer/console"
+	"scrutineer/gap"
+	"scrutineer/node"
+	"scrutineer/program"
+	"scrutineer/trail"
 )
 
-// MeantExits has what the adapter has said by sim.MayExit.
-var MeantExits struct {
-	All   bool
-	Texts []string
-}
-
-// HasStartMetFailure is set from a failed call of the store until the adapter has made its node. A
-// service that cannot reach its store at the start usually ends, and is started again.
-var HasStartMetFailure bool
-
-func mayExit() bool { return Live.HasHadTrouble || HasStartMetFailure || MeantExits.All }
-
-// IsOver says whether the life has ended by itself.
-func (l *Life) IsOver() bool {
-	return l.Panic != "" || l.Exit != "" || l.Unsupported != "" || Intrusion != ""
-}
-
-// MainReturns is deferred first in the function main of package main.
+// MainReturns is the first deferred call of the user's function main.
 func MainReturns() {
-	if !Live.isEnding && me != loader && returnsFromMain() {
-		exit("main returns ("+Caller()+")", true)
+	if !live.isEnding && me != loader && returnsFromMain() {
+		exit("main returns ("+program.Caller()+")", true)
 	}
 }
 
-// A panic and runtime.Goexit run deferred calls too, and main may have called itself.
+// returnsFromMain rules out a panic and runtime.Goexit, which run deferred calls too, and a main
+// that has called itself.
 func returnsFromMain() bool {
 	counters := make([]uintptr, 256)
 	frames, mains := runtime.CallersFrames(counters[:runtime.Callers(3, counters)]), 0
@@ -49,135 +40,138 @@ func returnsFromMain() bool {
 	return mains <= 1
 }
 
-// ExitWith is os.Exit.
+// ExitWith implements os.Exit.
 func ExitWith(status int) {
 	if status == 0 {
-		exit("os.Exit(0) at "+Callers(), true)
+		exit("os.Exit(0) at "+program.Callers(), true)
 	}
 	Exit(fmt.Sprintf("os.Exit(%d)", status))
 }
 
-// Exit ends the life as a fatal line of a log would.
+// Exit ends the incarnation as log.Fatal would.
 func Exit(why string) {
-	text := why + " at " + Callers()
-	if !isGap(why) && (mayExit() || isNamedAsMeant(text)) {
+	text := why + " at " + program.Callers()
+	if gapBehind(why) == "" && (node.MayExit() || node.IsAllowedExit(text)) {
 		exit(text, false)
 	}
-	stop(why, func(why string) { Live.fail(why, true) })
+	stop(why, func(why string) { fail(why, true) })
 }
 
-var ofExits = &Site{Where: "the exit", Names: []string{"exit"}}
+var ofExits = &program.Site{Where: "the exit", Names: []string{"exit"}}
 
-// The other goroutines go on until the very end.
+// exit offers a last preemption, because the other goroutines run until the process is gone.
 func exit(text string, isSuccess bool) {
-	if g := me; !Live.IsOver() && g.takesFurtherDelay() {
+	if g := me; !node.IsOver() && g.isLateAtInnerLock() {
 		Enter().At(ofExits, &text)
-		g.hold(g.name() + " is preempted before the process ends (" + Caller() + ")")
+		g.preempt(g.name() + " is preempted before the process ends (" + program.Caller() + ")")
 		Park(nil)
 	}
-	stop(text, func(text string) { Live.Exit, Live.hasSucceeded = text, isSuccess })
+	stop(text, func(text string) { node.Current.Exit, live.hasSucceeded = text, isSuccess })
 }
 
-func isNamedAsMeant(text string) bool {
-	for _, part := range MeantExits.Texts {
-		if strings.Contains(text, part) {
-			return true
-		}
-	}
-	return false
-}
+// abort imitates a fatal error of Go's runtime, from which no code can recover.
+func abort(why string) { stop(why, func(why string) { fail(why, false) }) }
 
-// abort is a fatal error of Go's runtime.
-func abort(why string) { stop(why, func(why string) { Live.fail(why, false) }) }
-
-// notePanic ends the life. Call it from the deferred function that has recovered the panic.
+// notePanic ends the incarnation. Call it from the deferred function that has recovered the panic.
 //
-// panic(err) is a way to exit. A panic with a text is mostly an assertion, unless it quotes the
-// error of a failure.
+// panic(err) is a common way to exit. A panic with a text is mostly an assertion, unless it quotes
+// the error of a simulated failure.
 func notePanic(cause any) {
-	if _, isOurs := cause.(killed); isOurs || Live.isEnding || Live.IsOver() {
+	if _, isOurs := cause.(killed); isOurs || live.isEnding || node.IsOver() {
 		return
 	}
 	why := "panic: " + textOfPanic(cause)
-	text := why + " at " + Callers()
+	text := why + " at " + program.Callers()
 	_, isOfRuntime := cause.(runtime.Error)
 	_, isError := cause.(error)
-	isExit := !isOfRuntime && (isError || quotesFailure(why))
-	if !isOfRuntime && !isGap(why) &&
-		(isExit && mayExit() || isNamedAsMeant(text)) {
-		Live.Exit = text
+	isExit := !isOfRuntime && (isError || node.QuotesFailure(why))
+	isIntended := isExit && node.MayExit() || !isOfRuntime && node.IsAllowedExit(text)
+	if isIntended && gapBehind(why) == "" {
+		node.Current.Exit = text
 	} else {
-		Live.fail(why, isExit)
+		fail(why, isExit)
 	}
 }
 
-// The cause's own Error or String method may take a lock.
+// textOfPanic runs outside, because the value's Error or String method may take a lock.
 func textOfPanic(cause any) (text string) {
 	Outside(func() { text = fmt.Sprint(cause) })
 	return text
 }
 
-// Survive notes a panic that a server has recovered. Call it from the deferred function.
+// Survive reports a panic that a server has recovered. Call it from the deferred function.
 func Survive(cause any) {
-	Remark("a handler panics, and its server recovers: " + textOfPanic(cause) + " at " + Callers())
+	Remark("a handler panics, and its server recovers: " + textOfPanic(cause) + " at " +
+		program.Callers())
 }
 
-// Recovered stands around each recover, so that no goroutine outlives its life, and no code
-// recovers from a gap of the simulation.
+// Recovered wraps each call of recover. No goroutine may survive a restart, and no code may recover
+// from a panic that only the simulation has caused.
 func Recovered(cause any) any {
-	if _, isOurs := cause.(killed); isOurs {
+	switch cause.(type) {
+	case killed:
 		panic(cause)
-	} else if err, ok := cause.(*runtime.TypeAssertionError); ok && isGap(err.Error()) {
-		abort(err.Error())
-	} else if text, ok := cause.(string); ok && isGap(text) {
-		abort(text)
+	case *gap.Error, *runtime.TypeAssertionError, string:
+		if message := fmt.Sprint(cause); gapBehind(message) != "" {
+			abort(message)
+		}
 	}
 	return cause
 }
 
-func isGap(text string) bool { return gapIn(text) != "" }
-
-// gapIn returns a refusal if the simulation has caused these last words.
-func gapIn(text string) string {
-	_, why, isUnplayed := strings.Cut(text, "(not played) ") // see rewriter/unplayed.go
+// gapBehind returns a refusal if the simulation has caused a panic or an exit, and otherwise "".
+// Two causes show only in the message, in the words of Go's runtime and of the operating system.
+func gapBehind(message string) string {
 	switch {
-	case isUnplayed:
-		return why
-	case strings.Contains(text, "interface conversion: net.") &&
-		(strings.Contains(text, ", not *net.") || strings.Contains(text, ": missing method ")):
+	case gap.Last() != nil:
+		return gap.Last().Why
+	case strings.Contains(message, "interface conversion: net.") &&
+		(strings.Contains(message, ", not *net.") || strings.Contains(message, ": missing method ")):
 		return "a listener or a connection has only the methods of its interface here; replace " +
 			"this function with sim.Replace"
-	case strings.Contains(text, syscall.EMFILE.Error()):
-		return "code that runs as it is has asked for a real file or socket (" + text + "); name its " +
-			"package with //scrutineer:rewrite, or use sim.Replace"
+	case strings.Contains(message, syscall.EMFILE.Error()):
+		return "code that runs as it is has asked for a real file or socket (" + message +
+			"); name its package with //scrutineer:rewrite, or use sim.Replace"
 	}
 	return ""
 }
 
-func (l *Life) fail(why string, mayBeMeant bool) {
-	if gap := gapIn(why); gap != "" {
-		l.Unsupported = callersWithOwn() + ": " + gap
+// fail records a bug, unless the simulation is to blame.
+func fail(why string, mayBeIntended bool) {
+	if refusal := gapBehind(why); refusal != "" {
+		node.MarkUnsupported(program.CallersWithOwn() + ": " + refusal)
 		return
 	}
-	noteDeed(why)
-	if l.Panic = why + " at " + Callers(); mayBeMeant && Caller() != "" {
-		l.Advice = fmt.Sprintf("; if this exit is meant, call sim.MayExit(%q) before sim.Main", Caller())
+	trail.AddEventHere(why)
+	node.Current.Panic = why + " at " + program.Callers()
+	if line := program.Caller(); mayBeIntended && line != "" {
+		node.Current.Advice =
+			fmt.Sprintf("; if this exit is meant, call sim.MayExit(%q) before sim.Main", line)
 	}
 }
 
-// Refuse ends the life because the code needs something that we do not simulate.
+// Refuse ends the incarnation because the code needs something that we do not simulate. It adds the
+// user's line to the message, and never returns.
 func Refuse(what string) {
-	if where := callersWithOwn(); where != "" {
+	if where := program.CallersWithOwn(); where != "" {
 		what = where + ": " + what
 	}
-	stop(what, func(text string) { Live.Unsupported = text })
+	stop(what, node.MarkUnsupported)
 }
 
+// RefuseIf calls Refuse unless the error is nil.
+func RefuseIf(err error) {
+	if err != nil {
+		Refuse(err.Error())
+	}
+}
+
+// stop records the ending with `note`, unless there is one already. It never returns.
 func stop(text string, note func(string)) {
 	if me == loader {
-		failToLoad(text)
+		console.Fatal(text)
 	}
-	if !Live.IsOver() && !Live.isEnding {
+	if !node.IsOver() && !live.isEnding {
 		note(text)
 	}
 	if me == outside {

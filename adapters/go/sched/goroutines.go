@@ -1,158 +1,146 @@
-// Package sched runs rewritten code: its goroutines, channels, locks and timers. Only one goroutine
-// runs at a time, and it runs until it waits. The order follows from the state, so the same events
-// always lead to the same state.
+// Package sched runs the goroutines of rewritten code, with their channels, locks and signals.
+//
+// Only one goroutine runs at a time, and it runs until it waits or is preempted. In a search, the
+// order follows from the state, so the same events always lead to the same state.
 //
 // The rewriter and the stand-ins call this package. An adapter needs only package sim.
 package sched
 
 import (
+	"runtime"
 	"sort"
-	"strings"
-	"time"
 	"unsafe"
 
 	"scrutineer/choice"
+	"scrutineer/clock"
+	"scrutineer/coverage"
+	"scrutineer/gap"
+	"scrutineer/node"
+	"scrutineer/program"
+	"scrutineer/state"
+	"scrutineer/step"
+	"scrutineer/trail"
 )
 
-// A Life is all that happens between a start of the program and its crash.
-type Life struct {
-	Now         time.Duration // since the start
-	Panic       string        // if one of these three is set, nothing runs any more
-	Exit        string        // that is no bug
-	Unsupported string
-	Advice      string // what follows the Panic in a report
+// An incarnation holds what the scheduler knows from one start of the node to its crash.
+type incarnation struct {
+	stepData
+	policy    policy
+	all       []*Goroutine // sorted by the sites of their go statements, then by age
+	preempted []*Goroutine // oldest first
+	frozen    []*Goroutine // see freeze
+	channels  map[unsafe.Pointer]*channel
+	listeners []listener
+	ignored   signalSet
+	tickets   int
 
-	// After a failed write, a failed dial or a signal, an exit is no bug.
-	HasHadTrouble bool
-	Ignored       Signals
-	Held          []*Goroutine // the delayed goroutines, oldest first
-	BoundOfView   string       // what Compared has met outside a step
-	Step
+	isEnding     bool // Restart is unwinding the goroutines
+	hasSucceeded bool // the code has exited with status 0
+}
 
-	all          []*Goroutine // by the place of their birth, then by age
-	frozen       []*Goroutine
-	timers       []*Timer
-	channels     map[unsafe.Pointer]*channel
-	closures     map[unsafe.Pointer]Frame
-	companions   map[unsafe.Pointer]any
-	replacements map[string]any
-	listeners    []listener
-	real         *realTime // nil before real time
-	madeUp       []*MadeUp
-	versions     int // how many it has made up
-	tickets      int
-	isEnding     bool
-	hasSucceeded bool // the exit has the status 0
+// A Call describes a remote call that a goroutine makes or serves.
+type Call struct {
+	Method string
+	Peer   string // "n2", or "the store"
+	Key    string // identifies the call in the state
+
+	quotedKey string // a cache, because the key may contain a whole body
 }
 
 // A Goroutine is one goroutine of the rewritten code.
 type Goroutine struct {
-	Calls  string // the call whose reply it waits for
-	Serves string // the call that it answers
-	Leads  bool   // it is a leader's callback, or such a goroutine has started it
+	Calls  *Call // the call whose reply it waits for, or nil
+	Serves *Call // the call that it answers, or nil
+	Leads  bool  // it runs a leader's callback, or descends from a goroutine that does
+	// Hurries forbids most preemptions. A client's patch sets it around a critical section.
+	Hurries bool
 
-	// A fresh goroutine has not waited or locked since its birth or its last message. A delay here
-	// is the same as a delay of that event, unless it has touched what others change.
-	IsFresh, hasTouched bool
+	// A goroutine is fresh until it first waits or locks after its start or after a reply. To preempt
+	// it then equals delaying that event, which the search does anyway. That no longer holds once
+	// the goroutine has touched data that others change.
+	isFresh, hasTouched bool
 
 	thread    *thread
 	f         func()
-	born      *Site
-	birthStep int // 0 for the start
+	origin    *program.Site // its go statement
+	startStep int           // the number of the step that has started it
 	locks     []*RWMutex
 	shares    []share // see groups.go
 	cause     string  // what has woken it, for the trail
 
-	visits    []visit // where it has had a choice in this step
-	step      int     // of the visits
-	repeatsIn int     // the step in which it is one of many runs of a timer's function
+	visits     []visit // the choices that it has met in one step
+	visitsStep int     // the number of that step
+	repeatsIn  int     // the step in which it is just one of many runs of a timer's function
 
-	// Hurries is set by a client's patch around code that must not be delayed under its lock.
-	Hurries bool
-
-	// See operations.go.
+	// These fields belong to operations.go.
 	stoppedBefore       string
-	pending             []*Case // of the select that it is about to begin
+	pending             []*Case // the cases of the select that it is about to begin
 	hasJustLocked       bool
 	deferring, printing int
 
-	// What it waits for.
+	// These fields say what it waits for.
 	isParked    bool
-	ticket      int // grows with the time at which it began to wait
-	on          *Mark
-	awaits      string // the mark in words
+	ticket      int // orders goroutines by the time at which they began to wait
+	on          *state.WaitPoint
+	condQueue   *state.WaitPoint // the sync.Cond in whose queue it stands
+	awaits      string           // describes `on` for a report
 	lock        *RWMutex
-	reads       bool // it wants `lock` for reading
-	isUntouched bool // it has come to `lock` fresh, and had touched nothing
+	reads       bool // it wants `lock` only for reading
+	isUntouched bool // it was fresh, and had touched nothing, when it came to `lock`
 	cases       []*Case
-	chosen      int
+	chosen      int // the index of the case that has woken it
 	sleep       *Timer
 	isIdle      func() bool // see IdlesWhile
 
-	turns, polls              int // since it last waited
-	isResting, isDone, isDead bool
-	hasBegun, isInQueueOfMark bool
+	iterations, polls int // count since its last wait; see Spins
+
+	hasBegun, isResting, isDone bool
+	isDead                      bool // a dump has found that nothing can wake it
 }
 
-// A thread is a real goroutine. Threads are used again, since a new stack takes long to grow.
+// A thread is a real goroutine. Threads are reused, because growing a new stack is slow.
 type thread struct {
 	wake   chan *Goroutine
 	frames []*Frame
 	depth  int
 }
 
-// A Mark stands for something that goroutines wait on. A dump marks those that it reaches.
-type Mark struct{ dump int }
-
 var (
-	// Live is the current life.
-	Live = newLife()
+	// loader represents the main goroutine while Go initialises the process.
+	loader = &Goroutine{thread: &thread{}, origin: nowhere}
+	// outside represents the runtime when it reads the node. It passes through all locks.
+	outside = &Goroutine{thread: &thread{}, origin: nowhere}
+	// me is the running goroutine.
+	me = loader
 
-	// The loader stands for the process itself while Go initialises the packages.
-	loader  = &Goroutine{thread: &thread{}, born: nowhere}
-	outside = &Goroutine{thread: &thread{}, born: nowhere} // reads the node, and passes all locks
-	me      = loader
-	idle    []*thread
-	yielded = make(chan struct{})
+	live = incarnation{policy: canonical{}, all: []*Goroutine{loader},
+		channels: map[unsafe.Pointer]*channel{}}
+	idleThreads []*thread
+	yielded     = make(chan struct{})
 )
 
-func init() { Live.all = append(Live.all, loader) }
-
-func newLife() *Life {
-	return &Life{channels: map[unsafe.Pointer]*channel{}, closures: map[unsafe.Pointer]Frame{},
-		companions: map[unsafe.Pointer]any{}, replacements: map[string]any{}}
-}
-
-// The next life will need as much room, and a map that grows takes long.
-func (l *Life) next() *Life {
-	for key := range l.channels {
-		delete(l.channels, key)
-	}
-	for key := range l.closures {
-		delete(l.closures, key)
-	}
-	return &Life{channels: l.channels, closures: l.closures, all: make([]*Goroutine, 0, cap(l.all)),
-		companions: map[unsafe.Pointer]any{}, replacements: map[string]any{}}
-}
+// With one processor, a switch between goroutines is ten times as fast.
+func init() { runtime.GOMAXPROCS(1) }
 
 // Me returns the running goroutine.
 func Me() *Goroutine { return me }
 
-// IsLoading says whether Go still initialises the process, or the adapter has not called sim.Main.
+// IsLoading reports whether no node has started yet, as is the case before sim.Main.
 func IsLoading() bool { return me == loader }
 
-// IsOutside says whether the view or the disk is being read.
+// IsOutside reports whether the runtime is reading the node, for example its view.
 func IsOutside() bool { return me == outside }
 
-// Outside runs f, which only reads the node, between two turns or in the middle of one.
+// Outside runs f, which must only read the node. A goroutine may be in the middle of its work.
 func Outside(f func()) {
-	defer func(g *Goroutine, isWatching bool) { me, Watching = g, isWatching }(me, Watching)
-	me, Watching = outside, false
+	g, isWatching := me, trail.Watching
+	defer func() { me, trail.Watching = g, isWatching }()
+	me, trail.Watching = outside, false
 	f()
 }
 
-// Go is the go statement. The variables are what the goroutine takes along.
-func Go(f func(), site *Site, variables ...any) {
+// Go implements the go statement. The variables are the ones that the new goroutine uses.
+func Go(f func(), site *program.Site, variables ...any) {
 	if Touch(); site.Unlocks {
 		me.handOverLocks()
 	}
@@ -163,47 +151,52 @@ func Go(f func(), site *Site, variables ...any) {
 	g.thread.enter().At(site, variables...)
 	g.Leads = me.Leads
 	me.handSharesTo(g)
-	if Watching {
-		Did("starts " + g.name())
+	if trail.Watching {
+		trail.Did("starts " + g.name())
 	}
 	if me.hasJustLocked = false; me.startsLate(site) {
-		g.hold(g.name() + " is preempted before it begins")
+		g.preempt(g.name() + " is preempted before it begins")
 	}
 }
 
-// A loop starts a goroutine for each peer, and each may be the late one. So visits do not count,
-// unless the goroutine starts its own successor.
-func (g *Goroutine) startsLate(site *Site) bool {
+// startsLate offers to preempt a new goroutine. A loop may start one for each peer, and any of them
+// may be the late one. So the limit on visits applies only if a goroutine starts its own successor.
+func (g *Goroutine) startsLate(site *program.Site) bool {
 	if site == g.site() {
 		return g.isLate(choice.Birth)
 	}
-	return g != outside && Live.number > 0 && Choose(choice.Birth, 2) == 1
+	return g != outside && step.Current.Number > 0 && step.Choose(choice.Birth, 2) == 1
 }
 
-// Spawn starts a goroutine that no delay holds at its birth.
-func Spawn(site *Site, f func()) *Goroutine {
-	if Live.isEnding {
+// Spawn starts a goroutine for the runtime. It offers no preemption.
+func Spawn(site *program.Site, f func()) *Goroutine {
+	if live.isEnding {
 		panic(killed{})
 	}
-	g := &Goroutine{f: f, born: site, IsFresh: true, birthStep: Live.number}
-	g.ticket = Live.nextTicket()
-	Live.births = append(Live.births, site)
-	if last := len(idle) - 1; last >= 0 {
-		g.thread, idle = idle[last], idle[:last]
+	g := &Goroutine{f: f, origin: site, isFresh: true, startStep: step.Current.Number}
+	g.ticket = live.nextTicket()
+	live.starts = append(live.starts, site)
+	if last := len(idleThreads) - 1; last >= 0 {
+		g.thread, idleThreads = idleThreads[last], idleThreads[:last]
 	} else {
 		g.thread = &thread{wake: make(chan *Goroutine)}
 		go g.thread.serve()
 	}
 	g.thread.depth = 0
-	all := append(Live.all, g)
-	place := sort.Search(len(all)-1, func(i int) bool { return site.isBefore(all[i].born) })
-	copy(all[place+1:], all[place:])
-	all[place], Live.all = g, all
+	all := append(live.all, g)
+	index := sort.Search(len(all)-1, func(i int) bool { return site.IsBefore(all[i].origin) })
+	copy(all[index+1:], all[index:])
+	all[index], live.all = g, all
 	return g
 }
 
+func (l *incarnation) nextTicket() int {
+	l.tickets++
+	return l.tickets
+}
+
 func (t *thread) serve() {
-	g := <-t.wake // until then another goroutine has the turn, and may use the map
+	g := <-t.wake // until then, another goroutine runs and may use ownGoroutines
 	ownGoroutines[realGoroutine()] = true
 	// Only runtime.Goexit leaves the loop.
 	defer func() {
@@ -218,7 +211,7 @@ func (t *thread) serve() {
 	}
 }
 
-// The end of a life unwinds each goroutine with this panic.
+// killed is the panic with which Restart unwinds each goroutine.
 type killed struct{}
 
 func (g *Goroutine) run() {
@@ -228,24 +221,37 @@ func (g *Goroutine) run() {
 			notePanic(cause)
 		}
 	}()
-	if !Live.isEnding {
+	if !live.isEnding {
 		g.f()
 	}
 }
 
-// Park lets the running goroutine wait until somebody wakes it.
-func Park(on *Mark) {
+func (g *Goroutine) switchTo() {
+	me, g.hasBegun = g, true
+	g.thread.wake <- g
+	<-yielded
+	me = outside
+}
+
+func (g *Goroutine) freeThread() {
+	if g.thread.wake != nil {
+		idleThreads = append(idleThreads, g.thread)
+	}
+}
+
+// Park blocks the running goroutine until it is woken. The wait point may be nil.
+func Park(on *state.WaitPoint) {
 	g := me
 	if g == outside {
 		Refuse("View and Disk must not wait; read the fields of the node instead")
 	}
-	if Live.isEnding {
+	if live.isEnding {
 		panic(killed{})
 	}
-	g.isParked, g.on, g.turns, g.polls, g.IsFresh = true, on, 0, 0, false
+	g.isParked, g.on, g.iterations, g.polls, g.isFresh = true, on, 0, 0, false
 	g.hasJustLocked = false
-	if g.keepShares(); g.lock == nil { // it keeps its place in the queue of a lock
-		g.ticket = Live.nextTicket()
+	if g.keepShares(); g.lock == nil { // a waiter for a lock keeps its place in the queue
+		g.ticket = live.nextTicket()
 	}
 	if g == loader {
 		runUntil(func() bool { return !g.isParked })
@@ -256,12 +262,12 @@ func Park(on *Mark) {
 	if <-g.thread.wake; isDebugged {
 		waitEnds()
 	}
-	if Live.isEnding {
+	if live.isEnding {
 		panic(killed{})
 	}
 }
 
-// ParkUntil also ends when the channel is closed.
+// ParkUntil is like Park, but also returns when the channel is closed.
 func ParkUntil(done <-chan struct{}) {
 	me.WakeAt(done)
 	Park(nil)
@@ -270,164 +276,61 @@ func ParkUntil(done <-chan struct{}) {
 // WakeAt lets the goroutine's wait also end when the channel is closed.
 func (g *Goroutine) WakeAt(done <-chan struct{}) { g.cases = []*Case{In(done).Case} }
 
-// Wake lets a waiting goroutine run again. Traces show the cause, if there is one.
+// Wake lets a waiting goroutine run again. Traces show the cause unless it is empty.
 func (g *Goroutine) Wake(cause string) {
 	g.isParked, g.on, g.cases, g.isDead, g.cause = false, nil, nil, false, cause
 }
 
-// WakeAll wakes the goroutines that wait on the mark.
-func WakeAll(on *Mark) {
+// WakeAll wakes the goroutines that wait on the wait point.
+func WakeAll(on *state.WaitPoint) {
 	Touch()
-	for _, g := range Live.all {
+	for _, g := range live.all {
 		if g.on == on {
 			g.Wake("")
 		}
 	}
 }
 
-// Age is no part of the state. So among goroutines of one place, their variables decide.
-func first(isMeant func(*Goroutine) bool) (best *Goroutine) {
-	if IsTimeReal() {
-		return longestWaiting(isMeant)
-	}
-	least := ""
-	for _, g := range Live.all {
-		if best != nil && g.born != best.born {
-			break
-		}
-		if !isMeant(g) {
-			continue
-		}
-		if best == nil {
-			best = g
-			continue
-		}
-		if least == "" {
-			least = best.outline()
-		}
-		if outline := g.outline(); outline < least || outline == least && g.winsTie(best) {
-			best, least = g, outline
-		}
-	}
-	return best
-}
-
-func (g *Goroutine) resume() {
-	me, g.hasBegun = g, true
-	g.thread.wake <- g
-	<-yielded
-	me = outside
-}
-
-func (g *Goroutine) release() {
-	if g.thread.wake != nil {
-		idle = append(idle, g.thread)
-	}
-}
-
-func canRun(g *Goroutine) bool { return !g.isParked && g != loader }
-
-// nextToRun returns nil if all wait. A new goroutine has had its choice at its birth, and one that
-// polls runs again after the others anyway.
-func nextToRun() *Goroutine {
-	g := first(canRun)
-	if g == nil && Live.givesWay != nil {
-		g, Live.givesWay = Live.givesWay, nil
-		g.Wake("after its preemption")
-	}
-	if g == nil || !g.hasBegun || g.isResting {
-		return g
-	} else if g.lock != nil {
-		return queue{}.choose(choice.LockWaiter, g, canRun)
-	}
-	return queue{}.choose(choice.NextGoroutine, g, canRun)
-}
-
-// Settle runs goroutines until all wait. It returns false if none could run.
-func Settle() (hasRun bool) {
-	hasNews := false
-	for turns := 0; !Live.IsOver(); turns++ {
-		g := nextToRun()
-		if g == nil && !hasNews {
-			break
-		}
-		if g == nil {
-			hasNews = false
-			wakeResting()
-			continue
-		}
-		if isTooBusy(g, turns) {
-			break
-		} else if turns == Live.turnsMax && turns > 0 {
-			Live.Unsupported = g.Where() + ": goroutines wake each other for ever; " +
-				"let one of them sleep, or wait for a message"
-			break
-		}
-		wasResting := g.isResting
-		beginObserving()
-		g.resume()
-		hasRun, hasNews = true, hasNews || !wasResting || !g.isResting
-		if Watching {
-			endTurn(g)
-		}
-		if g.isDone {
-			Live.all = Without(Live.all, g)
-			g.endShares()
-			g.release()
-		}
-	}
-	return hasRun
-}
-
-// Freeze takes a waiting goroutine out of the life, as if it never ran again.
-func (g *Goroutine) Freeze() {
-	if g.sleep != nil {
-		g.sleep.Stop()
-	}
-	g.endShares()
-	Live.all, Live.frozen = Without(Live.all, g), append(Live.frozen, g)
-}
-
-// Restart ends all goroutines, and begins a new life in which no package is initialised yet.
+// Restart ends all goroutines, and begins a new incarnation here and in the packages below. The
+// user's packages are not initialised yet.
 func Restart() {
-	Live.isEnding = true
-	for _, g := range append(Live.all, Live.frozen...) {
-		if g != loader && Intrusion == "" {
-			g.resume()
-			g.release()
+	// The unwinding runs deferred calls, which a real crash would not. They must leave no trace.
+	defer coverage.Rewind(coverage.Count())
+	live.isEnding, step.Current = true, step.Record{}
+	for _, g := range append(live.all, live.frozen...) {
+		if g != loader && node.Intrusion == "" {
+			g.switchTo()
+			g.freeThread()
 		}
 	}
-	me, Live = outside, Live.next()
+	for key := range live.channels { // the map keeps its size for the next incarnation
+		delete(live.channels, key)
+	}
+	me, live = outside, incarnation{policy: canonical{}, channels: live.channels, all: live.all[:0]}
+	step.Current = step.Record{}
+	gap.Forget()
+	node.Restart()
+	state.Restart()
+	clock.Restart()
 }
 
-// Goroutines returns all that have not ended. The caller must not change the list.
-func Goroutines() []*Goroutine { return Live.all }
+// Goroutines returns the goroutines that have not ended. The caller must not change the list.
+func Goroutines() []*Goroutine { return live.all }
 
-// HasEnded says whether the goroutine's function has returned.
+// HasEnded reports whether the goroutine's function has returned.
 func (g *Goroutine) HasEnded() bool { return g.isDone }
 
-// Where returns the line at which the goroutine is.
+// Where returns the line at which the goroutine stands.
 func (g *Goroutine) Where() string { return g.site().Where }
 
 func (g *Goroutine) name() string {
-	if g.Serves != "" {
-		return "the handler of " + strings.SplitN(g.Serves, " ", 2)[0]
+	switch {
+	case g.Serves != nil:
+		return "the handler of " + g.Serves.Method
+	case !g.origin.IsInSource():
+		return g.origin.Where
+	case g.origin.Starts != "":
+		return "go " + g.origin.Starts + " (" + g.origin.Where + ")"
 	}
-	if g.born.Order == 0 {
-		return g.born.Where
-	}
-	if g.born.Starts != "" {
-		return "go " + g.born.Starts + " (" + g.born.Where + ")"
-	}
-	return "the goroutine of " + g.born.Where
-}
-
-// Without removes an element, in place.
-func Without[T comparable](all []T, one T) []T {
-	for i := range all {
-		if all[i] == one {
-			return append(all[:i], all[i+1:]...)
-		}
-	}
-	return all
+	return "the goroutine of " + g.origin.Where
 }

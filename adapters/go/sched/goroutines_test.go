@@ -7,6 +7,11 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"scrutineer/clock"
+	"scrutineer/node"
+	"scrutineer/state"
+	"scrutineer/step"
 )
 
 func TestAGoroutineRunsUntilItWaits(t *testing.T) {
@@ -27,7 +32,7 @@ func TestAGoroutineRunsUntilItWaits(t *testing.T) {
 	expect(t, len(Goroutines()), 0)
 }
 
-// Age is no part of the state, so it must not decide what happens next.
+// Age is not part of the state, so it must not decide what happens next.
 func TestPlaceAndVariablesDecideWhoRunsFirst(t *testing.T) {
 	forSeeds(t, 50, func(random *rand.Rand) {
 		var order []int
@@ -41,8 +46,8 @@ func TestPlaceAndVariablesDecideWhoRunsFirst(t *testing.T) {
 	})
 }
 
-func TestWakingReachesOnlyThoseAtTheMark(t *testing.T) {
-	var marks [2]Mark
+func TestWakingReachesOnlyTheWaitersOfOnePoint(t *testing.T) {
+	var marks [2]state.WaitPoint
 	var woken []int
 	start(func() {
 		for k := 1; k <= 5; k++ {
@@ -50,9 +55,9 @@ func TestWakingReachesOnlyThoseAtTheMark(t *testing.T) {
 			Go(func() { Park(&marks[k%2]); woken = append(woken, k) }, sites[k])
 		}
 	})
-	step(Way{}, func() { WakeOne(&marks[1]) })
+	nextStep(func() { WakeOne(&marks[1]) })
 	expect(t, woken, []int{1})
-	step(Way{}, func() { WakeAll(&marks[1]) })
+	nextStep(func() { WakeAll(&marks[1]) })
 	expect(t, woken, []int{1, 3, 5})
 }
 
@@ -70,11 +75,11 @@ func TestNoGoroutineOutlivesARestart(t *testing.T) {
 	Restart()
 	expect(t, seen, []string{"unwound"})
 	expect(t, len(Goroutines()), 0)
-	expect(t, Live.IsOver(), false)
+	expect(t, node.IsOver(), false)
 }
 
-func TestLivesShareTheirThreads(t *testing.T) {
-	life := func() {
+func TestIncarnationsShareTheirThreads(t *testing.T) {
+	incarnate := func() {
 		start(func() {
 			for k := 0; k < 10; k++ {
 				Go(func() { Select() }, sites[1])
@@ -82,11 +87,11 @@ func TestLivesShareTheirThreads(t *testing.T) {
 		})
 		Restart()
 	}
-	life()
-	threads := len(idle)
-	life()
+	incarnate()
+	threads := len(idleThreads)
+	incarnate()
 	expect(t, threads >= 11, true)
-	expect(t, len(idle), threads)
+	expect(t, len(idleThreads), threads)
 }
 
 func TestGoexitEndsOnlyItsGoroutine(t *testing.T) {
@@ -95,9 +100,9 @@ func TestGoexitEndsOnlyItsGoroutine(t *testing.T) {
 		Go(func() { ran++ }, sites[1])
 		runtime.Goexit()
 	})
-	step(Way{}, func() { ran++ })
+	nextStep(func() { ran++ })
 	expect(t, ran, 2)
-	expect(t, Live.IsOver(), false)
+	expect(t, node.IsOver(), false)
 }
 
 func TestAnExitIsABugUnlessItIsMeant(t *testing.T) {
@@ -116,18 +121,18 @@ func TestAnExitIsABugUnlessItIsMeant(t *testing.T) {
 		{func() { Close(chan int(nil)) }, true, "panic: close of nil channel", ""},
 	} {
 		start(func() {
-			Live.HasHadTrouble = one.hasHadTrouble
+			node.Current.HasHadTrouble = one.hasHadTrouble
 			Go(func() { t.Error("a goroutine runs after the end") }, sites[1])
 			one.end()
 		})
-		expect(t, strings.TrimSuffix(Live.Panic, " at "), one.panic)
-		expect(t, strings.TrimSuffix(Live.Exit, " at "), one.exit)
+		expect(t, strings.TrimSuffix(node.Current.Panic, " at "), one.panic)
+		expect(t, strings.TrimSuffix(node.Current.Exit, " at "), one.exit)
 	}
 }
 
 func TestAViewThatWaitsIsRefused(t *testing.T) {
 	start(func() { Outside(func() { Select() }) })
-	expect(t, Live.Unsupported, "View and Disk must not wait; read the fields of the node instead")
+	expect(t, node.Ending(), "View and Disk must not wait; read the fields of the node instead")
 }
 
 func TestAStepWithoutEndIsRefused(t *testing.T) {
@@ -142,7 +147,7 @@ func TestAStepWithoutEndIsRefused(t *testing.T) {
 			send(c, 0)
 		}
 	})
-	_, why, _ := strings.Cut(Live.Unsupported, ": ")
+	_, why, _ := strings.Cut(node.Ending(), ": ")
 	expect(t, why,
 		"goroutines wake each other for ever; let one of them sleep, or wait for a message")
 }
@@ -158,9 +163,9 @@ func TestABusyWaitRestsUntilAnotherGoroutineHasRun(t *testing.T) {
 		hasSeen = true
 	})
 	expect(t, hasSeen, false)
-	step(Way{}, func() { isSet = true })
+	nextStep(func() { isSet = true })
 	expect(t, hasSeen, true)
-	expect(t, Live.Now, 0)
+	expect(t, clock.SinceEpoch(), 0)
 }
 
 func TestOnlyEqualGoroutinesAreKeptFromPilingUp(t *testing.T) {
@@ -175,12 +180,12 @@ func TestOnlyEqualGoroutinesAreKeptFromPilingUp(t *testing.T) {
 		{func() { Sleep(time.Second) }, 0, 1, bound},
 		{func() { receive(c) }, 1, 5, nil},
 	} {
-		start(func() { Roots = []Global{{"c", &c}} })
+		start(func() { state.AddRoot("c", &c) })
 		for k := 0; k < 5; k++ {
 			x := k * one.stride
-			step(Way{}, func() { spawn(1, one.wait, &x) })
+			nextStep(func() { spawn(1, one.wait, &x) })
 		}
 		expect(t, len(Goroutines()), one.left)
-		expect(t, Live.Bounds, one.bounds)
+		expect(t, step.Current.Bounds, one.bounds)
 	}
 }

@@ -1,31 +1,36 @@
-// Wait groups.
+// A goroutine that is frozen or dead never calls Done. Its wait group then never reaches zero, and
+// a count that grew at each heartbeat would make the search endless. So the state only says that
+// the group is stuck. Wait and Done always use the real count.
 //
-// A goroutine that the runtime freezes or drops never calls Done. Its group then never comes to
-// zero, and a count that grew at each heartbeat would give a search no end. So the state says only
-// that such a group is stuck. Wait and Done always go by the real count.
+// If nothing ever waits for a group, the state keeps only enough to predict a negative count.
 //
-// Of a group for which nothing waits, the state has only what a negative count would follow from.
-//
-// To know which groups a goroutine would have served, it has shares of them. Add gives them to its
-// caller, and each `go` before the caller's next wait hands one on.
+// To know which goroutine owes a Done, we give goroutines *shares* of the count. Add gives shares
+// to its caller, and each go statement before the caller's next wait passes one to the child.
 
 package sched
 
-// One share may well be with the wrong goroutine, and cannot make a count grow without end.
+import (
+	"scrutineer/program"
+	"scrutineer/state"
+	"scrutineer/step"
+)
+
+// A group counts as stuck from this many lost shares on. A single share may well be with the wrong
+// goroutine, and cannot make a count grow for ever.
 const lostMin = 2
 
-// A Group is a sync.WaitGroup. The state has only its first four fields.
+// A Group implements sync.WaitGroup. The state shows only its first four fields.
 type Group struct {
-	count   int // if it is stuck or unawaited, without the shares
-	mark    Mark
+	count   int // excludes the shares if the group is stuck or unawaited
+	mark    state.WaitPoint
 	isStuck bool `state:"omitzero"`
-	// A Done has taken the share of another goroutine, so a later one may find the count at zero.
+	// A Done has taken another goroutine's share, so a later Done may find the count at zero.
 	isIrregular bool `state:"omitzero"`
 
 	isUnawaited bool `state:"-"`
 	all         int  `state:"-"` // the real count
 	held        int  `state:"-"` // the shares of goroutines that may still run
-	lost        int  `state:"-"` // the shares of the others
+	lost        int  `state:"-"` // the shares of goroutines that never run again
 }
 
 type share struct {
@@ -34,7 +39,7 @@ type share struct {
 	isNew bool // its goroutine has not waited since its Add
 }
 
-// Add is that of sync.WaitGroup.
+// Add implements WaitGroup.Add.
 func (w *Group) Add(delta int) {
 	if w.all += delta; delta > 0 {
 		me.receive(share{w, delta, true})
@@ -48,20 +53,21 @@ func (w *Group) Add(delta int) {
 	}
 }
 
-// Wait is that of sync.WaitGroup.
+// Wait implements WaitGroup.Wait.
 func (w *Group) Wait() {
 	if w.isUnawaited {
 		Refuse("nothing seemed to call this Wait, so the state lacks the count of its group; " +
 			"name this function in the adapter, as in _ = (*Node).Close")
 	}
 	if w.all > 0 {
-		Await(&w.mark, "a sync.WaitGroup")
+		await(&w.mark, "a sync.WaitGroup")
 	}
 }
 
-// SetUnawaited says that no Wait will come.
+// SetUnawaited promises that no Wait will come.
 func (w *Group) SetUnawaited() { w.isUnawaited = true }
 
+// show updates the fields that the state shows.
 func (w *Group) show() {
 	hidesShares := w.isUnawaited && !w.isIrregular
 	if w.count, w.isStuck = w.all, w.lost >= lostMin && !hidesShares; w.isStuck || hidesShares {
@@ -69,25 +75,26 @@ func (w *Group) show() {
 	}
 }
 
-// takeBack prefers the caller's own shares, and then those that nobody has.
+// takeBack removes shares for a Done. It takes the caller's shares first, then the part of the
+// count that belongs to nobody, and then the shares of other goroutines.
 func (w *Group) takeBack(count int) {
 	if me.giveUp(w, count); w.isUnawaited && w.held+w.lost > w.all {
 		w.isIrregular = true
 	}
-	for i := 0; i < len(Live.all) && w.held+w.lost > w.all; i++ {
-		Live.all[i].giveUp(w, w.held+w.lost-w.all)
+	for i := 0; i < len(live.all) && w.held+w.lost > w.all; i++ {
+		live.all[i].giveUp(w, w.held+w.lost-w.all)
 	}
 	if w.lost > w.all && w.all >= 0 {
-		if (w.isStuck || w.isUnawaited) && !Live.isEnding {
-			Bound("the state lacks the count of a sync.WaitGroup, since its Done at " + Caller() +
-				" seemed to belong to a goroutine that never runs again")
+		if (w.isStuck || w.isUnawaited) && !live.isEnding {
+			step.Bound("the state lacks the count of a sync.WaitGroup, since its Done at " +
+				program.Caller() + " seemed to belong to a goroutine that never runs again")
 		}
 		w.lost = 0
 	}
 }
 
 func (g *Goroutine) receive(s share) {
-	if g == outside || g == loader { // these outlive the group
+	if g == outside || g == loader { // these two outlive every group
 		return
 	}
 	s.group.held += s.count
@@ -100,7 +107,7 @@ func (g *Goroutine) receive(s share) {
 	g.shares = append(g.shares, s)
 }
 
-// giveUp drops up to so many shares of the group, the newest first.
+// giveUp drops up to `count` of the goroutine's shares of the group, the newest first.
 func (g *Goroutine) giveUp(w *Group, count int) {
 	for i := len(g.shares) - 1; i >= 0 && count > 0; i-- {
 		if s := &g.shares[i]; s.group == w && s.count > count {
@@ -121,14 +128,15 @@ func (g *Goroutine) handSharesTo(child *Goroutine) {
 	}
 }
 
-// keepShares comes before each wait.
+// keepShares is called before each wait. Later children get none of the present shares.
 func (g *Goroutine) keepShares() {
 	for i := range g.shares {
 		g.shares[i].isNew = false
 	}
 }
 
-// endShares comes when the goroutine will not run again. If it has ended, another may call Done.
+// endShares is called when the goroutine will not run again. If it has returned, its shares are not
+// lost, because another goroutine may call Done for it.
 func (g *Goroutine) endShares() {
 	for _, s := range g.shares {
 		if s.group.held -= s.count; !g.isDone {
@@ -139,26 +147,27 @@ func (g *Goroutine) endShares() {
 	g.shares = nil
 }
 
-// The state lacks a goroutine that waits for what nobody else reaches. Only a dump finds these, so
-// this looks only at the usual times: while a send waits, and after a partner was frozen.
+// dropSharesOfDead ends the shares of goroutines that nothing can wake. Finding them takes a dump,
+// so it looks only when a leak is likely: while a send waits, or after a goroutine was dropped.
 func dropSharesOfDead() {
 	isDue := false
-	for _, g := range Live.all {
-		if len(g.shares) > 0 && g.mayDie() {
-			isDue = isDue || Live.Abandons || len(g.cases) == 1 && g.cases[0].isSend
+	for _, g := range live.all {
+		if len(g.shares) > 0 && g.mayBeDead() {
+			isDue = isDue || step.Current.Abandons || len(g.cases) == 1 && g.cases[0].isSend
 		}
 	}
 	if !isDue {
 		return
 	}
-	new(dumper).everything(nil)
-	for _, g := range Live.all {
+	state.FindDeadTasks()
+	for _, g := range live.all {
 		if g.isDead {
 			g.endShares()
 		}
 	}
 }
 
-func (g *Goroutine) mayDie() bool {
-	return (g.cases != nil || g.on != nil) && g.Calls == "" && g.lock == nil && !g.waitsForTimer()
+// mayBeDead reports whether only another goroutine could end the wait.
+func (g *Goroutine) mayBeDead() bool {
+	return (g.cases != nil || g.on != nil) && g.Calls == nil && g.lock == nil && !g.waitsForTimer()
 }

@@ -1,10 +1,16 @@
 package sched
 
-import "testing"
+import (
+	"testing"
+
+	"scrutineer/node"
+	"scrutineer/state"
+	"scrutineer/step"
+)
 
 // beat starts a goroutine of the group that waits for ever, and returns it.
 func beat(group *Group, wait func()) (g *Goroutine) {
-	step(Way{}, func() {
+	nextStep(func() {
 		group.Add(1)
 		spawn(1, func() {
 			defer group.Add(-1)
@@ -16,14 +22,14 @@ func beat(group *Group, wait func()) (g *Goroutine) {
 }
 
 func waitForReply() {
-	me.Calls = "Beat"
+	me.Calls = &Call{Key: "Beat"}
 	Park(nil)
 }
 
-func startWith(group *Group) { start(func() { Roots = []Global{{"group", group}} }) }
+func startWith(group *Group) { start(func() { state.AddRoot("group", group) }) }
 
 func passesWait(group *Group) (hasPassed bool) {
-	step(Way{}, func() {
+	nextStep(func() {
 		group.Wait()
 		hasPassed = true
 	})
@@ -34,14 +40,14 @@ func TestAGroupOfFrozenGoroutinesHasFewStatesAndStillBlocks(t *testing.T) {
 	group, states := new(Group), map[string]bool{}
 	startWith(group)
 	for k := 0; k < 9; k++ {
-		beat(group, waitForReply).Freeze()
-		states[State()] = true
+		beat(group, waitForReply).freeze()
+		states[state.Text()] = true
 	}
 	expect(t, len(states), lostMin)
 	last := beat(group, waitForReply)
-	without := State(last)
-	step(Way{}, func() { last.Wake("") })
-	expect(t, State(), without) // so an idle reply is taken back
+	without := state.Text(last.Task())
+	nextStep(func() { last.Wake("") })
+	expect(t, state.Text(), without) // so an idle reply is undone
 	expect(t, passesWait(group), false)
 }
 
@@ -50,7 +56,7 @@ func TestAGroupOfLeakedGoroutinesHasFewStatesAndStillBlocks(t *testing.T) {
 	startWith(group)
 	for k := 0; k < 9; k++ {
 		beat(group, func() { send(make(chan int), 1) })
-		states[State()] = true
+		states[state.Text()] = true
 	}
 	expect(t, len(states), lostMin)
 	expect(t, passesWait(group), false)
@@ -60,10 +66,10 @@ func TestAGroupCountsExactlyWhileItMayComeToZero(t *testing.T) {
 	group := new(Group)
 	startWith(group)
 	first, second := beat(group, waitForReply), beat(group, waitForReply)
-	without := State(first)
-	step(Way{}, func() { first.Wake("") })
-	expect(t, State() == without, false)
-	step(Way{}, func() { second.Wake("") })
+	without := state.Text(first.Task())
+	nextStep(func() { first.Wake("") })
+	expect(t, state.Text() == without, false)
+	nextStep(func() { second.Wake("") })
 	expect(t, passesWait(group), true)
 }
 
@@ -72,10 +78,10 @@ func TestADoneOnBehalfOfFrozenGoroutinesCountsAndGetsARemark(t *testing.T) {
 		group := new(Group)
 		startWith(group)
 		for k := 0; k < count; k++ {
-			beat(group, waitForReply).Freeze()
+			beat(group, waitForReply).freeze()
 		}
-		step(Way{}, func() { group.Add(-count) })
-		expect(t, len(Live.Bounds) > 0, count == lostMin)
+		nextStep(func() { group.Add(-count) })
+		expect(t, len(step.Current.Bounds) > 0, count == lostMin)
 		expect(t, passesWait(group), true)
 	}
 }
@@ -84,21 +90,21 @@ func TestAnUnawaitedGroupHasOneStateButStillPanicsAndRefusesAWait(t *testing.T) 
 	group := new(Group)
 	group.SetUnawaited()
 	startWith(group)
-	first := State()
+	first := state.Text()
 	for k := 0; k < 3; k++ {
-		beat(group, waitForReply).Freeze()
-		expect(t, State(), first)
+		beat(group, waitForReply).freeze()
+		expect(t, state.Text(), first)
 	}
 	expect(t, passesWait(group), false)
-	expect(t, Live.Unsupported != "", true)
+	expect(t, node.Ending() != "", true)
 
 	group = new(Group)
 	group.SetUnawaited()
 	startWith(group)
 	g := beat(group, waitForReply)
-	before := State()
-	step(Way{}, func() { group.Add(-1) })
-	expect(t, State() == before, false)
-	step(Way{}, func() { g.Wake("") })
-	expect(t, Live.Panic != "", true)
+	before := state.Text()
+	nextStep(func() { group.Add(-1) })
+	expect(t, state.Text() == before, false)
+	nextStep(func() { g.Wake("") })
+	expect(t, node.Current.Panic != "", true)
 }

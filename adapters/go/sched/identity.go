@@ -2,6 +2,6 @@
 
 package sched
 
-// realGoroutine tells Go's own goroutines apart. Go's library can do so only by printing a stack,
-// which takes a thousand times as long.
+// realGoroutine identifies the real goroutine that calls it. Go's library can do that only by
+// printing a stack, which takes a thousand times as long.
 func realGoroutine() uintptr

@@ -1,5 +1,6 @@
-// A dependency that runs as it is may start real goroutines. If one of them entered rewritten code,
-// it would run beside the scheduler, at any time.
+// A dependency that is not rewritten may start real goroutines. If one of them entered rewritten
+// code, it would run beside the scheduler, at any time. We call it an intruder, and refuse the
+// code.
 
 package sched
 
@@ -8,17 +9,20 @@ import (
 	"regexp"
 	"runtime"
 	"runtime/debug"
+
+	"scrutineer/node"
+	"scrutineer/program"
 )
 
 var (
-	// Intrusion says which goroutine has done so. No later answer of this process can be trusted.
-	Intrusion string
-
 	ownGoroutines = map[uintptr]bool{realGoroutine(): true}
 	lastGoroutine uintptr
 )
 
-// Admit begins each rewritten function.
+// IsScheduled reports whether the caller runs in one of the scheduler's goroutines.
+func IsScheduled() bool { return ownGoroutines[realGoroutine()] }
+
+// Admit is called at the beginning of each rewritten function. It stops an intruder.
 func Admit() {
 	if g := realGoroutine(); g != lastGoroutine {
 		admit(g)
@@ -36,17 +40,19 @@ func admit(g uintptr) {
 	if match := creator.FindSubmatch(debug.Stack()); match != nil && string(match[1]) != "time" {
 		path = string(match[1])
 	}
-	Intrusion = fmt.Sprintf("%s: a dependency that runs as it is enters this code from a goroutine "+
-		"of its own; add //scrutineer:rewrite %s to the adapter", Callers(), path)
+	node.Intrusion = fmt.Sprintf("%s: a dependency that runs as it is enters this code from a "+
+		"goroutine of its own; add //scrutineer:rewrite %s to the adapter",
+		program.Callers(), path)
 	// Our running goroutine may be waiting for this one, and would then never yield.
 	for {
 		yielded <- struct{}{}
 	}
 }
 
-// The intruder shows in the step that has started it, unless it waits for the real clock.
+// letIntrudersRun makes an intruder show up in the step that has started it, unless it waits for
+// the real clock.
 func letIntrudersRun() {
-	if Build.Foreign != "" {
+	if program.Build.Foreign != "" {
 		runtime.Gosched()
 		runtime.Gosched()
 	}

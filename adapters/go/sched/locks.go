@@ -1,28 +1,29 @@
-// Locks, and cycles of goroutines that wait for each other's locks.
-
 package sched
 
 import (
 	"fmt"
 	"strings"
 
-	"scrutineer/choice"
+	"scrutineer/lists"
+	"scrutineer/program"
+	"scrutineer/state"
+	"scrutineer/trail"
 )
 
-// RWMutex is the lock behind the stand-ins of sync.
+// RWMutex is the lock behind the stand-ins of package sync.
 type RWMutex struct {
-	mark      Mark
+	point     state.WaitPoint
 	isWritten bool
-	owners    []*Goroutine // one for each hold; nil where a hold was handed over
+	owners    []*Goroutine // one for each hold; nil for a hold that was handed over
 }
 
-// A writer that waits keeps new readers out, as in Go.
+// blockers returns who keeps a goroutine from the lock. As in Go, a waiting writer blocks readers.
 func (m *RWMutex) blockers(reads bool) []*Goroutine {
 	if !reads || m.isWritten || len(m.owners) == 0 {
 		return m.owners
 	}
 	var writers []*Goroutine
-	for _, g := range Live.all {
+	for _, g := range live.all {
 		if g.lock == m && !g.reads {
 			writers = append(writers, g)
 		}
@@ -30,36 +31,27 @@ func (m *RWMutex) blockers(reads bool) []*Goroutine {
 	return writers
 }
 
-// Take is Lock or RLock.
+// Take implements Lock and RLock.
 func (m *RWMutex) Take(reads bool) {
 	g := me
-	if g == outside && (Live.way.Choice.Group > choice.First || Live.Choices.Stalls) {
-		Live.seen.taken = append(Live.seen.taken, m)
-	}
-	if g == outside || Live.isEnding {
+	if g == outside {
+		noteLockOfView(m)
+		return
+	} else if live.isEnding {
 		return
 	}
-	isUntouched := g.IsFresh && !g.hasTouched
-	mayBeDelayed("lock")
-	for g.ticket = Live.nextTicket(); m.isPromised(g, reads) || !m.Try(reads); {
+	isUntouched := g.isFresh && !g.hasTouched
+	beforeLockOrSend("lock")
+	for g.ticket = live.nextTicket(); live.policy.isPromised(m, reads) || !m.Try(reads); {
 		g.lock, g.reads, g.isUntouched = m, reads, isUntouched
-		Park(&m.mark)
+		Park(&m.point)
 		g.lock = nil
-		g.mayStall(nextOperation{what: "lock"})
+		operation{g: g, what: "lock"}.begin()
 	}
-	g.hasJustLocked = !Build.TriesLocks
+	g.hasJustLocked = !program.Build.TriesLocks
 }
 
-// In real time, a lock goes to the goroutine that has waited longest. Go does so after 1 ms.
-func (m *RWMutex) isPromised(g *Goroutine, reads bool) bool {
-	if !IsTimeReal() {
-		return false
-	}
-	next := first(func(other *Goroutine) bool { return other.lock == m && !(reads && other.reads) })
-	return next != nil && next.ticket < g.ticket
-}
-
-// Try is TryLock or TryRLock.
+// Try implements TryLock and TryRLock.
 func (m *RWMutex) Try(reads bool) bool {
 	g := me
 	if g == outside {
@@ -76,9 +68,9 @@ func (m *RWMutex) Try(reads bool) bool {
 	return true
 }
 
-// Give is Unlock or RUnlock. As in Go, any goroutine may call it.
-func (m *RWMutex) Give(reads bool) {
-	if me == outside || Live.isEnding {
+// Release implements Unlock and RUnlock. As in Go, any goroutine may call it.
+func (m *RWMutex) Release(reads bool) {
+	if me == outside || live.isEnding {
 		return
 	}
 	if len(m.owners) == 0 || m.isWritten == reads {
@@ -86,46 +78,41 @@ func (m *RWMutex) Give(reads bool) {
 	}
 	me.observe()
 	me.hasJustLocked = false
-	Live.seen.guarding = Without(Live.seen.guarding, m)
+	live.seen.guarding = lists.Without(live.seen.guarding, m)
 	owner := m.owners[0]
-	for _, g := range m.owners {
-		if g == me {
-			owner = g
-		}
+	if lists.Has(m.owners, me) {
+		owner = me
 	}
-	m.isWritten, m.owners = false, Without(m.owners, owner)
+	m.isWritten, m.owners = false, lists.Without(m.owners, owner)
 	if owner != nil {
-		owner.locks = Without(owner.locks, m)
+		owner.locks = lists.Without(owner.locks, m)
 	}
-	if IsTimeReal() { // thousands may wait, and only the first writer would get the lock
-		if next := first(func(g *Goroutine) bool { return g.lock == m }); next != nil && !next.reads {
-			next.Wake("")
-			return
-		}
-	}
-	WakeAll(&m.mark)
+	live.policy.wakeWaiters(m)
 }
 
-// A parent that waits for a lock which its child will give back is in no deadlock.
+// handOverLocks is for a goroutine whose child will release its locks. If the parent then waits for
+// one of them, that is not a deadlock.
 func (g *Goroutine) handOverLocks() {
 	for _, m := range g.locks {
-		m.owners = append(Without(m.owners, g), nil)
+		m.owners = append(lists.Without(m.owners, g), nil)
 	}
 	g.locks = nil
 }
 
-// WaitsForFirstLock says whether the goroutine waits for a lock, and has done nothing else that it
-// could not as well do later.
+// WaitsForFirstLock reports whether the goroutine waits for a lock, and has done nothing that it
+// could not just as well do later.
 func (g *Goroutine) WaitsForFirstLock() bool { return g.lock != nil && g.isUntouched }
 
-// deadlock describes a cycle; it is empty if there is none.
+// deadlock describes a cycle of goroutines that wait for each other's locks, or returns "".
 func deadlock() string {
-	for _, g := range Live.all {
-		cycle := g.wayBack(nil)
+	for _, g := range live.all {
+		cycle := g.cycleThrough(nil)
 		if cycle == nil {
 			continue
 		}
-		noteDeedAt(g.place(), "waits for a lock for ever")
+		if line, isKnown := g.usersSite().Line(); isKnown {
+			trail.AddEvent(trail.SourceEvent{Text: "waits for a lock for ever", Line: line, Quiet: true})
+		}
 		var parts []string
 		for _, one := range cycle {
 			parts = append(parts, fmt.Sprintf("%s waits at %s", one.name(), one.Where()))
@@ -138,8 +125,8 @@ func deadlock() string {
 	return ""
 }
 
-// wayBack extends the path until it is back at its first goroutine.
-func (g *Goroutine) wayBack(path []*Goroutine) []*Goroutine {
+// cycleThrough extends a path of waiters until it is back at its first goroutine, or returns nil.
+func (g *Goroutine) cycleThrough(path []*Goroutine) []*Goroutine {
 	if g == nil || g.lock == nil {
 		return nil
 	}
@@ -151,7 +138,7 @@ func (g *Goroutine) wayBack(path []*Goroutine) []*Goroutine {
 		}
 	}
 	for _, next := range g.lock.blockers(g.reads) {
-		if cycle := next.wayBack(append(path, g)); cycle != nil {
+		if cycle := next.cycleThrough(append(path, g)); cycle != nil {
 			return cycle
 		}
 	}

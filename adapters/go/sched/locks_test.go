@@ -6,6 +6,9 @@ import (
 	"strings"
 	"sync"
 	"testing"
+
+	"scrutineer/node"
+	"scrutineer/program"
 )
 
 const reading, writing = true, false
@@ -21,7 +24,7 @@ func TestTryingALockIsAsInGo(t *testing.T) {
 			for k := 0; k < 50 && !t.Failed(); k++ {
 				if reads := random.Intn(2) == 0; holds[reads] > 0 && random.Intn(3) > 0 {
 					holds[reads]--
-					ours.Give(reads)
+					ours.Release(reads)
 					give[reads]()
 				} else if isTaken := try[reads](); ours.Try(reads) != isTaken {
 					t.Errorf("Go says %v at operation %d", isTaken, k)
@@ -30,11 +33,11 @@ func TestTryingALockIsAsInGo(t *testing.T) {
 				}
 			}
 		})
-		expect(t, Live.Panic, "")
+		expect(t, node.Current.Panic, "")
 	})
 }
 
-func TestAWriterIsAloneInEveryWay(t *testing.T) {
+func TestAWriterIsAloneInEveryVariant(t *testing.T) {
 	forSeeds(t, 40, func(random *rand.Rand) {
 		kinds := random.Intn(16)
 		expect(t, outcomes(func() func() string {
@@ -49,7 +52,7 @@ func TestAWriterIsAloneInEveryWay(t *testing.T) {
 					}
 					Sleep(1)
 					inside[reads]--
-					m.Give(reads)
+					m.Release(reads)
 					done++
 				}, sites[1+k])
 			}
@@ -61,27 +64,28 @@ func TestAWriterIsAloneInEveryWay(t *testing.T) {
 func TestAWaitingWriterKeepsNewReadersOut(t *testing.T) {
 	var m RWMutex
 	start(func() { m.Take(reading) })
-	step(Way{}, func() { m.Take(writing) })
-	step(Way{}, func() { expect(t, m.Try(reading), false) })
+	nextStep(func() { m.Take(writing) })
+	nextStep(func() { expect(t, m.Try(reading), false) })
 }
 
 func TestUnlockingWhatIsNotLockedIsFatal(t *testing.T) {
 	for _, misuse := range []func(m *RWMutex){
-		func(m *RWMutex) { m.Give(writing) },
-		func(m *RWMutex) { m.Give(reading) },
-		func(m *RWMutex) { m.Take(reading); m.Give(writing) },
-		func(m *RWMutex) { m.Take(writing); m.Give(reading) },
+		func(m *RWMutex) { m.Release(writing) },
+		func(m *RWMutex) { m.Release(reading) },
+		func(m *RWMutex) { m.Take(reading); m.Release(writing) },
+		func(m *RWMutex) { m.Take(writing); m.Release(reading) },
 	} {
 		start(func() { misuse(&RWMutex{}) })
-		expect(t, strings.TrimSuffix(Live.Panic, " at "), "fatal error: sync: unlock of unlocked mutex")
+		expect(t, strings.TrimSuffix(node.Current.Panic, " at "),
+			"fatal error: sync: unlock of unlocked mutex")
 	}
 }
 
 func TestAViewPassesAllLocks(t *testing.T) {
 	var m RWMutex
 	start(func() { m.Take(writing) })
-	Outside(func() { m.Take(writing); m.Give(writing) })
-	step(Way{}, func() { expect(t, m.Try(reading), false) })
+	Outside(func() { m.Take(writing); m.Release(writing) })
+	nextStep(func() { expect(t, m.Try(reading), false) })
 }
 
 // lockBoth starts a goroutine at this line, which takes its second lock at the next.
@@ -89,8 +93,8 @@ func lockBoth(line int, outer, inner *RWMutex) {
 	Go(func() {
 		outer.Take(writing)
 		at(line+1, func() { inner.Take(writing) })
-		inner.Give(writing)
-		outer.Give(writing)
+		inner.Release(writing)
+		outer.Release(writing)
 	}, sites[line])
 }
 
@@ -118,7 +122,7 @@ func TestADeadlockNamesOnlyItsCycle(t *testing.T) {
 		Go(func() { m.Take(writing); Sleep(2); m.Take(writing) }, sites[2])
 	})
 	finish()
-	expect(t, Live.Panic,
+	expect(t, node.Current.Panic,
 		"deadlock: the goroutine of a.go:2 waits at a.go:2 for a lock that it holds itself")
 }
 
@@ -127,11 +131,12 @@ func TestAParentMayWaitForTheLockThatItsChildGivesBack(t *testing.T) {
 	isTaken := false
 	start(func() {
 		m.Take(writing)
-		Go(func() { Sleep(1); m.Give(writing) }, &Site{Where: "a.go:1", Order: 1, Unlocks: true})
+		Go(func() { Sleep(1); m.Release(writing) },
+			&program.Site{Where: "a.go:1", Order: 1, Unlocks: true})
 		m.Take(writing)
 		isTaken = true
 	})
-	expect(t, Live.Panic, "")
+	expect(t, node.Current.Panic, "")
 	finish()
 	expect(t, isTaken, true)
 }

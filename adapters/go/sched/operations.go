@@ -1,137 +1,161 @@
-// Preemptions before the operations by which goroutines affect each other.
-//
-// In code without a data race, what runs between two operations concerns no other goroutine. So it
-// is enough to stop a goroutine just before each one. delays.go has the preemptions that stop one
-// goroutine before a lock or a send. The ones here stall the node; see package choice.
+// An operation is anything by which goroutines affect each other. In code without a data race, what
+// runs between two operations concerns no other goroutine. So it is enough to stop a goroutine just
+// before each one. The preemptions in this file stall the whole node; see package choice.
 
 package sched
 
 import (
-	"runtime"
-	"strings"
-
 	"scrutineer/choice"
+	"scrutineer/clock"
+	"scrutineer/compat"
+	"scrutineer/node"
+	"scrutineer/program"
+	"scrutineer/step"
+	"scrutineer/trail"
 )
 
-// TakesCalls says whether a message or a client may start a goroutine at this node.
-var TakesCalls = func() bool { return true }
-
-// Races comes before a statement with an operation that never waits, such as an atomic access. The
-// first argument is its At. `count` says how many operations the statement has.
+// Races is called before a statement with `count` operations that never wait, such as atomic
+// accesses. The first argument is the statement's call of At. `what` names the operation and its
+// line, as in "close at node.go:4".
 func Races(_ bool, what string, count int) bool {
 	g := me
-	if g.mayStall(nextOperation{what: what, isOwnChoice: true}); count > 1 && len(g.locks) == 0 {
-		meet(choice.Unstoppable)
+	operation{g: g, what: what, namesLine: true, isOwnChoice: true}.begin()
+	if count > 1 && len(g.locks) == 0 {
+		MeetFixed(choice.Unstoppable)
 	}
 	return true
 }
 
-// Deferring stands around a deferred call, with 1 and then -1, if the results of the function have
-// no names. The state lacks such results, so the goroutine must not stop in that call.
+// Deferring is called with 1 before a deferred call and with -1 after it, if the function's results
+// have no names. The state lacks these results, so the goroutine must not stop in that call.
 func Deferring(change int) { me.deferring += change }
 
-// Printing stands around the formatting of a line that only a trace shows. That may call the user's
-// methods, and yet the step must have the same choices as in the search.
-func Printing(change int) {
-	if !choice.IsOldEdition {
-		me.printing += change
-	}
-}
+// Printing is called with 1 and -1 around the formatting of a line that only a trace shows. That
+// may call the user's methods, and yet the step must have the same choices as in the search.
+func Printing(change int) { me.printing += compat.PrintingDepth(change) }
 
-type nextOperation struct {
+// An operation is the one that a goroutine is about to begin.
+type operation struct {
+	g           *Goroutine
 	what        string
-	isOwnChoice bool // delays.go has no preemption before it
+	namesLine   bool // `what` includes the line of the source
+	isOwnChoice bool // preemptions.go offers nothing before it
 	wouldWait   bool
 }
 
-// mayStall comes before each operation.
-func (g *Goroutine) mayStall(next nextOperation) {
-	if g == outside || g == loader || g.printing > 0 || choice.IsOldEdition || Live.isEnding {
-		return
+func (o operation) begin() {
+	if o.g != outside && o.g != loader && o.g.printing == 0 && !live.isEnding {
+		compat.BeforeOperation(o)
 	}
-	// To stop just after a lock shows nothing that a stop before that lock does not.
-	followsLock := g.hasJustLocked
-	if g.hasJustLocked = false; followsLock || g.Hurries || IsTimeReal() {
-		return
-	}
-	wasStalled := Live.Choices.Stalls
-	if !wasStalled && !Live.way.IsRepeated {
-		g.offerStall(next)
-	}
+}
+
+// MayPreempt stops the goroutine if the node is stalled. If the step cannot end here, a new stall
+// turns into a yield. A wait could end the step anyway, so it needs no consistent view.
+func (o operation) MayPreempt() {
+	wasStalled := step.Current.Choices.Stalls
 	switch {
-	case !Live.Choices.Stalls:
-	case g.mayStop(next):
-		g.stopBefore(next.what)
-	case !wasStalled && !choice.IsBeforeEdition4:
-		Live.Choices.Stalls = false
-		g.giveWay(next.what)
+	case !o.OfferStall():
+	case o.IsStateComplete() && (o.wouldWait || o.IsViewConsistent()):
+		o.Stop()
+	case !wasStalled:
+		step.Current.Choices.Stalls = false
+		o.yield()
 	}
 }
 
-// mayStop says whether the step may end here. A wait could end it anyway, whatever the view shows.
-func (g *Goroutine) mayStop(next nextOperation) bool {
-	switch {
-	case g.deferring > 0 || isCalledBack():
-		meet(choice.Unstoppable)
-	case next.wouldWait && !choice.IsBeforeEdition4:
-		return true
-	case g.isHalfDone():
-	case Live.seen.isUnguarded && next.isOwnChoice && !next.wouldWait:
-		meet(choice.HalfDone)
-	default:
-		return true
+// OfferStall offers the preemptions before the operation, and reports whether a stall applies here.
+func (o operation) OfferStall() (isStalled bool) {
+	// A stop just after a lock shows nothing that a stop before that lock does not.
+	followsLock := o.g.hasJustLocked
+	if o.g.hasJustLocked = false; followsLock || o.g.Hurries {
+		return false
 	}
-	return false
+	if !step.Current.Choices.Stalls && !step.Current.Options.SkipsChoices {
+		o.offer()
+	}
+	return step.Current.Choices.Stalls
 }
 
-// giveWay is a preemption that ends within its step: the goroutine goes on once all others wait.
-func (g *Goroutine) giveWay(what string) {
-	if !isCalledBack() {
-		Say(g.preemptedBefore(what))
-		Live.givesWay = g
-		Park(nil)
+func (o operation) offer() {
+	g, canOthersRun := o.g, false
+	for _, other := range live.all {
+		canOthersRun = canOthersRun || other != g && canRun(other)
 	}
-}
-
-func (g *Goroutine) offerStall(next nextOperation) {
-	hasRival := false
-	for _, other := range Live.all {
-		hasRival = hasRival || other != g && canRun(other)
-	}
-	if Live.number == 0 {
-		g.offerInStart(next, hasRival)
-	} else if next.isOwnChoice && (!g.IsFresh || g.hasTouched) && !g.isAlone() {
+	if step.IsStart() {
+		o.offerInStart(canOthersRun)
+	} else if o.isOwnChoice && (!g.isFresh || g.hasTouched) && !g.isAlone() {
 		g.choose(choice.Operation, 2)
-	} else if hasRival {
+	} else if canOthersRun {
 		g.choose(choice.Stall, 2)
 	}
 }
 
-// If a goroutine stayed behind after a start, the view could show a node that has not yet read its
-// disk. The adapter's own goroutine never gives way, since it may still have to connect the node.
-func (g *Goroutine) offerInStart(next nextOperation, hasRival bool) {
-	isUsers := g.born.Order > 0
-	if hasRival || isUsers && !g.isAlone() {
-		meet(choice.Start)
+// offerInStart only offers to yield. If a goroutine stayed behind after a start, the view could
+// show a node that has not yet read its disk. The adapter's own goroutine never yields, because it
+// may still have to connect the node.
+func (o operation) offerInStart(canOthersRun bool) {
+	isUsers := o.g.origin.IsInSource()
+	if canOthersRun || isUsers && !o.g.isAlone() {
+		MeetFixed(choice.Start)
 	}
-	if hasRival && isUsers && g.choose(choice.StartOrder, 2) == 1 {
-		g.giveWay(next.what)
+	if canOthersRun && isUsers && o.g.choose(choice.StartOrder, 2) == 1 {
+		o.yield()
 	}
 }
 
-// isAlone says whether nothing else could run while the goroutine is held up. Only time could pass,
-// and beside a store that is a pause, which has a bound of its own.
-func (g *Goroutine) isAlone() bool {
-	if Tick == 0 || TakesCalls() || len(Live.listeners) > 0 {
+// IsStateComplete reports whether a dump would show all that the goroutine knows. It would miss the
+// variables of a package that is not rewritten, which may also hold a real lock.
+func (o operation) IsStateComplete() bool {
+	if o.g.deferring > 0 || program.IsCalledBack() {
+		MeetFixed(choice.Unstoppable)
 		return false
 	}
-	for _, t := range Live.timers {
-		if t.f != nil {
-			return false
-		}
+	return true
+}
+
+// IsViewConsistent reports whether the goroutine has finished its changes to the view.
+func (o operation) IsViewConsistent() bool {
+	if o.g.isHalfDone() {
+		return false
+	} else if live.seen.isUnguarded && o.isOwnChoice && !o.wouldWait {
+		MeetFixed(choice.HalfDone)
+		return false
 	}
-	for _, other := range Live.all {
-		if other != g && (!other.mayDie() || other.on == &inputs) {
+	return true
+}
+
+// Stop preempts the goroutine until a later step resumes it.
+func (o operation) Stop() {
+	o.g.stoppedBefore = compat.PendingOperation(o.what)
+	o.g.preempt(o.describePreemption())
+	Park(nil)
+	o.g.stoppedBefore = ""
+}
+
+// yield is a preemption that ends within its step: the goroutine goes on once all others wait.
+func (o operation) yield() {
+	if !program.IsCalledBack() {
+		trail.Say(o.describePreemption())
+		live.yielder = o.g
+		Park(nil)
+	}
+}
+
+func (o operation) describePreemption() string {
+	text := o.g.name() + " is preempted before the " + o.what
+	if !o.namesLine {
+		text += " at " + o.g.Where()
+	}
+	return text
+}
+
+// isAlone reports whether nothing else could happen at the node while the goroutine is preempted.
+func (g *Goroutine) isAlone() bool {
+	if clock.Current().MayOvertake() || node.Current.TakesCalls() || len(live.listeners) > 0 {
+		return false
+	}
+	for _, other := range live.all {
+		if other != g && (!other.mayBeDead() || other.on == &inputs) {
 			return false
 		}
 		for _, one := range other.cases {
@@ -143,44 +167,9 @@ func (g *Goroutine) isAlone() bool {
 	return true
 }
 
-func (g *Goroutine) preemptedBefore(what string) string {
-	note := g.name() + " is preempted before the " + what
-	if !strings.Contains(what, " at ") {
-		note += " at " + g.Where()
-	}
-	return note
-}
-
-func (g *Goroutine) stopBefore(what string) {
-	g.stoppedBefore = what
-	g.hold(g.preemptedBefore(what))
-	Park(nil)
-	g.stoppedBefore = ""
-}
-
-// isCalledBack says whether a panic, or a package that runs as it is, stands between two calls of
-// rewritten code. The state lacks what these know, and such a package may hold a real lock. The
-// router of a server only passes a request on.
-func isCalledBack() bool {
-	counters := make([]uintptr, 128)
-	frames := runtime.CallersFrames(counters[:runtime.Callers(2, counters)])
-	hasForeign := false
-	for more := true; more; {
-		var frame runtime.Frame
-		if frame, more = frames.Next(); packageOf(frame.File) == nil {
-			name := frame.Function
-			hasForeign = hasForeign || !strings.HasPrefix(name, "scrutineer/") &&
-				!strings.HasSuffix(name, ".ServeHTTP") && name != "runtime.deferreturn"
-		} else if hasForeign {
-			return true
-		}
-	}
-	return false
-}
-
-// beforeSelect is the place where a goroutine may stop before any use of channels.
+// beforeSelect may preempt the goroutine before any use of channels.
 func (g *Goroutine) beforeSelect(cases []*Case, hasDefault bool) {
-	if Live.way.IsRepeated && !Live.Choices.Stalls {
+	if step.Current.Options.SkipsChoices && !step.Current.Choices.Stalls {
 		return
 	}
 	g.pending = append(g.pending[:0], cases...)
@@ -188,7 +177,7 @@ func (g *Goroutine) beforeSelect(cases []*Case, hasDefault bool) {
 	wouldWait, contexts, others := !hasDefault, 0, 0
 	for _, one := range cases {
 		if c := one.channel; one.isSend {
-			mayBeDelayed("send")
+			beforeLockOrSend("send")
 			return
 		} else if c != nil && c.owner != nil {
 			contexts++
@@ -197,8 +186,8 @@ func (g *Goroutine) beforeSelect(cases []*Case, hasDefault bool) {
 		}
 		wouldWait = wouldWait && !one.isReady()
 	}
-	// Nobody can tell whether a goroutine has begun to wait for timers and the end of a context.
+	// No code can see whether a goroutine has begun to wait only for timers and for one context.
 	if !wouldWait || others > 0 || contexts > 1 {
-		g.mayStall(nextOperation{what: "receive", isOwnChoice: true, wouldWait: wouldWait})
+		operation{g: g, what: "receive", isOwnChoice: true, wouldWait: wouldWait}.begin()
 	}
 }

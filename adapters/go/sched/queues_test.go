@@ -1,12 +1,17 @@
 package sched
 
-import "testing"
+import (
+	"testing"
+
+	"scrutineer/compat"
+	"scrutineer/state"
+)
 
 // statesOfPool hands out six jobs to three workers. It returns who got them, and counts the states.
 func statesOfPool(lines [3]int) (workers []int, count int) {
 	jobs, states := make(chan int), map[string]bool{}
 	start(func() {
-		Roots = []Global{{"jobs", &jobs}}
+		state.AddRoot("jobs", &jobs)
 		for k, line := range lines {
 			k := k
 			spawn(line, func() {
@@ -18,8 +23,8 @@ func statesOfPool(lines [3]int) (workers []int, count int) {
 		}
 	})
 	for k := 0; k < 6; k++ {
-		step(Way{}, func() { send(jobs, 1) })
-		states[State()] = true
+		nextStep(func() { send(jobs, 1) })
+		states[state.Text()] = true
 	}
 	return workers, len(states)
 }
@@ -33,8 +38,8 @@ func TestTheStateHasTheQueueOfWorkersThatDiffer(t *testing.T) {
 }
 
 func TestAnOldTraceKeepsItsWaiter(t *testing.T) {
-	UseEdition(2)
-	defer UseEdition(0)
+	compat.Select(2)
+	defer compat.Select(0)
 	workers, _ := statesOfPool([3]int{1, 2, 3})
 	expect(t, workers, []int{0, 0, 0, 0, 0, 0})
 }
@@ -42,7 +47,8 @@ func TestAnOldTraceKeepsItsWaiter(t *testing.T) {
 func TestLoopsThatShareASignalHaveNoOrder(t *testing.T) {
 	inboxes, quit := []chan int{make(chan int), make(chan int)}, make(chan struct{})
 	start(func() {
-		Roots = []Global{{"inboxes", &inboxes}, {"quit", &quit}}
+		state.AddRoot("inboxes", &inboxes)
+		state.AddRoot("quit", &quit)
 		for k, inbox := range inboxes {
 			inbox := inbox
 			spawn(1+k, func() {
@@ -51,7 +57,7 @@ func TestLoopsThatShareASignalHaveNoOrder(t *testing.T) {
 			})
 		}
 	})
-	before := State()
-	step(Way{}, func() { send(inboxes[0], 1) })
-	expect(t, State(), before)
+	before := state.Text()
+	nextStep(func() { send(inboxes[0], 1) })
+	expect(t, state.Text(), before)
 }

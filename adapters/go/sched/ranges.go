@@ -1,26 +1,26 @@
-// The hidden variables of range loops. Maps get an order.
+// A range loop has hidden variables, which the state needs too. A loop over a map also needs an
+// order that does not depend on Go's randomness.
 
 package sched
 
 import (
 	"reflect"
-	"sort"
 
-	"scrutineer/choice"
+	"scrutineer/program"
+	"scrutineer/state"
 )
 
-// Range is what a range loop knows. It also serves for a temporary.
+// A Range holds the hidden variables of a range loop. The rewriter also uses one for a temporary
+// value, such as the first result in `ask(a) + ask(b)`. States contain the names of the fields.
 type Range struct {
 	Over any
-	Turn int
+	Turn int // counts the iterations
 
-	entries []entry // of a map: those still to come
-	last    entry   `state:"-"`
+	entries []state.Entry // the entries of a map that are still to come
+	last    state.Entry   `state:"-"`
 }
 
-type entry struct{ key, value reflect.Value }
-
-// Keep notes the operand of a loop.
+// Keep records the operand of a loop, or a temporary value, and returns it.
 func Keep[T any](r *Range, over T) T {
 	*r = Range{Over: over}
 	return over
@@ -36,85 +36,50 @@ func (r *Range) Cleared() *Range {
 // the variables their types, which generics in Go 1.19 cannot do for keys of an interface type.
 func RangeMap[M any](r *Range, over M) M {
 	original := reflect.ValueOf(over)
-	*r = Range{Over: over, entries: sortedEntries(original)}
+	*r = Range{Over: over, entries: orderedEntries(original)}
 	if len(r.entries) == 0 {
 		return over
 	}
 	copied := reflect.MakeMapWithSize(original.Type(), len(r.entries))
 	for _, one := range r.entries {
-		copied.SetMapIndex(one.key, one.value)
+		copied.SetMapIndex(one.Key, one.Value)
 	}
 	return copied.Interface().(M)
 }
 
-// Next overwrites the variables of that loop with the next entry. A variable may be nil.
+// Next stores the next entry in the variables of that loop. Either address may be nil.
 func (r *Range) Next(key, value any) (hasNext bool) {
 	for !hasNext && len(r.entries) > 0 && reflect.ValueOf(r.Over).Len() > 0 {
 		one := r.entries[0]
 		r.entries = r.entries[1:]
-		if now := reflect.ValueOf(r.Over).MapIndex(one.key); now.IsValid() {
-			r.last, hasNext = entry{one.key, now}, true
-		} else if one.key.Interface() != one.key.Interface() { // NaN, which only clear deletes
+		if now := reflect.ValueOf(r.Over).MapIndex(one.Key); now.IsValid() {
+			r.last, hasNext = state.Entry{Key: one.Key, Value: now}, true
+		} else if one.Key.Interface() != one.Key.Interface() { // NaN, which only clear deletes
 			r.last, hasNext = one, true
 		}
 	}
 	if key != nil {
-		reflect.ValueOf(key).Elem().Set(r.last.key)
+		reflect.ValueOf(key).Elem().Set(r.last.Key)
 	}
 	if value != nil {
-		reflect.ValueOf(value).Elem().Set(r.last.value)
+		reflect.ValueOf(value).Elem().Set(r.last.Value)
 	}
 	return hasNext
 }
 
-func entriesOf(m reflect.Value) []entry {
-	all := make([]entry, 0, m.Len())
-	for next := m.MapRange(); next.Next(); {
-		all = append(all, entry{next.Key(), next.Value()})
-	}
+func orderedEntries(m reflect.Value) []state.Entry {
+	all := state.SortedEntries(m)
+	live.policy.orderEntries(all)
 	return all
 }
 
-func sortedEntries(m reflect.Value) []entry {
-	all := entriesOf(m)
-	new(dumper).sortEntries(m, all)
-	if chance := realChance(); chance != nil {
-		chance.Shuffle(len(all), func(i, j int) { all[i], all[j] = all[j], all[i] })
-	} else if len(all) > 1 {
-		meet(choice.MapOrder)
-	}
-	return all
-}
-
-// Keys that are neither numbers nor strings are sorted by their dumps, with those of their values.
-func (d *dumper) sortEntries(m reflect.Value, all []entry) {
-	if len(all) < 2 {
-		return
-	}
-	less := func(a, b reflect.Value) bool { return a.String() < b.String() }
-	switch key := all[0].key; {
-	case key.CanInt():
-		less = func(a, b reflect.Value) bool { return a.Int() < b.Int() }
-	case key.CanUint():
-		less = func(a, b reflect.Value) bool { return a.Uint() < b.Uint() }
-	case key.Kind() != reflect.String:
-		texts := map[entry]string{}
-		for _, one := range all {
-			texts[one] = d.alone(func() { d.entry(m, one) })
-		}
-		sort.Slice(all, func(i, j int) bool { return texts[all[i]] < texts[all[j]] })
-		return
-	}
-	sort.Slice(all, func(i, j int) bool { return less(all[i].key, all[j].key) })
-}
-
-// ChannelRange is a loop over a channel.
+// A ChannelRange is a loop over a channel.
 type ChannelRange[T any] struct {
 	over  <-chan T
 	Value T `state:"-"`
 }
 
-// RangeChannel begins such a loop. The second result gives the loop's variable its type.
+// RangeChannel begins a loop over a channel. The second result gives the loop's variable its type.
 func RangeChannel[T any](over <-chan T) (r *ChannelRange[T], zero T) {
 	return &ChannelRange[T]{over: over}, zero
 }
@@ -125,13 +90,13 @@ func (r *ChannelRange[T]) Next() (ok bool) {
 	return ok
 }
 
-var ofEntries = &Site{Where: "a loop over a map", Names: []string{"range"}}
+var ofEntries = &program.Site{Where: "a loop over a map", Names: []string{"range"}}
 
-// EachEntry calls f for the entries of a map in order, until it returns false.
+// EachEntry calls f for the entries of a map in the order of a range loop, until f returns false.
 func EachEntry[K, V any](over any, f func(K, V) bool) {
 	frame := Enter()
 	defer frame.Leave()
-	r := Range{Over: over, entries: sortedEntries(reflect.ValueOf(over))}
+	r := Range{Over: over, entries: orderedEntries(reflect.ValueOf(over))}
 	frame.At(ofEntries, &r)
 	var key K
 	var value V

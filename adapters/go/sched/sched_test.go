@@ -1,5 +1,5 @@
-// What all tests of this package share. A test plays the part of package sim: it begins a life,
-// and runs steps. Its goroutines are written as the rewriter would write them.
+// The tests of this package share these functions. A test takes the role of package server: it
+// starts a node, and runs steps. Its goroutines are written as the rewriter would write them.
 
 package sched
 
@@ -9,27 +9,35 @@ import (
 	"reflect"
 	"sort"
 	"testing"
+
+	"scrutineer/choice"
+	"scrutineer/clock"
+	"scrutineer/lists"
+	"scrutineer/node"
+	"scrutineer/program"
+	"scrutineer/step"
 )
 
 // sites[k] is line k of a program that has no source.
-var sites = func() (all [10]*Site) {
+var sites = func() (all [10]*program.Site) {
 	for k := range all {
-		all[k] = &Site{Where: fmt.Sprint("a.go:", k), Order: k, Names: []string{"x", "y"}}
+		all[k] = &program.Site{Where: fmt.Sprint("a.go:", k), Order: k, Names: []string{"x", "y"}}
 	}
 	return all
 }()
 
-// start begins a life, and runs f in its first goroutine. A start has no choices.
+// start begins an incarnation, and runs f in its first goroutine. A start has no choices.
 func start(f func()) {
 	Restart()
-	Roots = nil
-	BeginStep(true, Way{})
+	BeginStep(step.Options{IsStart: true})
 	settle(f)
 }
 
-// step runs f in a new goroutine, as the next event of the life.
-func step(way Way, f func()) {
-	BeginStep(false, way)
+// nextStep runs f in a new goroutine, as the next event of the node.
+func nextStep(f func()) { stepWith(choice.Variant{}, f) }
+
+func stepWith(variant choice.Variant, f func()) {
+	BeginStep(step.Options{Variant: variant})
 	settle(f)
 }
 
@@ -55,55 +63,48 @@ func spawn(line int, f func(), variables ...any) {
 func send[T any](c chan T, value T) { Select(Out[T](c)(value)) }
 func receive[T any](c chan T) T     { return Receive[T](c).Value() }
 
-// finish lets the delayed goroutines go on, and lets time pass until no timer runs.
+// finish lets the preempted goroutines go on, and lets time pass until no timer runs.
 func finish() {
-	BeginStep(false, Way{})
-	for Settle(); !Live.IsOver() && (len(Live.Held) > 0 || Earliest() != nil); Settle() {
-		if len(Live.Held) > 0 {
-			Live.Held[0].Release()
+	BeginStep(step.Options{})
+	for Settle(); !node.IsOver() && (len(live.preempted) > 0 || len(clock.Running()) > 0); Settle() {
+		if len(live.preempted) > 0 {
+			live.preempted[0].Resume()
 		} else {
-			fireNext()
+			clock.FireNext()
 		}
 	}
 	EndStep(2)
 }
 
-func fireNext() {
-	next := Earliest()
-	Live.Now = next.When
-	next.Fire()
-}
-
-// outcomes runs a program in each way that one step can go, each time in a new life. It returns
-// the different results, sorted. `program` returns the function that reads its result at the end.
-func outcomes(program func() (result func() string)) []string {
+// outcomes runs a program in each variant of one step, each time after a restart. It returns
+// the different results, sorted. `code` returns the function that reads its result at the end.
+func outcomes(code func() (result func() string)) []string {
 	var all []string
-	for ways := []Way{{}}; len(ways) > 0; ways = ways[1:] {
+	for variants := []choice.Variant{{}}; len(variants) > 0; variants = variants[1:] {
 		var result func() string
 		start(func() {})
-		step(ways[0], func() { result = program() })
-		for k := 1; ways[0] == (Way{}) && k <= Live.Choices.Counts.Offered(); k++ {
-			ways = append(ways, Way{Choice: Live.Choices.Counts.Way(k)})
+		stepWith(variants[0], func() { result = code() })
+		counts := step.Current.Choices.Counts
+		for k := 1; variants[0] == (choice.Variant{}) && k <= counts.Offered(); k++ {
+			variants = append(variants, counts.Variant(k))
 		}
 		finish()
-		text := Live.Panic + Live.Unsupported
+		text := node.Ending()
 		if text == "" {
 			text = result()
 		}
-		all = append(Without(all, text), text)
+		all = append(lists.Without(all, text), text)
 	}
 	sort.Strings(all)
 	return all
 }
 
-// set changes a global until the test ends. The shapes of structs depend on some globals.
+// set changes a global until the test ends.
 func set[T any](t *testing.T, global *T, value T) {
 	before := *global
 	*global = value
-	forgetShapes()
 	t.Cleanup(func() {
 		*global = before
-		forgetShapes()
 	})
 }
 

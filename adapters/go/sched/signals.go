@@ -1,29 +1,24 @@
-// Who listens for which signal.
-
 package sched
 
 import (
 	"os"
-	"reflect"
-	"strconv"
 	"syscall"
+
+	"scrutineer/node"
 )
 
-// Signals is a set of them: bit k stands for the signal with the number k+1.
-type Signals uint64
-
-// AllSignals is what a call without any signal means.
-const AllSignals = ^Signals(0)
+// A signalSet has bit k set for the signal with the number k+1.
+type signalSet uint64
 
 type listener struct {
 	channel chan<- os.Signal
-	signals Signals
+	signals signalSet
 }
 
-// SignalsOf takes the arguments of a function of os/signal.
-func SignalsOf(list []os.Signal) (set Signals) {
+// setOf takes the arguments of a function of os/signal, where no argument means all signals.
+func setOf(list []os.Signal) (set signalSet) {
 	if len(list) == 0 {
-		return AllSignals
+		return ^signalSet(0)
 	}
 	for _, one := range list {
 		if number, ok := one.(syscall.Signal); ok && number > 0 {
@@ -33,33 +28,43 @@ func SignalsOf(list []os.Signal) (set Signals) {
 	return set
 }
 
-// Listen adds to the signals that the channel gets.
-func Listen(c chan<- os.Signal, set Signals) {
-	Live.Ignored &^= set
-	for i := range Live.listeners {
-		if Live.listeners[i].channel == c {
-			Live.listeners[i].signals |= set
+// Listen implements signal.Notify.
+func Listen(c chan<- os.Signal, signals []os.Signal) {
+	set := setOf(signals)
+	live.ignored &^= set
+	for i := range live.listeners {
+		if live.listeners[i].channel == c {
+			live.listeners[i].signals |= set
 			return
 		}
 	}
-	Live.listeners = append(Live.listeners, listener{c, set})
+	live.listeners = append(live.listeners, listener{c, set})
 }
 
-// Unlisten takes signals from a channel, or from all channels if it is nil.
-func Unlisten(c chan<- os.Signal, set Signals) {
+// Unlisten stops sending the signals to a channel, or to all channels if it is nil.
+func Unlisten(c chan<- os.Signal, signals []os.Signal) {
 	var rest []listener
-	for _, one := range Live.listeners {
+	for _, one := range live.listeners {
 		if c == nil || one.channel == c {
-			one.signals &^= set
+			one.signals &^= setOf(signals)
 		}
 		if one.signals != 0 {
 			rest = append(rest, one)
 		}
 	}
-	Live.listeners = rest
+	live.listeners = rest
 }
 
-// Those that come from outside, and that a process can catch.
+// Ignore implements signal.Ignore.
+func Ignore(signals []os.Signal) {
+	Unlisten(nil, signals)
+	live.ignored |= setOf(signals)
+}
+
+// IsIgnored implements signal.Ignored.
+func IsIgnored(signal os.Signal) bool { return live.ignored&setOf([]os.Signal{signal}) != 0 }
+
+// signalNames lists the signals that come from outside, and that a process can catch.
 var signalNames = []struct {
 	name   string
 	number syscall.Signal
@@ -68,10 +73,10 @@ var signalNames = []struct {
 	{"SIGALRM", syscall.SIGALRM}, {"SIGTERM", syscall.SIGTERM}, {"SIGCONT", syscall.SIGCONT},
 	{"SIGTSTP", syscall.SIGTSTP}, {"SIGWINCH", syscall.SIGWINCH}, {"SIGPWR", syscall.SIGPWR}}
 
-// AwaitedSignals returns the names of those that the code listens for.
+// AwaitedSignals returns the names of the signals that the code listens for.
 func AwaitedSignals() (names []string) {
-	var all Signals
-	for _, one := range Live.listeners {
+	var all signalSet
+	for _, one := range live.listeners {
 		all |= one.signals
 	}
 	for _, one := range signalNames {
@@ -82,18 +87,18 @@ func AwaitedSignals() (names []string) {
 	return names
 }
 
-// Raise sends the signal with this name to each channel that listens for it, and has room.
+// Raise sends the named signal to each channel that listens for it and has room.
 func Raise(name string) {
 	for _, known := range signalNames {
-		for i := 0; known.name == name && i < len(Live.listeners); i++ {
-			one := Live.listeners[i]
+		for i := 0; known.name == name && i < len(live.listeners); i++ {
+			one := live.listeners[i]
 			if one.signals&(1<<(known.number-1)) == 0 {
 				continue
 			}
-			Live.HasHadTrouble = true
+			node.Current.HasHadTrouble = true
 			send := Out(one.channel)(known.number)
 			if send.channel.isClosed {
-				Live.Panic = "panic: send on closed channel, which still listens for " + name
+				node.Current.Panic = "panic: send on closed channel, which still listens for " + name
 				return
 			}
 			g := send.channel.waiter(false)
@@ -104,21 +109,5 @@ func Raise(name string) {
 				g.cause = "woken by " + name
 			}
 		}
-	}
-}
-
-// A goroutine that waits for one of these channels is then not dead.
-func (d *dumper) listeners() {
-	if Live.listeners != nil {
-		d.put(`"(signals)":[`)
-		for _, one := range Live.listeners {
-			d.put(`"` + strconv.FormatUint(uint64(one.signals), 16) + `x",`)
-			d.value(reflect.ValueOf(one.channel))
-			d.put(",")
-		}
-		d.close("],")
-	}
-	if Live.Ignored != 0 {
-		d.note("(ignored signals)", strconv.FormatUint(uint64(Live.Ignored), 16)+"x")
 	}
 }

@@ -1,187 +1,115 @@
-// The clock and its timers. Time passes only while all goroutines wait.
+// Package clock decides when a timer fires. This file says what then happens to goroutines.
 
 package sched
 
 import (
-	"fmt"
 	"reflect"
-	"sort"
 	"time"
 
 	"scrutineer/choice"
+	"scrutineer/clock"
+	"scrutineer/program"
+	"scrutineer/trail"
 )
 
-// HasSynchronousTimers is set if timers are those of Go 1.23: Stop and Reset empty the channel.
-var HasSynchronousTimers bool
-
-// Now returns the time of the node.
+// Now implements time.Now. A loop that reads the clock may be a busy wait.
 func Now() time.Time {
 	Poll()
-	return time.Unix(epoch, int64(Live.Now)).UTC()
+	return clock.Now()
 }
 
-// A Timer wakes a sleeper, sends on a channel, starts a function, or ends a context.
+// A Timer wakes a sleeper, sends on a channel, starts a function, or ends a context. Exactly one of
+// the fields for these is set.
 type Timer struct {
-	When, Length time.Duration
-	Site         *Site // where it was made
-
-	isActive, repeats bool
-	spared            time.Duration // by which Spare has put it off
-	sleeper           *Goroutine
-	channel           *channel
-	f                 func()
-	context           Expiring
+	clock.Timer
+	sleeper *Goroutine
+	channel *channel
+	f       func()
+	context Expiring
 }
 
 // Expiring is a context with a deadline. Its timer is in the state only while the context is.
 type Expiring interface {
 	Expire()
-	Waiter() *Goroutine // for its end; nil if there is none
+	// Waiter returns a goroutine that waits for the end of the context, or nil.
+	Waiter() *Goroutine
+}
+
+func newTimer(purpose clock.Purpose, t *Timer) *Timer {
+	t.Timer = clock.NewTimer(me.site(), purpose, alarm{t})
+	return t
 }
 
 // NewDeadline returns a running timer that ends the context.
 func NewDeadline(length time.Duration, context Expiring) *Timer {
-	t := &Timer{Site: Here(), context: context}
+	t := newTimer(clock.EndsContext, &Timer{context: context})
 	t.Reset(length)
 	return t
 }
 
-// Deadline returns when a running timer fires. With the clock `jump` it has all its time left.
-func (t *Timer) Deadline() time.Time {
-	if IsClockExact || IsTimeReal() {
-		return Now().Add(t.When - Live.Now)
-	}
-	return Now().Add(t.Length)
-}
-
-// NewTimer returns a timer that does not run yet, and its channel.
-func NewTimer(repeats bool) (*Timer, chan time.Time) {
+// NewTimer returns a timer that does not run yet, and the channel on which it sends.
+func NewTimer(purpose clock.Purpose) (*Timer, chan time.Time) {
 	c := make(chan time.Time, 1)
-	t := &Timer{Site: Here(), repeats: repeats, channel: channelOf(reflect.ValueOf(c))}
+	t := newTimer(purpose, &Timer{channel: channelOf(reflect.ValueOf(c))})
 	t.channel.timer = t
 	return t, c
 }
 
-// AfterFunc is time.AfterFunc.
+// AfterFunc implements time.AfterFunc.
 func AfterFunc(length time.Duration, f func()) *Timer {
-	t := &Timer{Site: Here(), f: f}
+	t := newTimer(clock.StartsFunction, &Timer{f: f})
 	t.Reset(length)
 	return t
 }
 
-// Sleep is time.Sleep.
+// Sleep implements time.Sleep.
 func Sleep(length time.Duration) {
-	// A handler that sleeps before all else mostly plays a slow network. But it may have read
-	// something without a lock, so it is a choice that the sleep lasts.
-	isFirst := me.Serves != "" && me.IsFresh && me.turns == 0 && Tick == 0 && !IsTimeReal()
-	if length <= 0 || isFirst && !me.isLate(choice.HandlerSleep) {
-		Poll()
-		return
+	if length > 0 && me.Serves != nil && me.isFresh && me.iterations == 0 {
+		isLate := func() bool { return me.isLate(choice.HandlerSleep) }
+		length = clock.Current().HandlerSleep(length, isLate)
 	}
-	sleep(length)
+	if length > 0 {
+		sleep(length)
+	} else {
+		Poll()
+	}
 }
 
 func sleep(length time.Duration) {
 	g := me
-	g.sleep = &Timer{Site: g.site(), sleeper: g}
+	g.sleep = newTimer(clock.WakesSleeper, &Timer{sleeper: g})
 	g.sleep.Reset(length)
 	Park(nil)
 	g.sleep.Stop()
 	g.sleep = nil
 }
 
-// Stop returns whether the timer ran.
+// Stop implements time.Timer.Stop.
 func (t *Timer) Stop() bool {
-	wasActive := t.isActive
-	if t.isActive = false; wasActive {
-		Live.timers = Without(Live.timers, t)
-	}
-	if HasSynchronousTimers && t.channel != nil && len(t.channel.queue) > 0 {
+	wasActive := t.Cancel()
+	if program.Build.HasNewTimers && t.channel != nil && len(t.channel.queue) > 0 {
 		t.channel.queue, wasActive = nil, true
 	}
 	return wasActive
 }
 
-// Reset starts the timer anew, and returns whether it ran.
+// Reset implements time.Timer.Reset.
 func (t *Timer) Reset(length time.Duration) bool {
 	wasActive := t.Stop()
-	if IsTimeReal() && length < shortestTimer && (length > 0 || t.f != nil) {
-		length = shortestTimer
-	}
-	if length <= 0 {
-		t.FireAlone()
-		return wasActive
-	}
-	const century = 100 * 365 * 24 * time.Hour // "for ever" must not overflow
-	if length > century {
-		length = century
-	}
-	if length <= LongestTimer {
-		RequireWholeTicks("a timer lasts", length)
-	} else if Tick > 0 {
-		Bound(t.NeverFires())
-	}
-	t.Length, t.When, t.isActive, t.spared = length, Live.Now+length, true, 0
-	Live.timers = append(Live.timers, t)
+	RefuseIf(t.Start(length))
 	return wasActive
 }
 
-// Spare keeps the timer from running out in the next jump of the clock.
-func (t *Timer) Spare() {
-	when := Live.Now + LongestTimer + t.Length
-	t.When, t.spared = when, t.spared+when-t.When
-}
+// alarm is the clock.Alarm of a Timer.
+type alarm struct{ timer *Timer }
 
-// NeverFires is the remark on a timer that is longer than LongestTimer.
-func (t *Timer) NeverFires() string {
-	return "the timer of " + t.Site.Where + " lasts over an hour, and never fires"
-}
+func (a alarm) IsAwaited() bool { return a.timer.f != nil || a.timer.waiter() != nil }
 
-// IsDue says whether the timer runs, and its time has come.
-func (t *Timer) IsDue() bool { return t.isActive && t.When <= Live.Now }
-
-// Fire also fires the due timers of the same place and length. Code often has one for each peer,
-// and an order among them would tell the peers apart.
-func (t *Timer) Fire() {
-	t.noteTies()
-	for _, one := range append([]*Timer(nil), Live.timers...) {
-		if one.IsDue() && one.IsLike(t) {
-			one.FireAlone()
-		}
-	}
-}
-
-// A sleeper or a function can still be preempted after its timer has fired. But a select takes the
-// case of the timer that fires first.
-func (t *Timer) noteTies() {
-	if Live.Choices.Place == nil || t.sleeper != nil || t.f != nil {
-		return
-	}
-	for _, one := range Live.timers {
-		isTied := one != t && one.IsDue() && (one.IsLike(t) || IsClockExact)
-		if isTied && one.IsAwaited() && t.IsAwaited() {
-			ChooseAt(t.Site, choice.TimerTie, 2)
-		}
-	}
-}
-
-// IsLike says whether two timers fire together.
-func (t *Timer) IsLike(other *Timer) bool {
-	return t.Site == other.Site && t.Length == other.Length
-}
-
-// FireAlone fires this timer, due or not.
-func (t *Timer) FireAlone() {
-	next := Live.Now + t.Length
-	if t.repeats && (Tick > 0 || IsTimeReal() && t.IsDue()) { // a late ticker keeps its beat
-		next -= (Live.Now - t.When) % t.Length
-	}
-	if t.When = next; !t.repeats {
-		t.isActive, Live.timers = false, Without(Live.timers, t)
-	}
+func (a alarm) Ring() {
+	t := a.timer
 	g := t.waiter()
 	if t.f != nil {
-		g = spawnCallback(t)
+		g = GoLater(t.Site(), t.f)
 	} else if t.context != nil {
 		t.context.Expire()
 	} else if t.sleeper != nil {
@@ -189,13 +117,9 @@ func (t *Timer) FireAlone() {
 	} else if tick := (Case{channel: t.channel, isSend: true, value: Now()}); tick.isReady() {
 		tick.take()
 	}
-	if Watching && g != nil && g.cases == nil {
+	if trail.Watching && g != nil && g.cases == nil {
 		g.cause = "woken by " + t.String()
 	}
-}
-
-func (t *Timer) String() string {
-	return fmt.Sprintf("the timer of %s (%v)", t.Site.Where, t.Length.Round(time.Millisecond))
 }
 
 func (t *Timer) waiter() *Goroutine {
@@ -207,50 +131,11 @@ func (t *Timer) waiter() *Goroutine {
 	return t.sleeper
 }
 
-// IsAwaited says whether a goroutine would run if the timer fired now.
-func (t *Timer) IsAwaited() bool { return t.f != nil || t.waiter() != nil }
-
-// WouldWake says the same of all the timers that Fire would fire.
-func (t *Timer) WouldWake() bool {
-	for _, one := range Live.timers {
-		if one.IsDue() && one.IsLike(t) && one.IsAwaited() {
-			return true
-		}
-	}
-	return false
-}
-
 func (g *Goroutine) waitsForTimer() bool {
 	for _, one := range g.cases {
-		if c := one.channel; c != nil && c.timer != nil && c.timer.isActive {
+		if c := one.channel; c != nil && c.timer != nil && c.timer.IsActive() {
 			return true
 		}
 	}
 	return g.sleep != nil
-}
-
-// Timers returns those that run, the short ones first.
-func Timers() []*Timer {
-	all := append([]*Timer(nil), Live.timers...)
-	if len(all) > 1 {
-		sort.SliceStable(all, func(i, j int) bool { return all[i].isBefore(all[j]) })
-	}
-	return all
-}
-
-func (t *Timer) isBefore(other *Timer) bool {
-	if t.Length != other.Length {
-		return t.Length < other.Length
-	}
-	return t.Site.isBefore(other.Site)
-}
-
-// Earliest returns the timer that a real clock would fire next; nil if none runs.
-func Earliest() (next *Timer) {
-	for _, t := range Live.timers {
-		if next == nil || t.When < next.When || t.When == next.When && t.isBefore(next) {
-			next = t
-		}
-	}
-	return next
 }

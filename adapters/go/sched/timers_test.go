@@ -6,6 +6,9 @@ import (
 	"sort"
 	"testing"
 	"time"
+
+	"scrutineer/clock"
+	"scrutineer/program"
 )
 
 func TestSleepersWakeInOrderAndOnTime(t *testing.T) {
@@ -54,10 +57,10 @@ func TestOnlyTheTimersOfGo123DropAnUnreadValue(t *testing.T) {
 		false: "len 1, cap 1, stopped false, case 0",
 		true:  "len 0, cap 0, stopped true, case -1",
 	} {
-		set(t, &HasSynchronousTimers, isSynchronous)
+		set(t, &program.Build.HasNewTimers, isSynchronous)
 		got := ""
 		start(func() {
-			timer, c := NewTimer(false)
+			timer, c := NewTimer(clock.SendsOnce)
 			timer.Reset(1)
 			Sleep(2)
 			got = fmt.Sprintf("len %d, cap %d, stopped %v, case %d", Len(c), Cap(c), timer.Stop(),
@@ -72,7 +75,7 @@ func TestATickerDropsTheTicksOfASlowReader(t *testing.T) {
 	var ticks []time.Duration
 	start(func() {
 		began := Now()
-		ticker, c := NewTimer(true)
+		ticker, c := NewTimer(clock.SendsRepeatedly)
 		ticker.Reset(10)
 		Sleep(35)
 		for k := 0; k < 3; k++ {
@@ -95,15 +98,14 @@ func TestTimersOfOneLineAndLengthFireTogether(t *testing.T) {
 		after(1, 1, "twin")
 		after(1, 1, "twin")
 	})
-	Live.Now += time.Hour
 	for _, want := range [][]string{{"twin", "twin"}, {"elsewhere"}, {"longer"}} {
 		fired = nil
-		step(Way{}, Timers()[0].Fire)
+		nextStep(func() { clock.FireNext() })
 		expect(t, fired, want)
 	}
 }
 
 func TestASleepForEverDoesNotOverflow(t *testing.T) {
-	start(func() { Live.Now = time.Hour; Sleep(1<<63 - 1) })
-	expect(t, Earliest().IsDue(), false)
+	start(func() { clock.Skip(time.Hour); Sleep(1<<63 - 1) })
+	expect(t, clock.FireNext() && clock.SinceEpoch() > time.Hour, true)
 }

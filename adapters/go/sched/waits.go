@@ -1,16 +1,20 @@
-// What each goroutine waits for, in words. A report on a cluster that does not recover shows it.
+// This file says in words what each goroutine waits for. The report on a cluster that does not
+// recover shows that.
 
 package sched
 
 import (
 	"fmt"
-	"path"
 	"sort"
 	"strings"
 	"time"
+
+	"scrutineer/lists"
+	"scrutineer/program"
+	"scrutineer/state"
 )
 
-// The kinds of waits, the most telling first.
+// These kinds of waits are sorted by how likely they are to explain a stuck node.
 const (
 	forLock = iota
 	forCall
@@ -19,31 +23,32 @@ const (
 	forChannel
 )
 
-// Await is Park with the words for what the goroutine waits for. Waits lists no other mark.
-func Await(on *Mark, what string) {
+// await is like Park, but describes the wait point. Waits omits one that has no description.
+func await(on *state.WaitPoint, what string) {
 	g := me
 	g.awaits = what
 	Park(on)
 	g.awaits = ""
 }
 
-// AwaitInput waits until an input of this name wakes the goroutine, or the channel is closed.
+// AwaitInput waits until the named input wakes the goroutine, or the channel is closed.
 func AwaitInput(name string, done <-chan struct{}) {
 	me.WakeAt(done)
-	Await(&inputs, "the input "+name)
+	await(&inputs, "the input "+name)
 }
 
-var inputs Mark
+// inputs is the wait point of all goroutines in AwaitInput.
+var inputs state.WaitPoint
 
-// Waits returns a text such as "node.go:31 waits for its timer (50ms)" for the goroutines that
-// stand in the user's code.
+// Waits returns texts like "node.go:31 waits for its timer (50ms)" for the goroutines that stand in
+// the user's code.
 func Waits() []string {
 	const textsMax = 6
 	all, kinds := []string{}, map[string]int{}
-	for _, g := range Live.all {
+	for _, g := range live.all {
 		if kind, what := g.wait(); what != "" && g.place() != "" {
 			text := g.place() + " " + what
-			all, kinds[text] = append(Without(all, text), text), kind
+			all, kinds[text] = lists.WithLast(all, text), kind
 		}
 	}
 	sort.Slice(all, func(i, j int) bool {
@@ -55,35 +60,32 @@ func Waits() []string {
 	return all
 }
 
-// place returns the innermost line of the user's code, and one of the adapter only if there is no
-// other. It is empty for a goroutine of the runtime.
-func (g *Goroutine) place() (where string) {
+// usersSite returns the goroutine's innermost site in the user's code. It falls back to a site in
+// the adapter, and then to the goroutine's origin.
+func (g *Goroutine) usersSite() *program.Site {
 	for k := g.thread.depth - 1; k >= 0; k-- {
-		site := g.thread.frames[k].site
-		if site.Order > 0 && !strings.HasPrefix(site.Where, path.Base(AdapterFile)+":") {
-			return site.Where
-		} else if site.Order > 0 && where == "" {
-			where = site.Where
+		if site := g.thread.frames[k].Site; site.IsInSource() && !site.IsInAdapter() {
+			return site
 		}
 	}
-	if where == "" && g.born.Order > 0 {
-		return g.born.Where
+	return g.site()
+}
+
+// place returns the line of usersSite, or "" for a goroutine of the runtime.
+func (g *Goroutine) place() string {
+	if site := g.usersSite(); site.IsInSource() {
+		return site.Where
 	}
-	return where
+	return ""
 }
 
 func (g *Goroutine) wait() (kind int, what string) {
 	switch {
 	case g.lock != nil:
 		return forLock, "waits for " + g.lock.describe(g)
-	case g.Calls != "":
-		method, rest, _ := strings.Cut(g.Calls, " ")
-		peer, _, _ := strings.Cut(rest, " ")
-		if strings.HasPrefix(rest, "at the store") {
-			peer = "the store"
-		}
-		return forCall, "waits for the reply to " + method + " from " + peer
-	case g.IsHeld():
+	case g.Calls != nil:
+		return forCall, "waits for the reply to " + g.Calls.Method + " from " + g.Calls.Peer
+	case g.IsPreempted():
 		return forGoroutines, "is preempted"
 	case g.awaits != "":
 		return forGoroutines, "waits for " + g.awaits
@@ -91,7 +93,7 @@ func (g *Goroutine) wait() (kind int, what string) {
 		return forGoroutines, "polls in a loop"
 	case g.sleep != nil:
 		return forTimer, "waits for " + describeTimer(g.sleep)
-	case g.IsDrawing():
+	case g.isDrawing():
 		return forTimer, "draws its jitter"
 	}
 	return describeCases(g.cases)
@@ -111,17 +113,17 @@ func (m *RWMutex) describe(waiter *Goroutine) string {
 }
 
 func describeTimer(t *Timer) string {
-	if !t.isActive {
+	if !t.IsActive() {
 		return "a timer that does not run"
 	}
-	length := t.Length.Round(time.Millisecond)
+	length := t.Length().Round(time.Millisecond)
 	if length == 0 {
-		length = t.Length
+		length = t.Length()
 	}
 	return fmt.Sprintf("its timer (%v)", length)
 }
 
-// A goroutine that waits for nothing but a context or an empty select is idle.
+// describeCases returns no text for an empty select, or for one that only waits for contexts.
 func describeCases(cases []*Case) (kind int, what string) {
 	var parts []string
 	kind, isIdle := forChannel, true
@@ -139,7 +141,7 @@ func describeCases(cases []*Case) (kind int, what string) {
 		case c.owner != nil:
 			part = "the end of a context"
 		}
-		parts, isIdle = append(Without(parts, part), part), isIdle && c.owner != nil
+		parts, isIdle = lists.WithLast(parts, part), isIdle && c.owner != nil
 	}
 	if isIdle {
 		return kind, ""

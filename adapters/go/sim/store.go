@@ -1,144 +1,113 @@
-// The store of sim.UseStore as a node sees it. keys.go has the other side.
-
 package sim
 
 import (
 	"context"
-	"encoding/json"
-	"fmt"
-	"sort"
-	"strconv"
 	"time"
-	"unicode/utf8"
 
-	"scrutineer/sched"
+	"scrutineer/datastore"
 )
 
-// Store has keys with texts, and "" means that a key is absent. A ttl of 0 never ends.
+// StoreOptions are the adapter's choices for the store and the clock. All may be left out.
+type StoreOptions struct {
+	// Tick must divide all timers and expiries. The default is a second.
+	Tick time.Duration
+	// Memory is the greatest age of a timestamp that the code distinguishes from older ones. The
+	// default is the code's longest constant of up to 30 ticks. If it is too short, the check is
+	// refused.
+	Memory time.Duration
+	// Lease is the key of the lease. Protected is the prefix of the keys that only its holder may
+	// write. Together they switch on the property `fencing`.
+	Lease, Protected string
+}
+
+// UseKubernetes simulates the API server for client-go's Leases. Call it before Main.
+func UseKubernetes(options StoreOptions) { datastore.Use("Kubernetes", datastore.Options(options)) }
+
+// UseRedis simulates one Redis server for go-redis. Call it before Main.
+func UseRedis(options StoreOptions) { datastore.Use("Redis", datastore.Options(options)) }
+
+// UseEtcd simulates etcd for its clientv3. Call it before Main.
+func UseEtcd(options StoreOptions) { datastore.Use("Etcd", datastore.Options(options)) }
+
+// UseStore gives all nodes one simple store, and lets time pass in ticks. Call it before Main.
+func UseStore(options StoreOptions) Store {
+	datastore.Use("Store", datastore.Options(options))
+	return Store{}
+}
+
+// Leads gives a view its "role" after UseKubernetes. A node leads from OnStartedLeading until the
+// callback, its context and all goroutines that it has started have ended.
+func Leads() bool { return datastore.Leads() }
+
+// Pick returns one of the names, and the search tries each. No time passes meanwhile, unless the
+// node pauses. It needs a store.
+func Pick(names ...string) string {
+	return names[datastore.AwaitInput(context.Background(), true, names)]
+}
+
+// WaitFor waits for an event that may come at any tick, or never. It returns false if the context
+// ends first. It needs a store.
+func WaitFor(ctx context.Context, name string) bool {
+	return ctx.Err() == nil && datastore.AwaitInput(ctx, false, []string{name}) == 0
+}
+
+// A Store maps keys to strings. The value "" means that a key is absent. A ttl of 0 never ends.
 //
 // A call waits for its reply, or until its context ends. After an error it may or may not have
 // taken effect.
 type Store struct{}
 
-// UseStore gives all nodes one store, and lets time pass in ticks. Call it before Main.
-func UseStore(options StoreOptions) Store {
-	use(ownStore, options)
-	return Store{}
-}
-
 // Get returns the value of a key.
 func (Store) Get(ctx context.Context, key string) (string, error) {
-	reply, err := live.callStore(ctx, storeCall{Type: "Get", Key: key}, 0)
+	reply, err := datastore.KeyCall{Type: "Get", Key: key}.Do(ctx, 0)
 	return reply.Value, err
 }
 
-// Set writes whatever the key has.
+// Set writes a value, whatever the key had before.
 func (Store) Set(ctx context.Context, key, value string, ttl time.Duration) error {
-	_, err := live.callStore(ctx, storeCall{Type: "Set", Key: key, Value: value}, ttl)
+	_, err := datastore.KeyCall{Type: "Set", Key: key, Value: value}.Do(ctx, ttl)
 	return err
 }
 
-// Delete removes the key whatever it has.
+// Delete removes the key, whatever its value is.
 func (Store) Delete(ctx context.Context, key string) error {
-	_, err := live.callStore(ctx, storeCall{Type: "Delete", Key: key}, 0)
+	_, err := datastore.KeyCall{Type: "Delete", Key: key}.Do(ctx, 0)
 	return err
 }
 
-// Expire gives the key a new ttl whatever it has, and says whether the key is there.
+// Expire gives the key a new ttl, whatever its value is. It reports whether the key exists.
 func (Store) Expire(ctx context.Context, key string, ttl time.Duration) (bool, error) {
-	return isYes(live.callStore(ctx, storeCall{Type: "Expire", Key: key}, ttl))
+	return isYes(datastore.KeyCall{Type: "Expire", Key: key}.Do(ctx, ttl))
 }
 
-// CompareAndSet writes only if the key has the value `old`, and says whether it has written.
+// CompareAndSet writes only if the key has the value `old`. It reports whether it has written.
 func (Store) CompareAndSet(ctx context.Context, key, old, value string, ttl time.Duration,
 ) (bool, error) {
-	call := storeCall{Type: "CompareAndSet", Key: key, Old: old, Value: value}
-	return isYes(live.callStore(ctx, call, ttl))
+	call := datastore.KeyCall{Type: "CompareAndSet", Key: key, Old: old, Value: value}
+	return isYes(call.Do(ctx, ttl))
 }
 
-// SetIfAbsent is CompareAndSet from no value.
+// SetIfAbsent writes only if the key is absent. It reports whether it has written.
 func (Store) SetIfAbsent(ctx context.Context, key, value string, ttl time.Duration) (bool, error) {
-	return isYes(live.callStore(ctx, storeCall{Type: "SetIfAbsent", Key: key, Value: value}, ttl))
+	return isYes(datastore.KeyCall{Type: "SetIfAbsent", Key: key, Value: value}.Do(ctx, ttl))
 }
 
-// DeleteIfEqual is CompareAndSet to no value.
+// DeleteIfEqual removes the key only if it has the value `old`. It reports whether it had.
 func (Store) DeleteIfEqual(ctx context.Context, key, old string) (bool, error) {
-	return isYes(live.callStore(ctx, storeCall{Type: "DeleteIfEqual", Key: key, Old: old}, 0))
+	return isYes(datastore.KeyCall{Type: "DeleteIfEqual", Key: key, Old: old}.Do(ctx, 0))
 }
 
-// Acquire is SetIfAbsent on the Lease. It returns a token that grows with each grant; 0 if the key
-// is taken.
+// Acquire is like SetIfAbsent, for the Lease. It returns a token that grows with each grant, or 0
+// if the key is taken.
 func (Store) Acquire(ctx context.Context, key, value string, ttl time.Duration) (int64, error) {
-	if !storeOptions.isLease(key) {
-		sched.Refuse(fmt.Sprintf("only the Lease of sim.UseStore has tokens, and that is %q, not %q; "+
-			"name this key there, or use SetIfAbsent", storeOptions.Lease, key))
-	}
-	reply, err := live.callStore(ctx, storeCall{Type: "Acquire", Key: key, Value: value}, ttl)
-	if reply.Grant > 0 {
-		live.grants.addToken(reply.Grant)
-	}
+	reply, err := datastore.KeyCall{Type: "Acquire", Key: key, Value: value}.Do(ctx, ttl)
 	return reply.Grant, err
 }
 
-// SetFenced writes unless the store has accepted a higher token, and says whether it has written.
+// SetFenced writes unless the store has accepted a higher token. It reports whether it has written.
 func (Store) SetFenced(ctx context.Context, key, value string, token int64) (bool, error) {
-	call := storeCall{Type: "SetFenced", Key: key, Value: value, Token: token}
-	return isYes(live.callStore(ctx, call, 0))
+	call := datastore.KeyCall{Type: "SetFenced", Key: key, Value: value, Token: token}
+	return isYes(call.Do(ctx, 0))
 }
 
-func isYes(reply storeReply, err error) (bool, error) { return reply.Type == "Yes", err }
-
-// grants has the numbers of the node's own grants of the lease. Only the property `fencing` needs
-// them, so the code never sees them.
-type grants struct {
-	Latest int64
-	Tokens []int64 // that Acquire has returned
-}
-
-// Scrutineer also tries replies that no run has, so a plain list would grow without end.
-func (g *grants) addToken(token int64) {
-	g.Tokens = append(sched.Without(g.Tokens, token), token)
-	sort.Slice(g.Tokens, func(i, j int) bool { return g.Tokens[i] < g.Tokens[j] })
-}
-
-// behind returns the grant for which a write counts: the sender's grant whose token it carries, as
-// a slow goroutine's write does, or else the last of which the sender has heard. fencing.py has the
-// same rule for Python.
-func (g grants) behind(write storeCall) int64 {
-	for _, token := range g.Tokens {
-		if token == write.Token {
-			return token
-		}
-	}
-	return g.Latest
-}
-
-func (l *life) bodyFor(call storeCall, ttl time.Duration) []byte {
-	texts := call.Key + " " + call.Old + " " + call.Value
-	switch {
-	case played.Name != ownStore || sched.IsLoading():
-		sched.Refuse("a store must come from sim.UseStore, and only a node can call it")
-	case ttl < 0:
-		sched.Refuse(fmt.Sprintf("the ttl is %v; accepted: 0 for no end, or more", ttl))
-	case !utf8.ValidString(texts):
-		sched.Refuse("the store takes only texts in UTF-8; let the adapter encode other bytes")
-	}
-	refuseStampForStore(texts + " " + strconv.FormatInt(call.Token, 10))
-	if sched.RequireWholeTicks("the ttl is", ttl); ttl > 0 {
-		call.TTL = ttl.String()
-	}
-	if storeOptions.Protects(call.Key) && call.Type != "Get" {
-		call.Grant = l.grants.behind(call)
-	}
-	body, _ := json.Marshal(call) // texts and numbers
-	return body
-}
-
-func (l *life) callStore(ctx context.Context, call storeCall, ttl time.Duration,
-) (reply storeReply, err error) {
-	err = l.askStore(ctx, call.Type, l.bodyFor(call, ttl), &reply)
-	if reply.Grant > l.grants.Latest {
-		l.grants.Latest = reply.Grant
-	}
-	return reply, err
-}
+func isYes(reply datastore.KeyReply, err error) (bool, error) { return reply.Type == "Yes", err }

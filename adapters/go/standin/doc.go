@@ -1,6 +1,12 @@
-// Package standin has, at the path of a standard package, the names that take the place of that
-// package's own. The rewriter reads these folders: it replaces each name that they export, and
-// leaves all other names as they are, or refuses them (rewriter/foreign.go). A function OfT wraps a
-// real *T in a value with other methods, and the rewriter sends each method of T through it. A
-// stand-in with an init function is linked whenever its real package is.
+// Package standin is the root of the stand-ins. A stand-in lies at the import path of a real
+// package, such as standin/net/http, and replaces some of its names. Each of these names behaves as
+// the real package documents it, so comments here only explain differences.
+//
+// The rewriter replaces each name that a stand-in exports. It leaves all other names as they are,
+// or refuses them. A function OfT wraps a real *T in a value with other methods, and the rewriter
+// sends each method call of T through it. A stand-in with an init function is linked whenever its
+// real package is.
+//
+// States contain the names of the types, fields and functions here. Renaming one that the user's
+// code can hold breaks stored checkpoints; see state.PinType.
 package standin

@@ -1,23 +1,23 @@
-// Package etcd plays an etcd server: keys with revisions, leases, and a history for watches.
+// Package etcd simulates an etcd server: keys with revisions, leases, and a history for watches.
 //
-// It imports none of etcd's modules, so it fits each of their versions. The patches
-// turn the client's requests into the calls of this file.
+// It imports none of etcd's modules, so it works with all their versions. The patches translate the
+// client's requests into the calls in this file.
 package etcd
 
 import (
 	"encoding/hex"
 	"encoding/json"
 
-	"scrutineer/sched"
+	"scrutineer/jsonbuf"
 )
 
 // Text is a key or a value. It may have any bytes, and stays readable in a trace if it is UTF-8.
 type Text string
 
-// MarshalJSON writes what a node's state would, so that Scrutineer finds random tokens in it.
-func (t Text) MarshalJSON() ([]byte, error) { return sched.AppendText(nil, string(t)), nil }
+// MarshalJSON uses the same form as a node's state, so that Scrutineer finds random tokens in it.
+func (t Text) MarshalJSON() ([]byte, error) { return jsonbuf.String(nil, string(t)), nil }
 
-// UnmarshalJSON reads both forms.
+// UnmarshalJSON reads a string or an object like {"hex":"ff"}.
 func (t *Text) UnmarshalJSON(text []byte) error {
 	if text[0] != '{' {
 		return json.Unmarshal(text, (*string)(t))
@@ -39,7 +39,7 @@ func (t Text) Bytes() []byte {
 	return []byte(t)
 }
 
-// A Span is one key, or all from Key up to End and without it.
+// A Span is a single key or, if it has an End, the half-open range from Key to End.
 type Span struct {
 	Key Text `json:"key,omitempty"`
 	End Text `json:"end,omitempty"`
@@ -47,7 +47,7 @@ type Span struct {
 
 const noEnd = "\x00"
 
-// IsEmpty says whether no key can be in it.
+// IsEmpty reports whether the span can contain no key at all.
 func (s Span) IsEmpty() bool { return !s.has(s.Key) }
 
 func (s Span) has(key Text) bool {
@@ -59,20 +59,20 @@ func (s Span) has(key Text) bool {
 
 // A Call is a request, or an operation of a transaction.
 type Call struct {
-	// Get, Put, Delete or Txn; Grant, KeepAlive, Revoke, TimeToLive or Leases; Watch or Poll.
+	// Type is Get, Put, Delete, Txn, Grant, KeepAlive, Revoke, TimeToLive, Leases, Watch or Poll.
 	Type string `json:"type"`
 	Span
 	Value    Text  `json:"value,omitempty"`
 	Lease    int64 `json:"lease,omitempty"`
 	TTL      int64 `json:"ttl,omitempty"`
-	Revision int64 `json:"rev,omitempty"`   // at which a Get reads, or from which a Poll does
+	Revision int64 `json:"rev,omitempty"`   // where a Get reads, or a Poll begins
 	Grant    int64 `json:"grant,omitempty"` // see fencing.go
 
 	If   []Comparison `json:"if,omitempty"`
 	Then []Call       `json:"then,omitempty"`
 	Else []Call       `json:"else,omitempty"`
 
-	SortBy      string `json:"sort,omitempty"`  // as Comparison.Target; "" is the key
+	SortBy      string `json:"sort,omitempty"`  // like Comparison.Target; "" sorts by key
 	Order       string `json:"order,omitempty"` // ASCEND, DESCEND or ""
 	Limit       int64  `json:"limit,omitempty"`
 	MinCreated  int64  `json:"min_created,omitempty"`
@@ -80,7 +80,7 @@ type Call struct {
 	MinModified int64  `json:"min_modified,omitempty"`
 	MaxModified int64  `json:"max_modified,omitempty"`
 
-	Brief       bool `json:"brief,omitempty"` // nobody would read the revision in the reply
+	Brief       bool `json:"brief,omitempty"` // the reply omits its revision
 	KeysOnly    bool `json:"keys_only,omitempty"`
 	CountOnly   bool `json:"count_only,omitempty"`
 	WithOld     bool `json:"with_old,omitempty"`
@@ -100,7 +100,7 @@ type Comparison struct {
 	Value  Text   `json:"value,omitempty"`
 }
 
-// An Entry is a key as one revision has left it. A deletion has only Key and Modified.
+// An Entry is the state of a key after one revision. A deletion has only Key and Modified.
 type Entry struct {
 	Key      Text  `json:"key"`
 	Value    Text  `json:"value,omitempty"`
@@ -122,7 +122,7 @@ type Event struct {
 // A Reply answers a Call.
 type Reply struct {
 	Type     string  `json:"type"`         // Yes, No, Found, Absent, Events or Error
-	To       string  `json:"to,omitempty"` // inside a transaction: the type of the call
+	To       string  `json:"to,omitempty"` // the type of its call, inside a transaction
 	Error    Fault   `json:"error,omitempty"`
 	Revision int64   `json:"rev,omitempty"`
 	Entries  []Entry `json:"keys,omitempty"`
@@ -137,10 +137,10 @@ type Reply struct {
 	Grant    int64   `json:"grant,omitempty"` // see fencing.go
 }
 
-// A Fault stands for one of the server's errors.
+// A Fault names one of the server's errors.
 type Fault string
 
-// The faults.
+// The patches map each fault to the real error.
 const (
 	EmptyKey       Fault = "empty key"
 	NoSuchKey      Fault = "no such key"
@@ -153,7 +153,7 @@ const (
 	LeaseExists    Fault = "lease exists"
 	TTLTooLong     Fault = "ttl too long"
 
-	// The store never gives these; a node chooses them for a failed call.
+	// The simulated server never returns these faults. A node may choose one for a failed call.
 	LeaderChanged Fault = "leader changed"
 	TimedOut      Fault = "request timed out"
 	LeaderFailed  Fault = "request timed out, possibly due to previous leader failure"

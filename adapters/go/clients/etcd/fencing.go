@@ -1,18 +1,19 @@
-// The counters of the property `fencing`.
+// This file keeps the counters for the property `fencing`.
 //
-// Each key at or below the adapter's Lease is a grant. They count from 1 in the order of their
-// making, which is the order in which etcd's elections and locks take turns. A reply tells a node
-// its latest grant whose turn has come, and the node's protected writes count for that one.
+// Each key at or below the adapter's Lease is a grant. Grants are numbered from 1 in the order of
+// their creation, which is also the order in which etcd's elections and locks serve them. Each
+// reply carries the node's latest grant that has reached the front of that queue. The node's
+// protected writes count for this grant.
 
 package etcd
 
 import (
 	"strings"
 
-	"scrutineer/sim"
+	"scrutineer/datastore"
 )
 
-var options sim.StoreOptions
+var options datastore.Options
 
 func isProtected(key Text) bool { return options.Protects(string(key)) }
 
@@ -31,8 +32,9 @@ type fence struct {
 	WriteTerm int64   `json:"write_term,omitempty"`
 }
 
-// turnOf also counts a grant that has ended before its turn, since Campaign then succeeds too.
-func (f *fence) turnOf(node string) (latest int64) {
+// reachedGrant returns the node's latest grant that has reached the front of the queue. A grant
+// that has ended while it waited counts too, because Campaign succeeds even then.
+func (f *fence) reachedGrant(node string) (latest int64) {
 	for i, one := range f.Grants {
 		if one.Node == node {
 			latest = int64(i + 1)
@@ -61,7 +63,7 @@ func (f *fence) has(wanted grant) bool {
 	return false
 }
 
-// note takes the changes of one transaction, which may both take the lease and write under it.
+// note records the changes of one transaction, which may both take the lease and write under it.
 func (f *fence) note(node string, heard int64, changes []Entry) {
 	for _, one := range changes {
 		if own := (grant{node, one.Key}); !one.Exists() {
@@ -69,7 +71,7 @@ func (f *fence) note(node string, heard int64, changes []Entry) {
 		} else if isCandidate(one.Key) && !f.has(own) {
 			f.end(one.Key)
 			f.Grants = append(f.Grants, own)
-			heard = f.turnOf(node)
+			heard = f.reachedGrant(node)
 		}
 	}
 	for _, one := range changes {

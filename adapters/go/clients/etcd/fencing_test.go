@@ -3,12 +3,12 @@ package etcd
 import (
 	"testing"
 
-	"scrutineer/sim"
+	"scrutineer/datastore"
 )
 
 func TestGrantsTakeTurns(t *testing.T) {
-	options = sim.StoreOptions{Lease: "/job", Protected: "/job/data"}
-	defer func() { options = sim.StoreOptions{} }()
+	options = datastore.Options{Lease: "/job", Protected: "/job/data"}
+	defer func() { options = datastore.Options{} }()
 	put := func(key Text) Call { return Call{Type: "Put", Span: Span{Key: key}} }
 	remove := func(key Text) Call { return Call{Type: "Delete", Span: Span{Key: key}} }
 	under := func(grant int64, all ...Call) Call { return Call{Type: "Txn", Grant: grant, Then: all} }

@@ -1,10 +1,10 @@
-// Reading: ranges, comparisons and events.
+// This file has the operations that only read: ranges, comparisons and events.
 
 package etcd
 
 import "sort"
 
-// A history has each change, in order. A watch may begin at any revision, so none is dropped.
+// A history lists all changes in order. It drops none, because a watch may begin at any revision.
 type history []Entry
 
 func (h history) revision() int64 {
@@ -29,7 +29,7 @@ func (h history) latest(key Text) Entry {
 
 var everything = Span{End: noEnd}
 
-// in returns the keys that exist, by name.
+// in returns the existing keys of a span, sorted by name.
 func (h history) in(span Span) (all []Entry) {
 	for i, one := range h {
 		if one.Exists() && span.has(one.Key) && h[i+1:].latest(one.Key).Key == "" {
@@ -116,7 +116,8 @@ func (c Comparison) holdsFor(e Entry) bool {
 	return c.Is == "EQUAL"
 }
 
-// The numbers of an absent key are 0, but no comparison with its value holds.
+// meets reports whether all conditions hold. The numbers of an absent key are 0, and every
+// comparison with its value fails.
 func (h history) meets(conditions []Comparison) bool {
 	for _, c := range conditions {
 		all := h.in(c.Span)
@@ -132,7 +133,8 @@ func (h history) meets(conditions []Comparison) bool {
 	return true
 }
 
-// The reply lacks the revision, so changes of other keys do not multiply the states of a node.
+// poll returns the events for a watch. The reply omits the store's revision, so that changes of
+// other keys do not multiply the states of a node.
 func (h history) poll(call Call) Reply {
 	var events []Event
 	for _, one := range h[len(h.upTo(call.Revision-1)):] {

@@ -1,4 +1,5 @@
-// Leases. A keep-alive makes no revision, so a session may last for any time.
+// This file simulates leases. A keep-alive creates no revision, so a session of any length has
+// finitely many states.
 
 package etcd
 
@@ -6,20 +7,21 @@ import (
 	"sort"
 	"time"
 
-	"scrutineer/sched"
+	"scrutineer/datastore"
+	"scrutineer/lists"
 )
 
-// In seconds. etcd grants no less with its default election timeout.
+// These limits are in seconds. With its default election timeout, etcd grants no shorter ttl.
 const ttlMin, ttlMax = 2, 9_000_000_000
 
 type lease struct {
-	Node      string `json:"node"` // that has asked for it
+	Node      string `json:"node"` // the node that has asked for it
 	ID        int64  `json:"id"`
 	TTL       int64  `json:"ttl"`
 	TicksLeft int64  `json:"ticks_left"`
 }
 
-// leases has them by id.
+// leases is sorted by id.
 type leases []*lease
 
 func (all leases) find(id int64) *lease {
@@ -31,7 +33,7 @@ func (all leases) find(id int64) *lease {
 	return nil
 }
 
-// ticksLeftFor speaks of the node's lease that lasts longest.
+// ticksLeftFor returns the remaining time of the node's longest lease.
 func (all leases) ticksLeftFor(node string) (most int64) {
 	for _, one := range all {
 		if one.Node == node && one.TicksLeft > most {
@@ -41,9 +43,10 @@ func (all leases) ticksLeftFor(node string) (most int64) {
 	return most
 }
 
-func ticksPerSecond() int64 { return int64(time.Second / sched.Tick) }
+func ticksPerSecond() int64 { return int64(time.Second / datastore.Tick()) }
 
-// The second lease of n1 is 0x10002. One count for all nodes would multiply the states of each.
+// grant numbers the leases of each node separately: the second lease of n1 is 0x10002. A shared
+// counter would multiply the states of each node.
 func (s *server) grant(node string, id, ttl int64) Reply {
 	if ttl > ttlMax {
 		return TTLTooLong.reply()
@@ -55,7 +58,7 @@ func (s *server) grant(node string, id, ttl int64) Reply {
 	if s.Granted[node]++; id == 0 {
 		id = int64(node[1]-'0')<<16 + int64(s.Granted[node])
 	}
-	for s.Leases.find(id) != nil { // a client has chosen it
+	for s.Leases.find(id) != nil { // a client has chosen this id itself
 		id += 1 << 20
 	}
 	s.Leases = append(s.Leases, &lease{node, id, ttl, ttl * ticksPerSecond()})
@@ -87,7 +90,7 @@ func (s *server) revoke(id int64) Reply {
 	if one == nil {
 		return NoSuchLease.reply()
 	}
-	s.Leases = sched.Without(s.Leases, one)
+	s.Leases = lists.Without(s.Leases, one)
 	for _, gone := range deletions(s.keysOf(id), s.History.revision()+1) {
 		s.History = append(s.History, gone)
 		s.Fence.end(gone.Key)
@@ -95,7 +98,8 @@ func (s *server) revoke(id int64) Reply {
 	return Reply{Type: "Yes"}
 }
 
-// etcd rounds down, and a little time has always passed.
+// timeToLive reports a full lease of 5 s as 4 s, because etcd rounds down, and a little time has
+// always passed.
 func (s *server) timeToLive(call Call) Reply {
 	one := s.Leases.find(call.Lease)
 	if one == nil {

@@ -1,4 +1,4 @@
-// What the patches need of the runtime.
+// The patches of the client call the functions in this file.
 
 package etcd
 
@@ -9,28 +9,31 @@ import (
 	"strings"
 	"time"
 
+	"scrutineer/datastore"
+	"scrutineer/program"
+	"scrutineer/random"
 	"scrutineer/sched"
 	"scrutineer/sim"
 )
 
-// Ask is sim.Ask, and keeps track of the node's grant.
+// Ask is like datastore.Ask, but also keeps track of the node's grant.
 func Ask(ctx context.Context, call Call) (reply Reply, err error) {
-	sim.Require("Etcd")
-	heard := sim.Kept[int64]("grant")
+	datastore.Require("Etcd")
+	heard := datastore.Kept[int64]("grant")
 	if call.writes() != nil {
 		call.Grant = *heard
 	}
-	if err = sim.Ask(ctx, call.Type, call, &reply); reply.Grant > *heard {
+	if err = datastore.Ask(ctx, call.Type, call, &reply); reply.Grant > *heard {
 		*heard = reply.Grant
 	}
-	if err == sim.ErrLost && sim.HasStoreErrors() {
+	if err == sim.ErrLost && datastore.HasServerErrors() {
 		return anyFailure(ctx, call.faultsOfElection())
 	}
 	return reply, err
 }
 
-// faultsOfElection returns what etcd may answer while it elects a leader of its own. It tells only
-// a read that the leader has changed. A write may be in the log by then, so it runs into a timeout.
+// faultsOfElection returns the errors that etcd may give while it elects a leader of its own. Only
+// a read fails with "leader changed". A write may be in the log by then, so it times out instead.
 func (c Call) faultsOfElection() []Fault {
 	switch {
 	case c.writes() != nil || c.Type == "Grant" || c.Type == "Revoke":
@@ -41,7 +44,7 @@ func (c Call) faultsOfElection() []Fault {
 	return nil
 }
 
-var failures = &sched.Site{Where: "a failed call of etcd", Names: []string{"faults", "context"}}
+var failures = &program.Site{Where: "a failed call of etcd", Names: []string{"faults", "context"}}
 
 func anyFailure(ctx context.Context, faults []Fault) (Reply, error) {
 	cases := []string{"no reply"}
@@ -51,14 +54,14 @@ func anyFailure(ctx context.Context, faults []Fault) (Reply, error) {
 	frame := sched.Enter()
 	defer frame.Leave()
 	frame.At(failures, &faults, &ctx)
-	if place := sched.AnyCase(cases...); place > 0 {
+	if place := random.AnyCase(cases...); place > 0 {
 		return faults[place-1].reply(), nil
 	}
 	return Reply{}, sim.ErrLost
 }
 
-// IsSessionCalling says whether NewSession has called the caller. A session drops the responses to
-// its keep-alives unread.
+// IsSessionCalling reports whether NewSession has called the caller. A session never reads the
+// responses to its keep-alives.
 func IsSessionCalling() bool {
 	var counter [1]uintptr
 	runtime.Callers(3, counter[:])
@@ -66,10 +69,10 @@ func IsSessionCalling() bool {
 	return strings.HasSuffix(frame.Function, "etcd/client/v3/concurrency.NewSession")
 }
 
-// WatchInterval returns the longest time between two polls of a watch; 0 for any.
-func WatchInterval() time.Duration { return time.Duration(watchInterval()) * sched.Tick }
+// WatchInterval returns the longest time between two polls of a watch, or 0 if there is no limit.
+func WatchInterval() time.Duration { return time.Duration(watchInterval()) * datastore.Tick() }
 
-// Refuse takes the name of a method, such as /etcdserverpb.Cluster/MemberList.
+// Refuse refuses a method that we do not simulate, such as /etcdserverpb.Cluster/MemberList.
 func Refuse(method string) {
 	sched.Refuse("etcd's " + path.Base(method) + " is not supported: sim.UseEtcd plays keys, " +
 		"transactions, leases and watches; let the adapter replace your function that calls it " +

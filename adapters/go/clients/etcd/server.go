@@ -1,4 +1,4 @@
-// The store as Scrutineer sees it, and what keeps its states finite.
+// This file has the Backend of etcd, and the bound that keeps its states finite.
 
 package etcd
 
@@ -7,23 +7,26 @@ import (
 	"fmt"
 	"time"
 
+	"scrutineer/datastore"
+	"scrutineer/node"
 	"scrutineer/sched"
 	"scrutineer/sim"
 )
 
-// The client's loop of keep-alives looks at its clock this often.
+// The client checks this often whether it has to send a keep-alive.
 const usualTick = 500 * time.Millisecond
 
 var putsPerTerm, watchInterval func() int
 
 func init() {
 	const library = "go.etcd.io/etcd/client/v3."
-	sim.Offer(sim.Client{
-		Name:       "Etcd",
-		NewBackend: func() sim.Backend { return &server{Granted: map[string]int{}} },
-		Tick:       usualTick,
-		Prepare:    prepare,
-		ErrorTexts: []string{"code = Unavailable", string(LeaderChanged), string(TimedOut)},
+	datastore.Offer(datastore.Client{
+		Name:        "Etcd",
+		NewBackend:  func() datastore.Backend { return &server{Granted: map[string]int{}} },
+		Tick:        usualTick,
+		CallLetters: map[string]string{"KeepAlive": "k"},
+		Prepare:     prepare,
+		ErrorTexts:  []string{"code = Unavailable", string(LeaderChanged), string(TimedOut)},
 		ServerErrors: "the only errors of etcd itself are `leader changed` for a read, and " +
 			"`request timed out` for a write, which may still have taken effect",
 		Assumes: []string{
@@ -42,13 +45,12 @@ func init() {
 	})
 }
 
-func prepare(chosen sim.StoreOptions) {
+func prepare(chosen datastore.Options) {
 	if options = chosen; time.Second%options.Tick != 0 {
 		sched.Refuse(fmt.Sprintf("the Tick is %v, but etcd's leases count in seconds; accepted: a "+
 			"Tick that divides a second, and with keep-alives one that divides %v", options.Tick,
 			usualTick))
 	}
-	sim.CallLetters["KeepAlive"] = "k"
 	putsPerTerm = sim.Setting("puts_per_term", 2,
 		"etcd takes one lease and so many revisions with a put for each term of max_term", 1, 100)
 	watchInterval = sim.Setting("watch_interval", 0,
@@ -71,10 +73,10 @@ func (s *server) Serve(node string, body []byte) (_ any, renews bool) {
 	}
 	reply := Reply{Type: "Yes"}
 	switch call.Type {
-	case "Watch": // it only learns the revision
+	case "Watch": // a new watch only needs the revision
 	case "Poll":
 		if reply = s.History.poll(call); reply.Events != nil {
-			reply.Grant = s.Fence.turnOf(node)
+			reply.Grant = s.Fence.reachedGrant(node)
 		}
 		return reply, false
 	case "Grant":
@@ -97,7 +99,7 @@ func (s *server) Serve(node string, body []byte) (_ any, renews bool) {
 }
 
 func (s *server) transact(node string, call Call) Reply {
-	if fault := call.flaw(operationsMax); fault != "" {
+	if fault := call.validate(operationsMax); fault != "" {
 		return fault.reply()
 	} else if writesTwice([]Call{call}) {
 		return WrittenTwice.reply()
@@ -106,13 +108,14 @@ func (s *server) transact(node string, call Call) Reply {
 	reply := t.run(call)
 	if reply.Error == "" {
 		s.Fence.note(node, call.Grant, t.now[len(t.before):])
-		s.History, reply.Grant = t.now, s.Fence.turnOf(node)
+		s.History, reply.Grant = t.now, s.Fence.reachedGrant(node)
 	}
 	return reply
 }
 
-// term grows with all that has no end by itself, so max_term bounds it, and a report says when it
-// does. Code calculates with revisions and puts ids into keys, so neither can be used again.
+// term grows with each counter that would otherwise grow for ever. So max_term bounds them all, and
+// a report says when it does. Revisions and ids cannot be reused, because code calculates with
+// revisions and puts ids into keys.
 func (s *server) term() int {
 	granted, puts, last := 0, 0, int64(0)
 	for _, count := range s.Granted {
@@ -126,7 +129,7 @@ func (s *server) term() int {
 	return greatest(granted, len(s.Fence.Grants), (puts+putsPerTerm()-1)/putsPerTerm())
 }
 
-// View has the same members in all states, since a search begins anew for each new one.
+// View has the same members in all states, because each new member makes a search start over.
 func (s *server) View() sim.Object {
 	view := sim.Object{"term": s.term(), "revision": s.History.revision()}
 	if options.HasFencing() {
@@ -137,8 +140,8 @@ func (s *server) View() sim.Object {
 		keys[one.Key] = one.Value
 	}
 	view["keys"] = keys
-	for node := 1; node <= sched.Nodes; node++ {
-		name := fmt.Sprint("n", node)
+	for index := 0; index < node.Count; index++ {
+		name := node.Name(index)
 		view[name+"_ttl"] = s.Leases.ticksLeftFor(name)
 	}
 	return view

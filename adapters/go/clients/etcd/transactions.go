@@ -1,12 +1,12 @@
-// Writing. A lone Get, Put or Delete is a transaction too.
+// This file runs transactions. A single Get, Put or Delete counts as a transaction too.
 
 package etcd
 
-// etcd's default for --max-txn-ops.
+// operationsMax is etcd's default for --max-txn-ops.
 const operationsMax = 128
 
-// flaw returns what is wrong with a call whatever the store has, also in a branch not taken.
-func (c Call) flaw(room int) Fault {
+// validate returns the fault of a malformed call, or "". It checks both branches, as etcd does.
+func (c Call) validate(room int) Fault {
 	switch {
 	case c.Type != "Txn" && c.Key == "":
 		return EmptyKey
@@ -24,7 +24,7 @@ func (c Call) flaw(room int) Fault {
 		}
 	}
 	for _, part := range c.parts() {
-		if fault := part.flaw(room); fault != "" {
+		if fault := part.validate(room); fault != "" {
 			return fault
 		}
 	}
@@ -67,8 +67,8 @@ func writesTwice(branch []Call) bool {
 	return false
 }
 
-// clashes says whether `other` writes a key that `one` puts. etcd overlooks a deletion without an
-// end, and one in the later of two nested transactions.
+// clashes reports whether `other` writes a key that `one` puts. Real etcd overlooks a deletion of
+// an open-ended range, and a deletion in the later of two nested transactions.
 func clashes(one, other Call, overlooksDeletions bool) bool {
 	for _, put := range one.writes() {
 		for _, write := range other.writes() {

@@ -1,9 +1,9 @@
-// Package kubernetes plays the Leases of an API server for client-go.
+// Package kubernetes simulates the Leases of an API server for client-go.
 //
-// A resourceVersion counts up for ever, and a counter modulo n would accept a stale write. So the
-// store keeps one bit for each node, as adapters/python/sim/kubernetes.py does: that node's name
-// for the current version. A write clears all bits, and a node's next call gets the opposite of the
-// bit that it holds. So a lost reply does no harm.
+// A real resourceVersion grows for ever, and a counter modulo n would accept a stale write. So the
+// store keeps one bit for each node, which is that node's name for the current version. A write
+// clears all bits. A node's next call then gets the opposite of the bit that the node holds, so it
+// sees a change even if a reply was lost. Python's runtime does the same.
 package kubernetes
 
 import (
@@ -28,11 +28,20 @@ func (r record) holder() string {
 	return *r.Holder
 }
 
+// A versionKind says which resourceVersion a write carries.
+type versionKind string
+
+const (
+	noVersion       versionKind = "none"
+	lastSeenVersion versionKind = "last seen" // the newest one that the writer has read
+	staleVersion    versionKind = "stale"
+)
+
 type call struct {
-	Type    string `json:"type"` // Get, Create or Update
-	Name    string `json:"name"`
-	Bit     bool   `json:"bit"`
-	Version string `json:"version,omitempty"` // none, last seen or stale
+	Type    string      `json:"type"` // Get, Create or Update
+	Name    string      `json:"name"`
+	Bit     bool        `json:"bit"`
+	Version versionKind `json:"version,omitempty"`
 	record
 }
 
@@ -58,7 +67,7 @@ func (b backend) Serve(src string, body []byte) (any, bool) {
 		panic(err)
 	}
 	old := b[c.Name]
-	if reason := old.objection(src, c); reason != "" {
+	if reason := old.rejection(src, c); reason != "" {
 		return reply{Type: reason}, false
 	} else if c.Type != "Get" {
 		b[c.Name] = &storedLease{c.record, map[string]bool{}}
@@ -71,18 +80,19 @@ func (b backend) Serve(src string, body []byte) (any, bool) {
 	return reply{"OK", now.Bits[src], now.record}, renews
 }
 
-// objection returns "" if the server accepts the call. An Update may create a Lease.
-func (l *storedLease) objection(src string, c call) string {
+// rejection returns the reason of an error, or "" if the server accepts the call. An Update may
+// create a Lease.
+func (l *storedLease) rejection(src string, c call) string {
 	switch {
 	case c.Type == "Get" && l == nil:
 		return "NotFound"
-	case c.Type == "Update" && l != nil && c.Version == "none":
+	case c.Type == "Update" && l != nil && c.Version == noVersion:
 		return "Invalid"
 	case c.Type == "Update" && l != nil && !l.isCurrent(src, c):
 		return "Conflict"
 	case c.Seconds != nil && *c.Seconds <= 0:
 		return "Invalid"
-	case c.Type == "Create" && c.Version != "none":
+	case c.Type == "Create" && c.Version != noVersion:
 		return "InternalError"
 	case c.Type == "Create" && l != nil:
 		return "AlreadyExists"
@@ -92,7 +102,7 @@ func (l *storedLease) objection(src string, c call) string {
 
 func (l *storedLease) isCurrent(src string, c call) bool {
 	bit, hasBit := l.Bits[src]
-	return c.Version == "last seen" && hasBit && bit == c.Bit
+	return c.Version == lastSeenVersion && hasBit && bit == c.Bit
 }
 
 func (b backend) View() sim.Object {

@@ -1,6 +1,6 @@
 //go:build scrutineer
 
-// The node's side: it turns each new bit into a made-up version and date.
+// This file has a node's side of the store. It turns each new bit into a made-up version and date.
 
 package kubernetes
 
@@ -16,23 +16,30 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/util/validation"
 
+	"scrutineer/datastore"
+	"scrutineer/node"
+	"scrutineer/program"
+	"scrutineer/random"
 	"scrutineer/sched"
 	"scrutineer/sim"
 	simcontext "scrutineer/standin/context"
+	"scrutineer/state"
+	"scrutineer/step"
 )
 
 func init() {
 	const spec = "k8s.io/api/coordination/v1.LeaseSpec."
 	const lock = "k8s.io/client-go/tools/leaderelection/resourcelock.LeaderElectionRecord."
-	sched.Accompany[runtime.Scheme]()
-	sim.Offer(sim.Client{
+	state.Accompany[runtime.Scheme]()
+	datastore.Offer(datastore.Client{
 		Name:       "Kubernetes",
-		NewBackend: func() sim.Backend { return backend{} },
+		NewBackend: func() datastore.Backend { return backend{} },
 		Prepare:    prepare,
 		Remembers:  true,
+		CallsLead:  true,
 		Reads:      []string{"Get"},
 		Hides:      []string{"name", "bit", "version", "labels", "annotations"},
-		// The rewriter refuses all code but client-go's that uses these.
+		// Only client-go may use these fields; the rewriter refuses any other code that does.
 		LeaveOut: []string{spec + "AcquireTime", spec + "RenewTime", spec + "LeaseTransitions",
 			lock + "AcquireTime", lock + "RenewTime", lock + "LeaderTransitions"},
 		ErrorTexts: []string{"too many requests"},
@@ -48,23 +55,23 @@ func init() {
 	})
 }
 
-func prepare(options sim.StoreOptions) {
+func prepare(options datastore.Options) {
 	if options.Lease != "" {
 		sched.Refuse("a Lease of Kubernetes has no fencing; leave out Lease and Protected")
 	}
-	sched.IsInContainer = true
+	node.IsInContainer = true
 }
 
-// Leases stands for the Leases of one namespace.
+// Leases is the client for the Leases of one namespace.
 type Leases struct {
 	Namespace string
-	Timeout   time.Duration // of each call; 0 for none
+	Timeout   time.Duration // limits each call; 0 means no limit
 }
 
-// seen is what a node has last heard of one Lease.
+// seen holds what a node has last heard of one Lease.
 type seen struct {
 	bit, isAsking bool
-	version       sched.MadeUp
+	version       state.Version
 }
 
 // Get reads a Lease.
@@ -76,25 +83,25 @@ func (l Leases) Get(ctx context.Context, name string, options meta.GetOptions,
 	return l.ask(ctx, call{Type: "Get"}, name)
 }
 
-// Write takes the verb Create or Update.
+// Write stores a Lease. The verb is Create or Update.
 func (l Leases) Write(ctx context.Context, verb string, lease *coordination.Lease, dryRun []string,
 ) (*coordination.Lease, error) {
 	if len(dryRun) > 0 || lease.Name == "" && lease.GenerateName != "" {
 		sched.Refuse("the store has no dry runs, and generates no names")
 	}
-	c := call{Type: verb, Version: "stale", record: record{lease.Spec.HolderIdentity,
+	c := call{Type: verb, Version: staleVersion, record: record{lease.Spec.HolderIdentity,
 		lease.Spec.LeaseDurationSeconds, lease.Labels, lease.Annotations}}
 	if lease.ResourceVersion == "" {
-		c.Version = "none"
+		c.Version = noVersion
 	} else if lease.ResourceVersion == l.seen(lease.Name).version.Text {
-		c.Version = "last seen"
+		c.Version = lastSeenVersion
 	}
 	return l.ask(ctx, c, lease.Name)
 }
 
-func (l Leases) seen(name string) *seen { return sim.Kept[seen](l.Namespace + "/" + name) }
+func (l Leases) seen(name string) *seen { return datastore.Kept[seen](l.Namespace + "/" + name) }
 
-// With an error it returns an empty Lease, as the real client does.
+// ask calls the store. With an error it returns an empty Lease, as the real client does.
 func (l Leases) ask(ctx context.Context, c call, name string) (*coordination.Lease, error) {
 	last, answer := l.seen(name), reply{}
 	if last.version.Text == "" && (validation.IsDNS1123Subdomain(name) != nil ||
@@ -109,11 +116,11 @@ func (l Leases) ask(ctx context.Context, c call, name string) (*coordination.Lea
 		defer cancel()
 	}
 	c.Name, c.Bit, last.isAsking = l.Namespace+"/"+name, last.bit, true
-	err := sim.Ask(ctx, c.Type, c, &answer)
-	if err == sim.ErrLost && sim.HasStoreErrors() {
+	err := datastore.Ask(ctx, c.Type, c, &answer)
+	if err == sim.ErrLost && datastore.HasServerErrors() {
 		err = anyFailure(ctx, c.Type, name)
-	} else if err == nil && c.Type == "Get" && sim.HasForgotten() {
-		sched.Abandon("a Get fails if the node's calls have taken longer than the lease")
+	} else if err == nil && c.Type == "Get" && datastore.HasForgotten() {
+		step.Abandon("a Get fails if the node's calls have taken longer than the lease")
 		err = sim.ErrLost
 	}
 	if last.isAsking = false; err != nil {
@@ -126,23 +133,25 @@ func (l Leases) ask(ctx context.Context, c call, name string) (*coordination.Lea
 		last.version.Renew()
 	}
 	if answer.Seconds != nil {
-		sim.Remember(time.Duration(*answer.Seconds) * time.Second)
+		datastore.Remember(time.Duration(*answer.Seconds) * time.Second)
 	}
 	return &coordination.Lease{
 		ObjectMeta: meta.ObjectMeta{Namespace: l.Namespace, Name: name, Labels: answer.Labels,
 			Annotations: answer.Annotations, ResourceVersion: last.version.Text},
 		Spec: coordination.LeaseSpec{HolderIdentity: answer.Holder,
-			LeaseDurationSeconds: answer.Seconds, RenewTime: &meta.MicroTime{Time: last.version.Date}}}, nil
+			LeaseDurationSeconds: answer.Seconds,
+			RenewTime:            &meta.MicroTime{Time: last.version.Date}}}, nil
 }
 
-var failures = &sched.Site{Where: "a failed call for a Lease", Names: []string{"verb", "context"}}
+var failures = &program.Site{Where: "a failed call for a Lease", Names: []string{"verb", "context"}}
 
-// anyFailure may return what client-go makes of the last 429. Its retries before that are part of
-// the call, since the caller's context and the client's Timeout cover them all.
+// anyFailure chooses between a lost call and the error that client-go returns after its last status
+// 429. The earlier retries count as part of the call, because the caller's context and the client's
+// Timeout cover them all.
 func anyFailure(ctx context.Context, verb, name string) error {
 	frame := sched.Enter()
 	defer frame.Leave()
-	if frame.At(failures, &verb, &ctx); sched.AnyCase("no reply", "the status 429") == 0 {
+	if frame.At(failures, &verb, &ctx); random.AnyCase("no reply", "the status 429") == 0 {
 		return sim.ErrLost
 	} else if verb == "Create" { // the path of this request has no name
 		name = ""

@@ -79,7 +79,7 @@ func FindDraws(a *Analysis) *Draws {
 		}
 	}
 	if seeds != nil {
-		c.findUnforeseenSeeds()
+		c.findUnpredictableSeeds()
 	}
 	return c
 }
@@ -154,9 +154,9 @@ func (c *Draws) noteWrappers(f *flow, s scale, isTimed bool) {
 	}
 }
 
-// findUnforeseenSeeds marks the seeds that differ at each start of a real process, because they
+// findUnpredictableSeeds marks the seeds that differ at each start of a real process, because they
 // come from the clock, the process id or a secure generator.
-func (c *Draws) findUnforeseenSeeds() {
+func (c *Draws) findUnpredictableSeeds() {
 	f := c.newFlow()
 	f.isSeed = true
 	var sources []*ast.CallExpr
@@ -177,10 +177,10 @@ func (c *Draws) findUnforeseenSeeds() {
 	f.run()
 	purposes := map[*ast.CallExpr]string{}
 	for _, call := range f.seeded {
-		purposes[call] = "MayBeUnforeseen"
+		purposes[call] = "MayBeUnpredictable"
 		for _, source := range sources {
 			if call.Lparen < source.Pos() && source.Pos() < call.Rparen {
-				purposes[call] = "Unforeseen"
+				purposes[call] = "Unpredictable"
 			}
 		}
 	}

@@ -72,7 +72,7 @@ func (s *Sharing) isForeign(o types.Object) bool { return o.Pkg() != nil && !s.I
 var harmless = map[string]string{
 	"errors": "", "strconv": "", "context": "", "io": "", "io/ioutil": "", "net": "", "net/url": "",
 	"net/http": "", "net/rpc": "", importpath.Sim: "", importpath.GRPC: "",
-	importpath.GRPC + "/status": "",
+	importpath.GRPC + "/status": "", importpath.Datastore: "Require Remember Lead",
 
 	"fmt":           "Print Printf Println Errorf",
 	"encoding/json": "NewDecoder Decoder Decoder.* Unmarshal",

@@ -21,8 +21,8 @@ var waitingNames = map[string]string{
 	"net/http": " Serve ServeTLS ListenAndServe ListenAndServeTLS Shutdown ServeHTTP " +
 		"Do Get Head Post PostForm RoundTrip ",
 	importpath.Sim: " Call Get Set Delete Expire CompareAndSet SetIfAbsent DeleteIfEqual Acquire " +
-		"SetFenced Ask Pick WaitFor ",
-	"scrutineer/sched": " AnyTicks Sleep ",
+		"SetFenced Pick WaitFor ",
+	importpath.Datastore: " AnyTicks Ask ",
 }
 
 // spread adds every function that waits to the set. Waits consults the same set for callees, so the

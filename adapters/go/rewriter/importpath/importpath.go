@@ -16,6 +16,12 @@ const GRPC = "google.golang.org/grpc"
 // Sim is the package that adapters import.
 const Sim = "scrutineer/sim"
 
+// Datastore is the part of the runtime that the patches of client libraries call.
+const Datastore = "scrutineer/datastore"
+
+// Gap is the package with which a stubbed function refuses to run.
+const Gap = "scrutineer/gap"
+
 // MatchesAny reports whether the path equals a pattern, or lies below one that ends in "/...".
 func MatchesAny(importPath string, patterns []string) bool {
 	for _, pattern := range patterns {

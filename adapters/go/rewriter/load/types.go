@@ -23,7 +23,7 @@ func (f importerFunc) Import(importPath string) (*types.Package, error) { return
 // compiledPackages returns an importer for the packages whose types come from the compiler. It also
 // fills p.Foreign.
 func (p *Project) compiledPackages() types.Importer {
-	wanted := map[string]bool{importpath.Sim: true}
+	wanted := map[string]bool{importpath.Sim: true, importpath.Gap: true}
 	for _, one := range p.Listed {
 		for i := 0; one.needsSource && i < len(one.Imports); i++ {
 			resolved := p.Resolve(one, one.Imports[i])

@@ -8,6 +8,7 @@ import (
 	"go/ast"
 	"strings"
 
+	"scrutineer/rewriter/importpath"
 	"scrutineer/rewriter/query"
 )
 
@@ -32,9 +33,12 @@ var dialers = map[string]dialer{
 	"sigs.k8s.io/controller-runtime/pkg/manager": {"New", "Kubernetes for its cache", ""},
 }
 
-// refusalStatement returns a panic that the runtime recognises as a refusal. It needs no import, so
-// Go need not compile the library again when the runtime changes.
-func refusalStatement(why string) string { return fmt.Sprintf("panic(%q)", "(not played) "+why) }
+// refusalStatement returns a panic that the runtime recognises as a refusal. It adds the import
+// that the statement needs to the edits of the file, without moving any line.
+func refusalStatement(why string, parsed *ast.File, edits map[ast.Node]string) string {
+	edits[parsed.Name] = fmt.Sprintf("%s; import __gap %q", parsed.Name.Name, importpath.Gap)
+	return fmt.Sprintf("panic(__gap.Reached(%q))", why)
+}
 
 func (d dialer) advice(store string) string {
 	const replace = "replace this function with sim.Replace"
@@ -57,11 +61,13 @@ func (c *Client) RefuseDials(importPath string, files []File) {
 		if !strings.Contains(f.Text, d.function[strings.LastIndex(d.function, ".")+1:]+"(") {
 			continue
 		}
-		for _, found := range query.FunctionsIn(f.Parsed(0)) {
+		parsed, edits := f.Parsed(0), map[ast.Node]string{}
+		for _, found := range query.FunctionsIn(parsed) {
 			if query.DeclaredName(found) == d.function {
 				why := fmt.Sprintf("%s dials a real %s; %s", importPath, d.store, d.advice(c.Name))
 				brace := &ast.BadStmt{From: found.Body.Lbrace, To: found.Body.Lbrace + 1}
-				f.Text = edited(f.Text, map[ast.Node]string{brace: "{ " + refusalStatement(why) + "; "})
+				edits[brace] = "{ " + refusalStatement(why, parsed, edits) + "; "
+				f.Text = edited(f.Text, edits)
 			}
 		}
 	}

@@ -77,7 +77,7 @@ func (s *stubber) refuseCalls(parsed *ast.File, why string) {
 		return !isFunction
 	})
 	for _, one := range s.functions {
-		s.edits[one.Body] = "{ " + refusalStatement(why) + " }"
+		s.edits[one.Body] = "{ " + refusalStatement(why, parsed, s.edits) + " }"
 	}
 }
 
@@ -121,7 +121,7 @@ func WithoutPackages(f File, names, reason string) string {
 		if !usesOne(one) {
 			continue
 		} else if function, ok := one.(*ast.FuncDecl); ok && !usesOne(function.Type) {
-			s.edits[function.Body] = "{ " + refusalStatement(reason) + " }"
+			s.edits[function.Body] = "{ " + refusalStatement(reason, parsed, s.edits) + " }"
 		} else {
 			s.edits[one] = ""
 		}

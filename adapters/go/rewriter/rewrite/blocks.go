@@ -36,8 +36,9 @@ type cutter struct {
 //
 //	(with counters)
 //	work(1); work(2); if x > 0 { work(3) } else {}; work(4)
-//	=> __s.Ran(0); work(1); work(2);
-//	   if ; x > 0 { __s.Ran(1); work(3) } else { { __s.Ran(2) } }; __s.Ran(3); work(4)
+//	=> __coverage.Ran(0); work(1); work(2);
+//	   if ; x > 0 { __coverage.Ran(1); work(3) } else { { __coverage.Ran(2) } };
+//	   __coverage.Ran(3); work(4)
 func (r *rewriter) blocksOf(parsed *ast.File) []block {
 	c := &cutter{raw: r.raw}
 	for _, declaration := range parsed.Decls {

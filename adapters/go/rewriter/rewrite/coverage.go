@@ -72,10 +72,11 @@ func (r *rewriter) cover(parsed *ast.File) {
 //
 //	(with counters)
 //	switch x { case 1: work(1); default: }
-//	=> __s.Ran(0); switch ; x { case 1: __s.Ran(1); work(1); default: __s.Ran(2) }
+//	=> __coverage.Ran(0);
+//	   switch ; x { case 1: __coverage.Ran(1); work(1); default: __coverage.Ran(2) }
 func (r *rewriter) counter(at token.Pos) string {
 	if number, ok := r.file.counters[at]; ok {
-		return fmt.Sprintf("__s.Ran(%d); ", number)
+		return fmt.Sprintf("__coverage.Ran(%d); ", number)
 	}
 	return ""
 }
@@ -84,7 +85,7 @@ func (r *rewriter) counter(at token.Pos) string {
 //
 //	(with counters)
 //	work(1)
-//	=> __s.CoveredFiles = []__s.CoveredFile{{Key: "\"node.go\"", First: 0, Description: ...}
+//	=> __coverage.Files = []__coverage.File{{Key: "\"node.go\"", First: 0, Description: ...}
 func (c coverage) registration() string {
-	return "__s.CoveredFiles = []__s.CoveredFile{" + strings.Join(c.files, ",\n") + "}"
+	return "__coverage.Files = []__coverage.File{" + strings.Join(c.files, ",\n") + "}"
 }

@@ -90,11 +90,11 @@ func copyDependency(p *load.Project, one *load.ListedPackage) {
 //
 //	(in a dependency)
 //	os.Open("a")
-//	=> __s.Guarded(os.Open, "library runs as it is, and calls os.Open; ...")("a")
+//	=> __hook.Guarded(os.Open, "library runs as it is, and calls os.Open; ...")("a")
 //
 //	(in a dependency)
 //	new(net.Dialer).Dial("tcp", "n1")
-//	=> __s.Watched(new(net.Dialer).Dial, ...)("tcp", "n1")
+//	=> __hook.Watched(new(net.Dialer).Dial, ...)("tcp", "n1")
 func withoutSystem(text, ownPath string) string {
 	parsed, err := parser.ParseFile(token.NewFileSet(), "", text, 0)
 	if err != nil {
@@ -140,19 +140,20 @@ func withoutSystem(text, ownPath string) string {
 			f.extra += fmt.Sprintf("var _ = %s\n", raw(n.Pos(), n.End())) // the import stays in use
 			return put(n, "%s.%s", f.standIn(importPath), name)
 		} else if name != "" && query.HasName(guarded[importPath], name) {
-			return put(n, "__s.Guarded(%s, %q)", raw(n.Pos(), n.End()), fmt.Sprintf("%s runs as it is, "+
-				"and calls %s.%s; add %s %s to the adapter, or use sim.Replace", ownPath,
+			return put(n, "__hook.Guarded(%s, %q)", raw(n.Pos(), n.End()), fmt.Sprintf("%s runs as it "+
+				"is, and calls %s.%s; add %s %s to the adapter, or use sim.Replace", ownPath,
 				path.Base(importPath), name, load.RewriteDirective, ownPath))
 		} else if isDial[n] {
-			return put(n, "__s.Watched(%s, %q)", raw(n.Pos(), n.End()), fmt.Sprintf("%s runs as it is, "+
-				"and dials; add %s %s to the adapter, or use sim.Replace", ownPath, load.RewriteDirective,
-				ownPath))
+			return put(n, "__hook.Watched(%s, %q)", raw(n.Pos(), n.End()), fmt.Sprintf("%s runs as it "+
+				"is, and dials; add %s %s to the adapter, or use sim.Replace", ownPath,
+				load.RewriteDirective, ownPath))
 		}
 		return true
 	})
 	if body.Len() == 0 {
 		return text
 	}
-	return fmt.Sprintf("%s; %s%s%s\n%svar _ = __s.Me\n", text[:parsed.Name.End()-1],
-		strings.Join(f.runtimeImports(), "; "), &body, text[done-1:], f.extra)
+	imports := strings.Join(f.runtimeImports(), "; ")
+	return fmt.Sprintf("%s; %s%s%s\n%s", text[:parsed.Name.End()-1], imports, &body, text[done-1:],
+		f.extra)
 }

@@ -15,7 +15,7 @@ import (
 //
 //	(in a dependency)
 //	use(new(net.Dialer).DialContext)
-//	=> use(__s.Watched(new(net.Dialer).DialContext, "library runs as it is, and dials; ..."))
+//	=> use(__hook.Watched(new(net.Dialer).DialContext, "library runs as it is, and dials; ..."))
 func dialsIn(parsed *ast.File) map[ast.Node]bool {
 	found := map[ast.Node]bool{}
 	ast.Inspect(parsed, func(n ast.Node) bool {

@@ -17,33 +17,33 @@ import (
 // random rewrites a draw, or an expression that needs a wrapper. It returns "" for any other node.
 //
 //	work(rand.Intn(3))
-//	=> work(__math_rand.For(__s.Use{...}).Intn(3))
+//	=> work(__math_rand.For(__random.Use{...}).Intn(3))
 //
 //	(math/rand/v2)
 //	use(rand.N(d))
-//	=> use(__math_rand_v2.NFor(__s.Use{...}, d))
+//	=> use(__math_rand_v2.NFor(__random.Use{...}, d))
 //
 //	use(string([]byte{"abc"[rand.Intn(3)]}))
-//	=> __s.Letter("abc"[__math_rand.For(...).Intn(3)])
+//	=> __random.Letter("abc"[__math_rand.For(...).Intn(3)])
 //
 //	(beside a store)
 //	time.Sleep(time.Duration(rand.Int63()) % d)
-//	=> __time.Sleep(__s.Remainder(time.Duration(__math_rand.For(...).Int63()), d))
+//	=> __time.Sleep(__random.Remainder(time.Duration(__math_rand.For(...).Int63()), d))
 //
 //	(beside a store)
 //	time.Sleep(time.Duration(rand.Float64() * float64(d)))
-//	=> time.Duration(__s.Snapped(__math_rand.For(...).Float64() * float64(d)))
+//	=> time.Duration(__random.Snapped(__math_rand.For(...).Float64() * float64(d)))
 func (r *rewriter) random(n ast.Node) string {
 	if r.draws == nil {
 		r.draws = analyse.FindDraws(r.Analysis)
 	}
 	if wrapper := r.draws.Wrappers[n]; wrapper == "Remainder" {
 		p := n.(*ast.BinaryExpr)
-		return fmt.Sprintf("__s.Remainder(%s, %s)", r.text(p.X), r.moved(p.Y))
+		return fmt.Sprintf("__random.Remainder(%s, %s)", r.text(p.X), r.moved(p.Y))
 	} else if wrapper != "" {
 		delete(r.draws.Wrappers, n)
 		defer func() { r.draws.Wrappers[n] = wrapper }()
-		return fmt.Sprintf("__s.%s(%s)", wrapper, r.text(n))
+		return fmt.Sprintf("__random.%s(%s)", wrapper, r.text(n))
 	}
 	call, _ := n.(*ast.CallExpr)
 	if _, isDraw := r.draws.Purposes[call]; !isDraw {
@@ -69,7 +69,7 @@ func (r *rewriter) random(n ast.Node) string {
 // generator returns the *rand.Rand or the source whose method is called.
 //
 //	func roll(dice struct{ *rand.Rand }) int { return dice.Intn(6) }
-//	=> return __math_rand.On(dice.Rand, __s.Use{...}).Intn(6)
+//	=> return __math_rand.On(dice.Rand, __random.Use{...}).Intn(6)
 func (r *rewriter) generator(method *ast.SelectorExpr) string {
 	s := r.Info.Selections[method]
 	t, path := s.Recv(), ""
@@ -88,17 +88,17 @@ func (r *rewriter) generator(method *ast.SelectorExpr) string {
 // use returns the literal that tells the runtime what the code does with a call's result.
 //
 //	if rand.Intn(2) == 0 {}
-//	=> __s.Use{Purpose: 0|__s.ForBranch}
+//	=> __random.Use{Purpose: 0|__random.ForBranch}
 //
 //	time.Sleep(time.Duration(rand.Intn(150)) * time.Millisecond)
-//	=> __s.Use{Purpose: 0|__s.ForTime, Unit: ..., Grain: ...}
+//	=> __random.Use{Purpose: 0|__random.ForTime, Unit: ..., Grain: ...}
 //
 //	rand.Seed(time.Now().UnixNano())
-//	=> __math_rand.For(__s.Use{Purpose: 0|__s.Unforeseen}).Seed(__time.Now().UnixNano())
+//	=> __math_rand.For(__random.Use{Purpose: 0|__random.Unpredictable}).Seed(...)
 func (r *rewriter) use(call *ast.CallExpr) string {
-	text := "__s.Use{Purpose: 0"
+	text := "__random.Use{Purpose: 0"
 	for _, name := range r.draws.Purposes[call] {
-		text += "|__s." + name
+		text += "|__random." + name
 	}
 	s, isDraw := r.draws.Scales[call]
 	if s.Remainder != nil {
@@ -122,20 +122,20 @@ func (r *rewriter) use(call *ast.CallExpr) string {
 //
 //	(beside a store)
 //	time.Sleep(time.Duration(rand.Intn(3)) * d / 2)
-//	=> Unit: __s.Factor(1) * __s.Factor(d) / __s.Factor(2.00000000000000000e+00)
+//	=> Unit: __random.Factor(1) * __random.Factor(d) / __random.Factor(2.00000000000000000e+00)
 func (r *rewriter) product(draw *ast.CallExpr, factors []analyse.Factor) string {
-	text := "__s.Factor(1)"
+	text := "__random.Factor(1)"
 	for _, f := range factors {
 		value := f.Constant
 		if known := r.Info.Types[f.Expr].Value; known != nil {
 			value, _ = constant.Float64Val(constant.ToFloat(known))
 		}
-		operand := fmt.Sprintf("__s.Factor(%.17e)", value)
+		operand := fmt.Sprintf("__random.Factor(%.17e)", value)
 		if f.Expr != nil && r.Info.Types[f.Expr].Value == nil {
 			if !r.UsesStore || !r.isKnownAt(draw, f.Expr) {
 				return ""
 			}
-			operand = "__s.Factor(" + strings.ReplaceAll(r.text(f.Expr), "\n", " ") + ")"
+			operand = "__random.Factor(" + strings.ReplaceAll(r.text(f.Expr), "\n", " ") + ")"
 		}
 		if f.IsDivisor {
 			text += "/" + operand

@@ -15,7 +15,7 @@ import (
 //
 //	(beside a store)
 //	var lease time.Duration = 3e9
-//	=> Durations: __s.Durations{3000000000}
+//	=> Durations: __program.Durations{3000000000}
 func (r *rewriter) durations() string {
 	found := map[string]bool{}
 	for e, known := range r.Info.Types {
@@ -31,7 +31,7 @@ func (r *rewriter) durations() string {
 //
 //	(beside a store)
 //	use(d < time.Second)
-//	=> use(__s.Compared(d) < __s.Compared(time.Second))
+//	=> use(__hook.Compared(d) < __hook.Compared(time.Second))
 func (r *rewriter) comparedDurations(n *ast.BinaryExpr) string {
 	isOrder := n.Op == token.LSS || n.Op == token.LEQ || n.Op == token.GTR || n.Op == token.GEQ
 	if !r.UsesStore || !isOrder || r.Info.Types[n].Value != nil || !r.IsDuration(n.X) ||
@@ -39,6 +39,6 @@ func (r *rewriter) comparedDurations(n *ast.BinaryExpr) string {
 		return ""
 	}
 	return r.splice(n, func(side ast.Node) string {
-		return fmt.Sprintf("__s.Compared(%s)", r.text(side))
+		return fmt.Sprintf("__hook.Compared(%s)", r.text(side))
 	})
 }

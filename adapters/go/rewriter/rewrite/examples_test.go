@@ -20,6 +20,7 @@ import (
 	"strings"
 	"testing"
 
+	"scrutineer/rewriter/query"
 	"scrutineer/rewriter/try"
 )
 
@@ -119,14 +120,15 @@ func TestTheExamplesAreTrue(t *testing.T) {
 	}
 }
 
-var nameOfSched = regexp.MustCompile(`__s\.\w+`)
+var runtimeName = regexp.MustCompile(
+	`__(s|` + strings.Join(query.SortedKeys(runtimePackages), "|") + `)\.\w+`)
 
 // ownNamesIn reports whether a function is a rule, which means that it writes a generated name or
 // the name of a stand-in. It also returns the runtime's names that the function writes.
 func ownNamesIn(f *ast.FuncDecl) (isRule bool, ofSched []string) {
 	ast.Inspect(f, func(n ast.Node) bool {
 		if literal, ok := n.(*ast.BasicLit); ok && strings.Contains(literal.Value, "__") {
-			isRule, ofSched = true, append(ofSched, nameOfSched.FindAllString(literal.Value, -1)...)
+			isRule, ofSched = true, append(ofSched, runtimeName.FindAllString(literal.Value, -1)...)
 		} else if s, ok := n.(*ast.SelectorExpr); ok && s.Sel.Name == "standIn" {
 			isRule = true
 		}

@@ -30,13 +30,13 @@ func (r *rewriter) text(n ast.Node) string {
 	case *ast.Ident:
 		return r.identifier(n)
 	//	use(n.run)
-	//	=> use(__s.Closure(n.run, &__sites[0], &*__s.Held(n)))
+	//	=> use(__state.Closure(n.run, &__sites[0], &*__state.Held(n)))
 	case *ast.SelectorExpr:
 		text := r.selector(n)
 		if s := r.Info.Selections[n]; s != nil && s.Kind() == types.MethodVal {
 			if bound := r.boundReceiver(n); bound != "" {
-				site := r.site(n.Pos(), nil, "", hiddenVariable{"receiver", "*__s.Held(" + bound + ")"})
-				return fmt.Sprintf("__s.Closure(%s, %s)", text, site)
+				site := r.site(n.Pos(), nil, "", hiddenVariable{"receiver", "*__state.Held(" + bound + ")"})
+				return fmt.Sprintf("__state.Closure(%s, %s)", text, site)
 			}
 			return r.closure(text, n)
 		}
@@ -120,10 +120,10 @@ func (r *rewriter) identifier(name *ast.Ident) string {
 // selector lets a replacement reach the method that it replaces.
 //
 //	sim.Replace((*node).run, func(n *node) { n.run() }); n.run()
-//	=> __s.Original("example.node.run", n.run)() }); ... n__....run()
+//	=> __hook.Original("example.node.run", n.run)() }); ... n__....run()
 func (r *rewriter) selector(n *ast.SelectorExpr) string {
 	if key := r.originals[n]; key != "" {
-		return fmt.Sprintf("__s.Original(%q, %s)", key, r.plainSelector(n))
+		return fmt.Sprintf("__hook.Original(%q, %s)", key, r.plainSelector(n))
 	}
 	return r.plainSelector(n)
 }
@@ -166,7 +166,7 @@ func (r *rewriter) callee(e ast.Expr) string {
 //	=> use(__s.Len(c), __s.Cap(c), len(s)); ... __s.Close(c)
 //
 //	sim.Replace(work, func(int) {})
-//	=> __s.Replace("example.work", work, func(int) {...})
+//	=> __hook.Replace("example.work", work, func(int) {...})
 //
 //	net.FileConn(os.Stdout)
 //	=> (__os.Real(__os.Stdout))
@@ -182,8 +182,8 @@ func (r *rewriter) call(n *ast.CallExpr, head string, argument func(ast.Node) st
 	case name == "cap" && query.Is[*types.Chan](r.Info.TypeOf(n.Args[0])):
 		head = "__s.Cap"
 	case r.IsOfSim(n.Fun, "Replace"):
-		return fmt.Sprintf("__s.Replace(%q, %s, %s)", query.KeyOf(r.ReplacedBy(n)), r.moved(n.Args[0]),
-			r.moved(n.Args[1]))
+		return fmt.Sprintf("__hook.Replace(%q, %s, %s)", query.KeyOf(r.ReplacedBy(n)),
+			r.moved(n.Args[0]), r.moved(n.Args[1]))
 	default:
 		head = r.callee(n.Fun)
 	}
@@ -225,7 +225,7 @@ func (r *rewriter) declaredFunction(n *ast.FuncDecl, name string) string {
 //	func (n *node) send(int) error { return nil }
 //	func adapt() { sim.Replace((*node).send, nil) }
 //	=> func (n *node) send(__parameter1 int) error { __s.Admit();
-//	   if __other, __ok := __s.Replacement("example.node.send").(func(...) error); __ok {
+//	   if __other, __ok := __hook.Replacement("example.node.send").(func(...) error); __ok {
 //	   return __other(n, __parameter1) }; return nil }
 func (r *rewriter) replaceableMethod(n *ast.FuncDecl) (head, prologue string) {
 	var parameters, arguments []string
@@ -247,6 +247,7 @@ func (r *rewriter) replaceableMethod(n *ast.FuncDecl) (head, prologue string) {
 		call, results = "return "+strings.TrimSuffix(call, "; return"), r.text(n.Type.Results)
 	}
 	head = fmt.Sprintf("func (%s) %s(%s)", parameters[0], n.Name, strings.Join(parameters[1:], ", "))
-	return head, fmt.Sprintf("if __other, __ok := __s.Replacement(%q).(func(%s) %s); __ok { %s }; ",
+	return head, fmt.Sprintf(
+		"if __other, __ok := __hook.Replacement(%q).(func(%s) %s); __ok { %s }; ",
 		query.KeyOf(r.Info.Defs[n.Name]), strings.Join(parameters, ", "), results, call)
 }

@@ -143,15 +143,15 @@ func (r *rewriter) refusedByClient(o types.Object) string {
 //
 //	(term is refused)
 //	work(n.term + node{}.term)
-//	=> (*__s.RefusedValue(&n.term, "term is not ...")) + __s.RefusedValue(node{}.term, ...)
+//	=> (*__hook.RefusedValue(&n.term, "term is not ...")) + __hook.RefusedValue(node{}.term, ...)
 func (r *rewriter) refusedField(n *ast.SelectorExpr) string {
 	field, _ := r.Info.Uses[n.Sel].(*types.Var)
 	if field == nil || !field.IsField() || r.refusedByClient(field) == "" {
 		return ""
 	}
-	format := "__s.RefusedValue(%s.%s, %q)"
+	format := "__hook.RefusedValue(%s.%s, %q)"
 	if r.Info.Types[n].Addressable() {
-		format = "(*__s.RefusedValue(&%s.%s, %q))"
+		format = "(*__hook.RefusedValue(&%s.%s, %q))"
 	}
 	return fmt.Sprintf(format, r.text(n.X), field.Name(), r.refusedByClient(field))
 }
@@ -163,14 +163,14 @@ func (r *rewriter) refusedField(n *ast.SelectorExpr) string {
 //	=> __time.Sleep(time.Second)
 //
 //	io.Pipe()
-//	=> __s.Refused(io.Pipe, "io.Pipe is not supported: ...")()
+//	=> __hook.Refused(io.Pipe, "io.Pipe is not supported: ...")()
 //
 //	log.Default().Fatal("lost")
-//	=> __s.Fatal(log.Default().Fatal, "log.Fatal")("lost")
+//	=> __hook.Fatal(log.Default().Fatal, "log.Fatal")("lost")
 //
 //	(work is replaced)
 //	work(x)
-//	=> __s.Replaced("example.work", work)(x)
+//	=> __hook.Replaced("example.work", work)(x)
 func (r *rewriter) reference(o types.Object, plain func() string) string {
 	if o == nil || o.Pkg() == nil {
 		return plain()
@@ -180,7 +180,7 @@ func (r *rewriter) reference(o types.Object, plain func() string) string {
 	text := ""
 	switch {
 	case isFunction && r.refusedByClient(o) != "":
-		text = fmt.Sprintf("__s.Refused(%s, %q)", plain(), r.refusedByClient(o))
+		text = fmt.Sprintf("__hook.Refused(%s, %q)", plain(), r.refusedByClient(o))
 	case r.IsSource[o.Pkg()]:
 		text = plain()
 	case isGlobal && r.HasStandIn(path, o.Name()):
@@ -189,15 +189,15 @@ func (r *rewriter) reference(o types.Object, plain func() string) string {
 	case isFunction && r.refusal(f) != "" && isGeneric(f):
 		try.Fail("%s: %s", r.Place(r.Fset.Position(r.position)), r.refusal(f))
 	case isFunction && r.refusal(f) != "":
-		text = fmt.Sprintf("__s.Refused(%s, %q)", plain(), r.refusal(f))
+		text = fmt.Sprintf("__hook.Refused(%s, %q)", plain(), r.refusal(f))
 	case isFunction && isFatal(f):
-		text = fmt.Sprintf("__s.Fatal(%s, %q)", plain(), o.Pkg().Name()+"."+o.Name())
+		text = fmt.Sprintf("__hook.Fatal(%s, %q)", plain(), o.Pkg().Name()+"."+o.Name())
 	default:
 		text = plain()
 	}
 	// The adapter's own calls reach the original, so that a replacement can wrap it.
 	if r.IsReplaced[o] && isGlobal && !r.file.isAdapter {
-		return fmt.Sprintf("__s.Replaced(%q, %s)", query.KeyOf(o), text)
+		return fmt.Sprintf("__hook.Replaced(%q, %s)", query.KeyOf(o), text)
 	}
 	return text
 }

@@ -49,11 +49,11 @@ func (r *rewriter) nameAt(name string, declared token.Pos) string {
 //
 //	x++; c <- x
 //	=> __f.At(&__sites[0], &c, &x)
-//	=> {Where: "node.go:4", Order: 1, Names: []__s.Name{"c", "&x"}}
+//	=> {Where: "node.go:4", Order: 1, Names: []__program.Name{"c", "&x"}}
 //
 //	use(n.run)
-//	=> &__sites[0], &*__s.Held(n)
-//	=> Names: []__s.Name{"(receiver)"}
+//	=> &__sites[0], &*__state.Held(n)
+//	=> Names: []__program.Name{"(receiver)"}
 func (r *rewriter) site(at token.Pos, variables []types.Object, more string,
 	hidden ...hiddenVariable) string {
 	sort.Slice(variables, func(i, j int) bool { return variables[i].Pos() < variables[j].Pos() })
@@ -83,8 +83,8 @@ func (r *rewriter) site(at token.Pos, variables []types.Object, more string,
 	if r.sitesPerLine[where]++; r.sitesPerLine[where] > 1 {
 		more += fmt.Sprintf(", Name: %q", fmt.Sprint(where, "#", r.sitesPerLine[where]))
 	}
-	r.sites = append(r.sites, fmt.Sprintf("{Where: %q, Order: %d, Names: []__s.Name{%s}%s}", where,
-		r.siteCount, strings.Join(names, ", "), more))
+	r.sites = append(r.sites, fmt.Sprintf("{Where: %q, Order: %d, Names: []__program.Name{%s}%s}",
+		where, r.siteCount, strings.Join(names, ", "), more))
 	return strings.Join(arguments, ", ")
 }
 
@@ -124,13 +124,13 @@ func (r *rewriter) withFrameUpdate(e ast.Expr) string {
 // closure wraps a function value, so that the runtime knows which variables it captures.
 //
 //	use(func() { work(x) })
-//	=> use(__s.Closure(func() { __s.Admit(); work(x) }, &__sites[0], &x))
+//	=> use(__state.Closure(func() { __s.Admit(); work(x) }, &__sites[0], &x))
 func (r *rewriter) closure(text string, n ast.Node) string {
 	variables := r.Captured(n)
 	if variables == nil {
 		return text
 	}
-	return fmt.Sprintf("__s.Closure(%s, %s)", text, r.site(n.Pos(), variables, ""))
+	return fmt.Sprintf("__state.Closure(%s, %s)", text, r.site(n.Pos(), variables, ""))
 }
 
 // body rewrites a function's body, and gives it a frame if it may wait.

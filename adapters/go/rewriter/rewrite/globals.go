@@ -71,7 +71,7 @@ func (r *rewriter) isMadeOnce(value ast.Expr, mayRepeat func(*types.Func) bool) 
 //	=> Initialise: func() { __value0() }
 //
 //	var own = regexp.QuoteMeta(string(rune(rand.Int())))
-//	=> Initialise: func() { if __s.RenewsIDs() { __value0() } }
+//	=> Initialise: func() { __compat.RenewIDs(__value0) }
 func (r *rewriter) noteGlobals(group *ast.GenDecl, steps *initialisation) {
 	for i := 0; group.Tok == token.VAR && !r.file.isGenerated && i < len(group.Specs); i++ {
 		spec := group.Specs[i].(*ast.ValueSpec)
@@ -97,7 +97,7 @@ func (r *rewriter) noteGlobals(group *ast.GenDecl, steps *initialisation) {
 			if (!isKept || isRenewed) && !(targets == "_" && r.IsPure(value)) {
 				name := fmt.Sprint("__value", len(steps.values))
 				if steps.values[value] = name + "()"; isKept {
-					steps.values[value] = "if __s.RenewsIDs() { " + name + "() }"
+					steps.values[value] = "__compat.RenewIDs(" + name + ")"
 				}
 				r.file.extra += fmt.Sprintf("func %s() { %s = %s }\n", name, targets, r.moved(value))
 			}
@@ -108,16 +108,16 @@ func (r *rewriter) noteGlobals(group *ast.GenDecl, steps *initialisation) {
 // noteGlobal resets a global at each start, and puts it into the state if it may change.
 //
 //	var votes []int
-//	=> Resets: []func(){__s.Clearer(&votes)}
-//	=> Globals: []__s.Global{{"votes", &votes}}
+//	=> Resets: []func(){__program.Clearer(&votes)}
+//	=> Globals: []__program.Global{{"votes", &votes}}
 //
 //	var word = regexp.MustCompile(`\w+`)
-//	=> Resets: []func(){__s.Restorer(&word)}
+//	=> Resets: []func(){__program.Restorer(&word)}
 func (r *rewriter) noteGlobal(v types.Object, isKept, isRenewed bool, steps *initialisation) {
 	if isKept {
-		steps.resets = append(steps.resets, "__s.Restorer(&"+v.Name()+")")
+		steps.resets = append(steps.resets, "__program.Restorer(&"+v.Name()+")")
 	} else {
-		steps.resets = append(steps.resets, "__s.Clearer(&"+v.Name()+")")
+		steps.resets = append(steps.resets, "__program.Clearer(&"+v.Name()+")")
 	}
 	isPlain := query.Is[*types.Basic](v.Type()) || v.Type().String() == "error"
 	if r.Changes[v] || !isPlain && (!isKept || isRenewed) {

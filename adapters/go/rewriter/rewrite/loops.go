@@ -107,7 +107,7 @@ func (r *rewriter) forLoop(n *ast.ForStmt, label string) string {
 //
 //	(go.mod 1.22, Go 1.19)
 //	for i := 0; i < x; i++ { work(i) }
-//	=> { i := 0; __last0 := &i; __again := !__s.Yes; for ; ; __again = __s.Yes {
+//	=> { i := 0; __last0 := &i; __again := !__program.Yes; for ; ; __again = __program.Yes {
 //	   i := *__last0; __last0 = &i; if __again { i++ }; if !(i < x) { break }; { work(i) } } }
 func renewingLoop(names []string, first, label, post, body string) string {
 	copying := ""
@@ -221,9 +221,9 @@ func (r *rewriter) rangeLoop(n *ast.RangeStmt, label string) string {
 //
 //	for _, x = range m {}
 //	=> for _, __entry1 := range ... {
-//	   if !__range0.Next(__s.Nothing, &__entry1) { break }; x = __entry1; {} }
+//	   if !__range0.Next(__program.Nothing, &__entry1) { break }; x = __entry1; {} }
 func (r *rewriter) mapVariables(n *ast.RangeStmt, hidden, declared string) (string, string) {
-	names, addresses := []string{"_", "_"}, []string{"__s.Nothing", "__s.Nothing"}
+	names, addresses := []string{"_", "_"}, []string{"__program.Nothing", "__program.Nothing"}
 	var targets, values []string
 	for i, e := range []ast.Expr{n.Key, n.Value} {
 		if isBlank(e) {

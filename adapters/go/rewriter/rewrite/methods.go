@@ -81,7 +81,6 @@ func (r *rewriter) wrapped(text string, s *types.Selection) string {
 //
 //	type api struct{ *http.Server }
 //	=> func (x api) Close() (error) { return __net_http.OfServer(x.Server).Close() }
-//	=> var _ = __s.Me
 func (r *rewriter) forwarders() string {
 	r.file = &file{standIns: map[string]bool{}}
 	imports, text := map[string]string{}, ""
@@ -117,8 +116,8 @@ func (r *rewriter) forwarders() string {
 	for _, path := range query.SortedKeys(imports) {
 		all = append(all, fmt.Sprintf("import %s %q", imports[path], path))
 	}
-	return fmt.Sprintf("package %s\n%s\n%svar _ = __s.Me\n", r.packageName(), strings.Join(all, "\n"),
-		text)
+	return fmt.Sprintf("package %s\n%s\n%s%s", r.packageName(), strings.Join(all, "\n"), text,
+		r.file.extra)
 }
 
 // needsRealFile reports whether the argument goes to a parameter of the real type *os.File.
@@ -163,10 +162,10 @@ func (r *rewriter) refusedMethods() map[string][]*types.Func {
 // type whose method of that name is wrapped or refused.
 //
 //	io.Closer(&http.Server{}).Close()
-//	=> __s.Wrapped(io.Closer(&http.Server{}), __net_http.OfServer).Close()
+//	=> __hook.Wrapped(io.Closer(&http.Server{}), __net_http.OfServer).Close()
 //
 //	io.ReaderFrom(&net.TCPConn{}).ReadFrom(nil)
-//	=> __s.RefusedType(io.ReaderFrom(&net.TCPConn{}), "net.TCPConn", ...).ReadFrom(nil)
+//	=> __hook.RefusedType(io.ReaderFrom(&net.TCPConn{}), "net.TCPConn", ...).ReadFrom(nil)
 func (r *rewriter) receiver(n *ast.SelectorExpr) string {
 	text := r.text(n.X)
 	f, isMethod := r.Info.Uses[n.Sel].(*types.Func)
@@ -177,9 +176,9 @@ func (r *rewriter) receiver(n *ast.SelectorExpr) string {
 	for _, m := range r.hiddenMethods[f.Name()] {
 		typeName, _, _ := strings.Cut(query.NameOf(m), ".")
 		if wrapper := r.wrapperOf(m); wrapper != "" {
-			text = fmt.Sprintf("__s.Wrapped(%s, %s)", text, wrapper)
+			text = fmt.Sprintf("__hook.Wrapped(%s, %s)", text, wrapper)
 		} else {
-			text = fmt.Sprintf("__s.RefusedType(%s, %q, %q)", text, m.Pkg().Name()+"."+typeName,
+			text = fmt.Sprintf("__hook.RefusedType(%s, %q, %q)", text, m.Pkg().Name()+"."+typeName,
 				r.refusal(m))
 		}
 	}

@@ -46,12 +46,26 @@ func (f *file) standIn(path string) string {
 	return standInName(path)
 }
 
-// runtimeImports returns the imports of package sched and of the file's stand-ins.
+// runtimePackages lists the packages that generated code calls besides sched, each with one of its
+// names. A file imports package hook as __hook, and so on.
+var runtimePackages = map[string]string{"compat": "Newest", "coverage": "Ran", "hook": "Compared",
+	"program": "Yes", "random": "ForTime", "state": "Dump", "trail": "Did"}
+
+// runtimeImports returns the imports of the runtime and of the file's stand-ins, and adds a use of
+// each runtime package to f.extra. Every file imports all these packages, so that they do not
+// affect the order in which Go initialises the user's packages; see program.Packages.
 //
 //	var mutex sync.Mutex
-//	=> import __s "scrutineer/sched"; import __sync "scrutineer/standin/sync"
+//	=> import __s "scrutineer/sched"; import __compat "scrutineer/compat"; ...
+//	   import __sync "scrutineer/standin/sync"
+//	=> var _ = __s.Me
 func (f *file) runtimeImports() []string {
 	all := []string{`import __s "scrutineer/sched"`}
+	f.extra += "var _ = __s.Me\n"
+	for _, name := range query.SortedKeys(runtimePackages) {
+		all = append(all, fmt.Sprintf(`import __%s "scrutineer/%[1]s"`, name))
+		f.extra += fmt.Sprintf("var _ = __%s.%s\n", name, runtimePackages[name])
+	}
 	for _, path := range query.SortedKeys(f.standIns) {
 		all = append(all, fmt.Sprintf("import %s %q", standInName(path), importpath.StandIns+path))
 	}
@@ -108,8 +122,9 @@ func (r *rewriter) fileText(parsed *ast.File, steps *initialisation) string {
 		done = declaration.End()
 	}
 	text = strings.TrimLeft(text, "; \t") // a semicolon may have followed the last import
-	return fmt.Sprintf("%s\n//line %s:1:1\npackage %s; %s\n%s\n%svar _ = __s.Me\n", above,
-		r.CompiledPath(source.Name()), r.packageName(), r.importsText(parsed), text, r.file.extra)
+	imports := r.importsText(parsed)
+	return fmt.Sprintf("%s\n//line %s:1:1\npackage %s; %s\n%s\n%s", above,
+		r.CompiledPath(source.Name()), r.packageName(), imports, text, r.file.extra)
 }
 
 // packageName renames a package main that the adapter imports, since Go would refuse that import.
@@ -148,7 +163,7 @@ func (r *rewriter) importsText(parsed *ast.File) string {
 //
 //	type role int
 //	const follower, leader role = 0, 1
-//	=> Constants: map[interface{}]__s.Name{follower: "follower", leader: "leader"},
+//	=> Constants: map[interface{}]__program.Name{follower: "follower", leader: "leader"},
 //	   Types: []interface{}{[]role{}, ...}
 func (r *rewriter) typeLists() (typeList, constants []string) {
 	scope := r.source.Types.Scope()
@@ -181,9 +196,11 @@ func (r *rewriter) typeLists() (typeList, constants []string) {
 //
 //	var term int
 //	func vote() { term = ask() }
-//	=> var __sites = [...]__s.Site{{Where: "node.go:3", ...}, ...}
-//	   func init() { __s.AddPackage(__s.Package{Path: "example", ...,
-//	   Globals: []__s.Global{{"term", &term}}, Constants: map[interface{}]__s.Name{}, ...}) }
+//	=> var _ = __compat.Newest
+//	   var __sites = [...]__program.Site{{Where: "node.go:3", ...}, ...}
+//	   func init() { __program.AddPackage(__program.Package{Path: "example", ...,
+//	   Globals: []__program.Global{{"term", &term}},
+//	   Constants: map[interface{}]__program.Name{}, ...}) }
 func (r *rewriter) packageText(steps *initialisation) string {
 	var calls []string
 	for _, one := range r.source.InitOrder {
@@ -199,12 +216,14 @@ func (r *rewriter) packageText(steps *initialisation) string {
 	typeList, constants := r.typeLists()
 	list := func(all []string) string { return strings.Join(append(all, ""), ",\n") }
 	return fmt.Sprintf(`package %s
-import __s "scrutineer/sched"
-var __sites = [...]__s.Site{%s}
+import __compat "scrutineer/compat"
+import __program "scrutineer/program"
+var _ = __compat.Newest
+var __sites = [...]__program.Site{%s}
 func init() {
-__s.AddPackage(__s.Package{Path: %q, Folder: %q, ShortFolder: %q, IsForIDs: %s,
-Resets: []func(){%s}, Initialise: func() { %s }, Globals: []__s.Global{%s},
-Constants: map[interface{}]__s.Name{%s}, Types: []interface{}{%s}})
+__program.AddPackage(__program.Package{Path: %q, Folder: %q, ShortFolder: %q, IsForIDs: %s,
+Resets: []func(){%s}, Initialise: func() { %s }, Globals: []__program.Global{%s},
+Constants: map[interface{}]__program.Name{%s}, Types: []interface{}{%s}})
 %s}
 `, r.packageName(), list(r.sites), r.source.Path, r.source.Dir, r.source.ShortFolder,
 		boolText(r.source.IsRewrittenForIDs), list(steps.resets),
@@ -217,10 +236,14 @@ Constants: map[interface{}]__s.Name{%s}, Types: []interface{}{%s}})
 // internal package.
 //
 //	func main() {}
-//	=> func main() { __s.SetBuild(__s.Facts{..., Language: 22, ..., Durations: __s.Durations{}});
-//	   ...; ScrutineerMain() }
+//	=> func main() { __program.SetBuild(__program.Facts{..., Language: 22, ...,
+//	   Durations: __program.Durations{}}); ...; ScrutineerMain() }
 func (r *rewriter) writeMain() (mainPath string) {
-	text, entry := "package main\nimport __s \"scrutineer/sched\"\n", "ScrutineerMain()"
+	text, entry := `package main
+import _ "scrutineer/sched"
+import __coverage "scrutineer/coverage"
+import __program "scrutineer/program"
+`, "ScrutineerMain()"
 	if mainPath = r.Root.Path; r.Root.Name != "main" {
 		mainPath = filepath.Join(r.Root.Path, "zz_scrutineer_main")
 		text, entry = fmt.Sprintf("%simport root %q\n", text, r.Root.Path), "root."+entry
@@ -233,7 +256,7 @@ func (r *rewriter) writeMain() (mainPath string) {
 	directives, hasNewTimers := r.DebugDirectives()
 	facts := fmt.Sprintf("Language: %d, Toolchain: %d, Foreign: %q, HasOtherVersions: %s, "+
 		"HasNewTimers: %s, HasFiles: %s, HasServers: %s, TriesLocks: %s, "+
-		"Durations: __s.Durations{%s}",
+		"Durations: __program.Durations{%s}",
 		r.Root.Version, workspace.Toolchain, strings.Join(query.SortedKeys(r.Foreign), ", "),
 		boolText(r.HasOtherVersions), boolText(hasNewTimers), boolText(r.writesFiles),
 		boolText(r.usedStandIns["net/http"] || r.usedStandIns[importpath.GRPC]), boolText(r.TriesLocks),
@@ -241,7 +264,7 @@ func (r *rewriter) writeMain() (mainPath string) {
 	facts = fmt.Sprintf("Loggers: %q, Untested: %q, SharedIDs: %q, %s",
 		strings.Join(loggers.Declared, " "), strings.Join(r.Untested, "; "),
 		strings.Join(r.SharedIDs, ", "), facts)
-	text += fmt.Sprintf("func main() { __s.SetBuild(__s.Facts{%s}); %s; %s }\n", facts,
+	text += fmt.Sprintf("func main() { __program.SetBuild(__program.Facts{%s}); %s; %s }\n", facts,
 		r.coverage.registration(), entry)
 	r.Write(mainPath, "zz_scrutineer_main.go", directives+text)
 	return mainPath

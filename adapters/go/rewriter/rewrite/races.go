@@ -55,7 +55,7 @@ func (r *rewriter) racesCall(at string, call *ast.CallExpr, count int) string {
 // preemption point.
 //
 //	defer close(c)
-//	=> defer __s.Close(c); defer __s.Races(__s.Yes, "close at node.go:4", 1)
+//	=> defer __s.Close(c); defer __s.Races(__program.Yes, "close at node.go:4", 1)
 //
 //	func tidy(t *time.Timer) { defer t.Stop() }
 //	=> defer t.Stop() }
@@ -90,10 +90,10 @@ func (r *rewriter) touchCall(n ast.Stmt) string {
 // after waiting, or "".
 //
 //	work(ask() + s[0])
-//	=> {Where: "node.go:4", ..., TouchesLater: __s.Yes}
+//	=> {Where: "node.go:4", ..., TouchesLater: __program.Yes}
 func (r *rewriter) touchesLaterField(place token.Pos) string {
 	if r.sharing.TouchesAfter(place, r.function.body) {
-		return ", TouchesLater: __s.Yes"
+		return ", TouchesLater: __program.Yes"
 	}
 	return ""
 }

@@ -1,6 +1,6 @@
 // Package rewrite writes the changed copy of the user's code into the workspace. It splices text,
 // so unchanged code stays as the user wrote it, and line directives keep the original positions.
-// Generated names begin with two underscores: __s is the runtime, and __f is the function's frame.
+// Generated names begin with two underscores: __s is package sched, and __f is a function's frame.
 //
 // Each rule has examples in its comment. An example shows some code, then `=>` and a part of the
 // output, in which `...` marks an omission. examples_test.go runs them all.
@@ -105,10 +105,10 @@ func Program(p *load.Project, isStandalone bool) (mainPath string) {
 // redefine.
 //
 //	os.WriteFile("vote", nil, 0o600)
-//	=> HasFiles: __s.Yes, HasServers: !__s.Yes
+//	=> HasFiles: __program.Yes, HasServers: !__program.Yes
 func boolText(holds bool) string {
 	if holds {
-		return "__s.Yes"
+		return "__program.Yes"
 	}
-	return "!__s.Yes"
+	return "!__program.Yes"
 }

@@ -18,7 +18,7 @@ import (
 //	=> __f.At(&__sites[0], &c, &x); x = __s.Receive(c).Value()
 //
 //	n.term++
-//	=> if __s.Watching { __s.WillWrite() }; n.term++; if __s.Watching {...}
+//	=> if __trail.Watching { __hook.WillWrite() }; n.term++; if __trail.Watching {...}
 //
 //	again: select { case <-c: goto again; default: break again }
 //	=> again: __f.At(...); __again: switch ... {... goto again; default: break __again }
@@ -52,7 +52,7 @@ func (r *rewriter) statement(n ast.Stmt) string {
 	}
 	after := r.afterWrites(n)
 	if after != "" {
-		before += "if __s.Watching { __s.WillWrite() }; "
+		before += "if __trail.Watching { __hook.WillWrite() }; "
 	}
 	return gotoLabels + before + loopLabel + r.line(n.Pos()) + r.text(n) + after
 }
@@ -272,7 +272,7 @@ func (r *rewriter) selection(n *ast.SelectStmt) string {
 //	=> { __function := func() {...}; __s.Go(func() { __function() }, &__sites[0], &x) }
 //
 //	func handOver(mutex *sync.Mutex) { go mutex.Unlock() }
-//	=> Starts: "mutex.Unlock", Unlocks: __s.Yes
+//	=> Starts: "mutex.Unlock", Unlocks: __program.Yes
 func (r *rewriter) goStatement(n *ast.GoStmt) string {
 	first := ""
 	var hidden []hiddenVariable
@@ -311,7 +311,7 @@ func (r *rewriter) goStatement(n *ast.GoStmt) string {
 		more = fmt.Sprintf(", Starts: %q", types.ExprString(call.Fun))
 	}
 	if r.UnlocksFirst(call.Fun) {
-		more += ", Unlocks: __s.Yes"
+		more += ", Unlocks: __program.Yes"
 	}
 	return fmt.Sprintf("{ %s__s.Go(func() { %s%s }, %s) }", first, r.line(n.Pos()), text,
 		r.site(n.Pos(), variables, more, hidden...))

@@ -17,10 +17,11 @@ import (
 //
 //	n.term = x
 //	=> n.term = x;
-//	   if __s.Watching { __s.Wrote("n.term", func() __s.Values { return __s.Values{n.term} }) }
+//	   if __trail.Watching {
+//	   __hook.Wrote("n.term", func() __hook.Values { return __hook.Values{n.term} }) }
 //
 //	use(func() { x++ })
-//	=> x++; if __s.Watching { __s.WroteCaptured("x", ...) }
+//	=> x++; if __trail.Watching { __hook.WroteCaptured("x", ...) }
 func (r *rewriter) afterWrites(n ast.Stmt) string {
 	var targets []ast.Expr
 	switch n := n.(type) {
@@ -45,8 +46,8 @@ func (r *rewriter) afterWrites(n ast.Stmt) string {
 	if shown == nil || r.IsInAdapter(n) || r.IsInClient(n.Pos()) {
 		return ""
 	}
-	reader := "func() __s.Values { return __s.Values{" + strings.Join(values, ", ") + "} }"
-	return fmt.Sprintf("; if __s.Watching { %s__s.%s(%q, %s) }", r.line(n.Pos()), hook,
+	reader := "func() __hook.Values { return __hook.Values{" + strings.Join(values, ", ") + "} }"
+	return fmt.Sprintf("; if __trail.Watching { %s__hook.%s(%q, %s) }", r.line(n.Pos()), hook,
 		strings.Join(shown, ", "), reader)
 }
 
@@ -54,7 +55,7 @@ func (r *rewriter) afterWrites(n ast.Stmt) string {
 //
 //	var votes map[int]bool
 //	func forget() { delete(votes, 1) }
-//	=> delete(votes, 1); if __s.Watching { __s.Wrote("votes", ...) }
+//	=> delete(votes, 1); if __trail.Watching { __hook.Wrote("votes", ...) }
 func (r *rewriter) writtenByCall(e ast.Expr) []ast.Expr {
 	call, ok := e.(*ast.CallExpr)
 	if !ok {

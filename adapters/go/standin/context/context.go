@@ -1,12 +1,15 @@
-// Package context ends contexts by our channels and timers. Background, WithValue and
-// WithoutCancel need no stand-in.
+// Package context implements cancellation and deadlines with simulated channels and timers.
+// Background, WithValue and WithoutCancel need no stand-in.
 package context
 
 import (
 	"context"
 	"time"
 
+	"scrutineer/lists"
+	"scrutineer/program"
 	"scrutineer/sched"
+	"scrutineer/state"
 )
 
 type scope struct {
@@ -15,9 +18,10 @@ type scope struct {
 	err, cause error
 	timer      *sched.Timer
 	late       error // the cause, if the timer fires
-	// The timer tells all that matters of the deadline, and a stamp would tell old calls from new.
+	// The state shows the timer instead. A timestamp would make old calls differ from new ones.
 	deadline time.Time `state:"-"`
-	// A child knows its parent, so this list adds nothing to the state but its order and its leaks.
+	// Each child points to its parent. This list would only add its order and leaked children to the
+	// state.
 	children []*scope `state:"-"`
 }
 
@@ -35,6 +39,7 @@ func (s *scope) Deadline() (time.Time, bool) {
 	if s.deadline.IsZero() {
 		return s.Context.Deadline()
 	} else if s.err == nil {
+		sched.Poll()
 		return s.timer.Deadline().In(s.deadline.Location()), true
 	}
 	return s.deadline, true
@@ -67,7 +72,8 @@ func Timers(c context.Context) (all []*sched.Timer) {
 	return all
 }
 
-// scopeOf returns nil for a context that ends in a way of its own.
+// scopeOf returns the scope that ends the context. It returns nil if the context never ends, or has
+// a Done channel of its own.
 func scopeOf(c context.Context) *scope {
 	if s, ok := c.Value(nearestScope{}).(*scope); ok && s.done == c.Done() {
 		return s
@@ -75,7 +81,7 @@ func scopeOf(c context.Context) *scope {
 	return nil
 }
 
-var site = &sched.Site{Where: "a goroutine of package context", Names: []string{"context"}}
+var site = &program.Site{Where: "a goroutine of package context", Names: []string{"context"}}
 
 func (s *scope) end(err, cause error) {
 	if s.err != nil {
@@ -94,7 +100,7 @@ func (s *scope) end(err, cause error) {
 		child.end(err, cause)
 	}
 	if parent := scopeOf(s.Context); parent != nil {
-		parent.children = sched.Without(parent.children, s)
+		parent.children = lists.Without(parent.children, s)
 	}
 }
 
@@ -127,7 +133,7 @@ func newScope(parent context.Context) *scope {
 }
 
 func (s *scope) cancel() context.CancelFunc {
-	return sched.Closure(func() { s.end(context.Canceled, nil) }, site, &s)
+	return state.Closure(func() { s.end(context.Canceled, nil) }, site, &s)
 }
 
 func Cause(c context.Context) error {
@@ -146,7 +152,7 @@ type CancelCauseFunc func(cause error)
 
 func WithCancelCause(parent context.Context) (context.Context, CancelCauseFunc) {
 	s := newScope(parent)
-	return s, sched.Closure(func(cause error) { s.end(context.Canceled, cause) }, site, &s)
+	return s, state.Closure(func(cause error) { s.end(context.Canceled, cause) }, site, &s)
 }
 
 func WithDeadlineCause(parent context.Context, deadline time.Time, cause error,
@@ -180,7 +186,7 @@ func WithTimeoutCause(parent context.Context, d time.Duration, cause error,
 func AfterFunc(c context.Context, f func()) (stop func() bool) {
 	stopper := newScope(context.Background())
 	stopper.watch(c, f)
-	return sched.Closure(func() bool {
+	return state.Closure(func() bool {
 		isInTime := stopper.err == nil && c.Err() == nil
 		if isInTime {
 			stopper.end(context.Canceled, nil)

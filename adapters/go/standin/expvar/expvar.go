@@ -1,4 +1,5 @@
-// Package expvar publishes nothing: the real one would refuse a name at the second start.
+// Package expvar publishes nothing, because the real package would reject a name as a duplicate
+// when the node starts again.
 package expvar
 
 import "expvar"

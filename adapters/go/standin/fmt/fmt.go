@@ -1,14 +1,15 @@
-// Package fmt saves the time to print what nobody reads.
+// Package fmt skips printing while nobody reads the output, which saves time.
 package fmt
 
 import (
 	"fmt"
 
+	"scrutineer/console"
 	"scrutineer/sched"
 )
 
 func Print(values ...any) (int, error) {
-	if !sched.Verbose {
+	if !console.IsVerbose() {
 		return 0, nil
 	}
 	sched.Printing(1)
@@ -17,7 +18,7 @@ func Print(values ...any) (int, error) {
 }
 
 func Println(values ...any) (int, error) {
-	if !sched.Verbose {
+	if !console.IsVerbose() {
 		return 0, nil
 	}
 	sched.Printing(1)
@@ -26,7 +27,7 @@ func Println(values ...any) (int, error) {
 }
 
 func Printf(format string, values ...any) (int, error) {
-	if !sched.Verbose {
+	if !console.IsVerbose() {
 		return 0, nil
 	}
 	sched.Printing(1)

@@ -7,6 +7,7 @@ import (
 	"log"
 	"os"
 
+	"scrutineer/console"
 	"scrutineer/sched"
 )
 
@@ -18,8 +19,9 @@ func New(out io.Writer, prefix string, flags int) *log.Logger {
 	return log.New(out, prefix, flags&^timeFlags)
 }
 
-// A line to a file marks it as a log, and a trace must see the same files as the search.
-func matters() bool { return sched.Verbose || log.Writer() != io.Writer(os.Stderr) }
+// matters reports whether a line has to be written. A line that goes to a file marks that file as a
+// log, and the search must see the same files as a trace.
+func matters() bool { return console.IsVerbose() || log.Writer() != io.Writer(os.Stderr) }
 
 func Print(values ...any) {
 	if matters() {

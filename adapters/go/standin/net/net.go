@@ -1,4 +1,4 @@
-// Package net opens no socket. Its listeners and connections only lead to a port or a peer.
+// Package net opens no socket. A listener only names a simulated port, and a connection a peer.
 package net
 
 import (
@@ -7,8 +7,9 @@ import (
 	"strings"
 	"time"
 
+	"scrutineer/network"
+	"scrutineer/node"
 	"scrutineer/sched"
-	"scrutineer/sim"
 )
 
 type address string
@@ -16,28 +17,29 @@ type address string
 func (address) Network() string  { return "tcp" }
 func (a address) String() string { return string(a) }
 
-type listener struct{ port *sim.Port }
+type listener struct{ port *network.Port }
 
-func Listen(network, address string) (net.Listener, error) {
-	if !strings.HasPrefix(network, "tcp") { // a socket in a file serves only net/rpc
-		return listener{sim.ListenFrom(60000)}, nil
+func Listen(protocol, address string) (net.Listener, error) {
+	if !strings.HasPrefix(protocol, "tcp") { // a Unix socket can only be meant for net/rpc
+		return listener{network.ListenFrom(60000)}, nil
 	}
 	_, _, err := net.SplitHostPort(address)
-	var port *sim.Port
-	if err == nil || address == "" || address == sim.Address(sched.Node) {
-		port, err = sim.Listen(address)
+	var port *network.Port
+	if err == nil || address == "" || address == network.Address(node.Index) {
+		port, err = network.Listen(address)
 	}
 	if err != nil {
-		return nil, &net.OpError{Op: "listen", Net: network, Err: err}
+		return nil, &net.OpError{Op: "listen", Net: protocol, Err: err}
 	}
 	return listener{port}, nil
 }
 
 func (l listener) Addr() net.Addr {
-	return &net.TCPAddr{IP: sim.TCPAddress(sched.Node).IP, Port: l.port.Number}
+	return &net.TCPAddr{IP: network.TCPAddress(node.Index).IP, Port: l.port.Number}
 }
 
-// Calls go straight to the servers and services, so no connection ever comes.
+// Accept waits until the listener is closed. Calls go straight to their handlers, so no connection
+// ever arrives.
 func (l listener) Accept() (net.Conn, error) {
 	l.port.Wait()
 	return nil, &net.OpError{Op: "accept", Net: "tcp", Addr: l.Addr(), Err: net.ErrClosed}
@@ -55,22 +57,22 @@ type listenConfig struct{ *net.ListenConfig }
 
 func OfListenConfig(c *net.ListenConfig) listenConfig { return listenConfig{c} }
 
-func (listenConfig) Listen(_ context.Context, network, address string) (net.Listener, error) {
-	return Listen(network, address)
+func (listenConfig) Listen(_ context.Context, protocol, address string) (net.Listener, error) {
+	return Listen(protocol, address)
 }
 
 type dialer struct{ *net.Dialer }
 
 func OfDialer(d *net.Dialer) dialer { return dialer{d} }
 
-func (dialer) Dial(network, peer string) (net.Conn, error) { return Dial(network, peer) }
+func (dialer) Dial(protocol, peer string) (net.Conn, error) { return Dial(protocol, peer) }
 
-func (dialer) DialContext(ctx context.Context, network, peer string) (net.Conn, error) {
+func (dialer) DialContext(ctx context.Context, protocol, peer string) (net.Conn, error) {
 	if err := ctx.Err(); err != nil {
-		return nil, &net.OpError{Op: "dial", Net: network, Addr: address(peer), Err: ended{err}}
-	} else if strings.HasPrefix(network, "udp") { // such a dial asks nobody
+		return nil, &net.OpError{Op: "dial", Net: protocol, Addr: address(peer), Err: ended{err}}
+	} else if strings.HasPrefix(protocol, "udp") { // a UDP dial sends nothing, so it cannot fail
 		return connection{address(peer)}, nil
-	} else if err := sim.Dial(ctx, peer); err != nil {
+	} else if err := network.Dial(ctx, peer); err != nil {
 		return nil, err
 	}
 	return connection{address(peer)}, nil
@@ -92,12 +94,12 @@ func (e ended) Error() string {
 
 type connection struct{ peer address }
 
-func Dial(network, peer string) (net.Conn, error) {
-	return dialer{}.DialContext(context.Background(), network, peer)
+func Dial(protocol, peer string) (net.Conn, error) {
+	return dialer{}.DialContext(context.Background(), protocol, peer)
 }
 
-func DialTimeout(network, peer string, _ time.Duration) (net.Conn, error) {
-	return Dial(network, peer)
+func DialTimeout(protocol, peer string, _ time.Duration) (net.Conn, error) {
+	return Dial(protocol, peer)
 }
 
 func (c connection) Read(bytes []byte) (int, error) { return c.Write(bytes) }
@@ -109,7 +111,7 @@ func (connection) Write([]byte) (int, error) {
 }
 
 func (connection) Close() error                     { return nil }
-func (connection) LocalAddr() net.Addr              { return sim.TCPAddress(sched.Node) }
+func (connection) LocalAddr() net.Addr              { return network.TCPAddress(node.Index) }
 func (c connection) RemoteAddr() net.Addr           { return c.peer }
 func (connection) SetDeadline(time.Time) error      { return nil }
 func (connection) SetReadDeadline(time.Time) error  { return nil }

@@ -1,4 +1,5 @@
-// Open files. Only files named file.go export names that need our type File (see fileConflict).
+// This file implements open files. All exported names that need our type File must be in files
+// named file.go. The rewriter ignores these names if the code has to keep the real os.File.
 
 package os
 
@@ -7,20 +8,22 @@ import (
 	"io"
 	"io/fs"
 	"os"
-	"path"
 	"strings"
 	"syscall"
 	"time"
 
+	"scrutineer/console"
 	"scrutineer/disk"
+	"scrutineer/program"
 	"scrutineer/sched"
+	"scrutineer/state"
 )
 
 type File struct {
 	name     string
 	inode    *disk.Inode // nil for the console
 	flags    int
-	offset   int64 // in a folder: how many names it has listed
+	offset   int64 // for a folder, the number of names that it has listed
 	isClosed bool
 }
 
@@ -32,10 +35,10 @@ func init() {
 		Stderr = &File{name: "/dev/stderr", flags: os.O_WRONLY}
 	}
 	reset()
-	sched.AtStart(reset)
+	program.AtStart(reset)
 }
 
-// Real stands around an argument for a package that runs as it is.
+// Real wraps a file that the code passes to a package that is not rewritten.
 func Real(f *File) *os.File {
 	if f == nil {
 		return nil
@@ -102,7 +105,7 @@ func OpenFile(name string, flags int, _ fs.FileMode) (*File, error) {
 }
 
 func create(name string, at disk.Place) (*disk.Inode, error) {
-	n := &disk.Inode{IsLog: isLeftOut(at.Name)}
+	n := &disk.Inode{IsLog: state.IsFileLeftOut(at.Name)}
 	if !n.IsLog {
 		if err := disk.Fails("create", name, syscall.ENOSPC); err != nil {
 			return nil, err
@@ -113,16 +116,7 @@ func create(name string, at disk.Place) (*disk.Inode, error) {
 	return n, nil
 }
 
-func isLeftOut(name string) bool {
-	for pattern := range sched.LeftOut {
-		if fits, _ := path.Match(pattern, name); fits && strings.Contains(pattern, ".") {
-			return true
-		}
-	}
-	return false
-}
-
-// Each state and each crash point has all files.
+// sizeMax is small, because each state and each crash point contains all files.
 const sizeMax = 1 << 20
 
 func resized(name, data string, size int64) string {
@@ -242,15 +236,15 @@ func (f *File) WriteAt(data []byte, offset int64) (int, error) {
 	return len(data), nil
 }
 
-// store returns false for the console and for a log.
+// store writes into the file. It stores nothing for the console or for a log.
 func (f *File) store(text string, offset int64) (isStored bool, _ error) {
 	n, end := f.inode, offset+int64(len(text))
-	if n != nil && sched.IsLogging() {
+	if n != nil && program.IsLogging() {
 		n.IsLog = true
 	}
 	if n == nil || n.IsLog {
-		if sched.Verbose && f.name != os.DevNull {
-			_, _ = Real(&File{name: f.name}).WriteString(text) // nobody needs a line that is lost
+		if console.IsVerbose() && f.name != os.DevNull {
+			_, _ = Real(&File{name: f.name}).WriteString(text) // a lost line of a log does no harm
 		}
 		return false, nil
 	}
@@ -346,5 +340,5 @@ func (*File) SetDeadline(time.Time) error           { return os.ErrNoDeadline }
 func (*File) SetReadDeadline(time.Time) error       { return os.ErrNoDeadline }
 func (*File) SetWriteDeadline(time.Time) error      { return os.ErrNoDeadline }
 
-// No real file has this number, so nothing takes it for a terminal.
+// Fd returns a number that no real file has, so that no code mistakes the file for a terminal.
 func (*File) Fd() uintptr { return 1000 }

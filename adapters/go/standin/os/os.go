@@ -1,32 +1,33 @@
-// Package os has the process of a node, and its files on package disk.
+// Package os simulates the process of a node, and keeps its files in package disk.
 package os
 
 import (
-	"fmt"
 	"os"
 
+	"scrutineer/node"
+	"scrutineer/program"
 	"scrutineer/sched"
 )
 
 func Exit(status int) { sched.ExitWith(status) }
 
-// Copies of the program must answer alike.
+// Getpid depends only on the node, because all copies of the program must give the same answers.
 func Getpid() int {
-	if sched.IsInContainer {
+	if node.IsInContainer {
 		return 1
 	}
-	return 1000 + sched.Node
+	return 1000 + node.Index
 }
 
-func Hostname() (string, error) { return fmt.Sprint("n", sched.Node+1), nil }
+func Hostname() (string, error) { return node.Name(node.Index), nil }
 
-// The next life may be another node's, so it gets the environment back.
+// restorers undo the changes to the environment, because the next incarnation may be another node.
 var restorers []func() error
 
 func init() {
-	sched.AtStart(func() {
+	program.AtStart(func() {
 		for k := len(restorers) - 1; k >= 0; k-- {
-			_ = restorers[k]() // only a name that could not be set fails
+			_ = restorers[k]() // it fails only for a name that could not be set either
 		}
 		restorers = nil
 	})

@@ -1,4 +1,4 @@
-// Operations on names.
+// This file implements the functions that take a path.
 
 package os
 
@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"scrutineer/disk"
+	"scrutineer/program"
 	"scrutineer/sched"
 )
 
@@ -60,9 +61,10 @@ func (i information) Mode() fs.FileMode {
 	return 0o600
 }
 
-// Loggers and metrics decide nothing, and a file server does without the time of a file.
+// refuseForUser refuses only the user's own use of a missing feature. Loggers and metrics decide
+// nothing, and a file server works without the time of a file.
 func refuseForUser(gap string) {
-	if !sched.IsLoading() && !sched.IsLogging() && !sched.IsCalledBy("net/http.") {
+	if !sched.IsLoading() && !program.IsLogging() && !program.IsCalledBy("net/http.") {
 		sched.Refuse(gap + "; replace this function with sim.Replace")
 	}
 }
@@ -70,7 +72,7 @@ func refuseForUser(gap string) {
 var systemFile = regexp.MustCompile(`^/(proc|sys)/|^/dev/(u?random|zero|null|tty|std|fd/)|` +
 	`^/etc/(hostname|hosts|machine-id|resolv\.conf)$`)
 
-// refuseSystemFile takes a file that is missing, though every real machine may have it.
+// refuseSystemFile is called for a missing file. It refuses one that a real machine would have.
 func refuseSystemFile(name string) {
 	if path.IsAbs(name) && systemFile.MatchString(path.Clean(name)) {
 		refuseForUser("the disk in memory lacks the system's " + name)
@@ -122,7 +124,7 @@ func MkdirAll(name string, mode fs.FileMode) error {
 	return Mkdir(name, mode)
 }
 
-// A random name would make each start a new state.
+// freeName returns the first unused temporary name. A random one would make each start a new state.
 func freeName(operation, folder, pattern string) (string, error) {
 	if strings.Contains(pattern, "/") {
 		_, err := os.MkdirTemp("", pattern) // it fails before it touches anything
@@ -168,13 +170,13 @@ func Remove(name string) error {
 	return failure("remove", name, err)
 }
 
-// A crash may come between two of the files.
+// RemoveAll removes the files one by one, so a crash may come between two of them.
 func RemoveAll(name string) error {
 	at, err := disk.Existing(name)
 	if err == syscall.ENOENT {
 		return nil
 	}
-	var first error // as the real one, it removes what it can
+	var first error // like the real function, it goes on after an error
 	for k, names := 0, at.Names(); err == nil && k < len(names); k++ {
 		if failed := RemoveAll(name + "/" + names[k]); first == nil {
 			first = failed
@@ -230,7 +232,7 @@ func ReadFile(name string) ([]byte, error) {
 	return io.ReadAll(f)
 }
 
-// As the real one, it truncates first and writes then.
+// WriteFile first truncates and then writes, like the real function. A crash may come in between.
 func WriteFile(name string, data []byte, mode fs.FileMode) error {
 	f, err := OpenFile(name, os.O_WRONLY|os.O_CREATE|os.O_TRUNC, mode)
 	if err == nil {

@@ -10,5 +10,5 @@ func GOMAXPROCS(int) int { return 1 }
 func LockOSThread()      {}
 func UnlockOSThread()    {}
 
-// A finalizer would run beside our scheduler, at any time.
+// SetFinalizer does nothing, because a finalizer would run outside the scheduler, at any time.
 func SetFinalizer(_, _ any) {}

@@ -2,7 +2,7 @@ package sync
 
 import "scrutineer/sched"
 
-// Map is a plain map, which the state can read.
+// Map is a plain map inside, so that the state can show its entries.
 type Map struct{ entries map[any]any }
 
 func (m *Map) Load(key any) (value any, ok bool) {

@@ -1,27 +1,29 @@
-// Package sync waits in our scheduler. Package sync/atomic needs no stand-in, since only one
-// goroutine runs at a time.
+// Package sync makes goroutines wait in package sched. Package sync/atomic needs no stand-in,
+// because only one goroutine runs at a time.
 package sync
 
 import (
 	"sync"
 
+	"scrutineer/program"
 	"scrutineer/sched"
+	"scrutineer/state"
 )
 
 type Mutex struct{ is sched.RWMutex }
 
 func (m *Mutex) Lock()         { m.is.Take(false) }
 func (m *Mutex) TryLock() bool { return m.is.Try(false) }
-func (m *Mutex) Unlock()       { m.is.Give(false) }
+func (m *Mutex) Unlock()       { m.is.Release(false) }
 
 type RWMutex struct{ is sched.RWMutex }
 
 func (m *RWMutex) Lock()                { m.is.Take(false) }
 func (m *RWMutex) TryLock() bool        { return m.is.Try(false) }
-func (m *RWMutex) Unlock()              { m.is.Give(false) }
+func (m *RWMutex) Unlock()              { m.is.Release(false) }
 func (m *RWMutex) RLock()               { m.is.Take(true) }
 func (m *RWMutex) TryRLock() bool       { return m.is.Try(true) }
-func (m *RWMutex) RUnlock()             { m.is.Give(true) }
+func (m *RWMutex) RUnlock()             { m.is.Release(true) }
 func (m *RWMutex) RLocker() sync.Locker { return reader{m} }
 
 type reader struct{ of *RWMutex }
@@ -31,7 +33,7 @@ func (r reader) Unlock() { r.of.RUnlock() }
 
 type Cond struct {
 	L    sync.Locker
-	mark sched.Mark
+	mark state.WaitPoint
 }
 
 func NewCond(l sync.Locker) *Cond { return &Cond{L: l} }
@@ -40,7 +42,7 @@ func (c *Cond) Broadcast()        { sched.WakeAll(&c.mark) }
 
 func (c *Cond) Wait() {
 	c.L.Unlock()
-	sched.AwaitInQueue(&c.mark, "a sync.Cond")
+	sched.AwaitSignal(&c.mark)
 	c.L.Lock()
 }
 
@@ -50,13 +52,13 @@ func (g *WaitGroup) Add(delta int) { (*sched.Group)(g).Add(delta) }
 func (g *WaitGroup) Done()         { g.Add(-1) }
 func (g *WaitGroup) Wait()         { (*sched.Group)(g).Wait() }
 
-// Unawaited is for the rewriter, which has found no Wait of this group that may run.
+// Unawaited is called by rewritten code if no Wait of this group can ever run.
 func (g *WaitGroup) Unawaited() *WaitGroup {
 	(*sched.Group)(g).SetUnawaited()
 	return g
 }
 
-var ofGroup = &sched.Site{Where: "WaitGroup.Go", Names: []string{"group", "f"}}
+var ofGroup = &program.Site{Where: "WaitGroup.Go", Names: []string{"group", "f"}}
 
 func (g *WaitGroup) Go(f func()) {
 	g.Add(1)
@@ -86,7 +88,7 @@ func (o *Once) Do(f func()) {
 	}
 }
 
-var ofOnce = &sched.Site{Where: "sync.OnceFunc", Names: []string{"result"}}
+var ofOnce = &program.Site{Where: "sync.OnceFunc", Names: []string{"result"}}
 
 func OnceValues[A, B any](f func() (A, B)) func() (A, B) {
 	result := &struct {
@@ -96,7 +98,7 @@ func OnceValues[A, B any](f func() (A, B)) func() (A, B) {
 		b     B
 		cause any
 	}{f: f}
-	return sched.Closure(func() (A, B) {
+	return state.Closure(func() (A, B) {
 		result.once.Do(func() {
 			defer func() { result.cause = sched.Recovered(recover()) }()
 			result.a, result.b = f()
@@ -109,14 +111,14 @@ func OnceValues[A, B any](f func() (A, B)) func() (A, B) {
 }
 
 func OnceValue[T any](f func() T) func() T {
-	both := OnceValues(sched.Closure(func() (T, bool) { return f(), true }, ofOnce, &f))
-	return sched.Closure(func() T {
+	both := OnceValues(state.Closure(func() (T, bool) { return f(), true }, ofOnce, &f))
+	return state.Closure(func() T {
 		value, _ := both()
 		return value
 	}, ofOnce, &both)
 }
 
 func OnceFunc(f func()) func() {
-	once := OnceValue(sched.Closure(func() bool { f(); return true }, ofOnce, &f))
-	return sched.Closure(func() { once() }, ofOnce, &once)
+	once := OnceValue(state.Closure(func() bool { f(); return true }, ofOnce, &f))
+	return state.Closure(func() { once() }, ofOnce, &once)
 }

@@ -1,9 +1,10 @@
-// Package time has the clock of a node.
+// Package time uses the simulated clock and timers of the node.
 package time
 
 import (
 	"time"
 
+	"scrutineer/clock"
 	"scrutineer/sched"
 )
 
@@ -18,7 +19,7 @@ type Timer struct {
 }
 
 func NewTimer(d time.Duration) *Timer {
-	timer, c := sched.NewTimer(false)
+	timer, c := sched.NewTimer(clock.SendsOnce)
 	timer.Reset(d)
 	return &Timer{c, timer}
 }
@@ -37,7 +38,7 @@ func NewTicker(d time.Duration) *Ticker {
 	if d <= 0 {
 		panic("non-positive interval for NewTicker")
 	}
-	timer, c := sched.NewTimer(true)
+	timer, c := sched.NewTimer(clock.SendsRepeatedly)
 	timer.Reset(d)
 	return &Ticker{c, timer}
 }

@@ -6,17 +6,17 @@ package clientv3
 
 import (
 	"context"
-
 	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
 	"go.etcd.io/etcd/api/v3/v3rpc/rpctypes"
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/metadata"
 	"google.golang.org/grpc/status"
-
 	"scrutineer/clients/etcd"
+	"scrutineer/lists"
 	"scrutineer/sched"
 	"scrutineer/sim"
+	"scrutineer/state"
 )
 
 // A storeLink is a client's connection to the simulated store. Unsupported calls fall through to
@@ -45,7 +45,7 @@ func (u *storeUsers) join(ctx context.Context) (context.Context, *context.Cancel
 }
 
 func (u *storeUsers) leave(cancel *context.CancelFunc) {
-	u.cancels = sched.Without(u.cancels, cancel)
+	u.cancels = lists.Without(u.cancels, cancel)
 	(*cancel)()
 }
 
@@ -59,7 +59,7 @@ func (c *Client) link() *storeLink {
 	if c.conn == nil {
 		sched.Refuse("this client of etcd has no connection; make it with clientv3.New")
 	}
-	return sched.Companion[storeLink](&c.conn)
+	return state.Companion[storeLink](&c.conn)
 }
 
 func newClient(cfg *Config) (*Client, error) {

@@ -13,8 +13,8 @@ import (
 	"go.etcd.io/etcd/api/v3/v3rpc/rpctypes"
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/status"
-
 	"scrutineer/clients/etcd"
+	"scrutineer/datastore"
 	"scrutineer/sched"
 )
 
@@ -142,7 +142,7 @@ func (l *lessor) alignNextKeepAlive(id LeaseID) {
 	if ka := l.keepAlives[id]; ka == nil {
 		return
 	} else if now := time.Now(); ka.nextKeepAlive.After(now) {
-		ka.nextKeepAlive = now.Add(ka.nextKeepAlive.Sub(now).Truncate(sched.Tick))
+		ka.nextKeepAlive = now.Add(ka.nextKeepAlive.Sub(now).Truncate(datastore.Tick()))
 	} else {
 		ka.nextKeepAlive = time.Time{}
 	}

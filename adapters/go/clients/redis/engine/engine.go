@@ -17,7 +17,7 @@ var commands *server.Server
 
 func init() {
 	redis := miniredis.NewMiniRedis()
-	pipe, err := redis.Dial() // the only start that opens no port
+	pipe, err := redis.Dial() // Dial starts miniredis without opening a port
 	if err != nil {
 		panic(err)
 	}
@@ -46,5 +46,6 @@ func run(words []string, inScript func([]string) string) string {
 	return reply.String()
 }
 
-// A running script holds the lock of miniredis. Only commands with its context get past that.
+// script is the context of the running script, which holds the lock of miniredis. Only commands
+// with this context get past that lock.
 var script any

@@ -16,14 +16,15 @@ import (
 	"scrutineer/clients/redis/link"
 	"scrutineer/clients/redis/store"
 	"scrutineer/sched"
+	simstate "scrutineer/state"
 )
 
 func init() {
-	link.KeepOnly[Client]("baseClient", "hooksMixin", "hooks", "ctx")
-	link.KeepOnly[baseClient]("opt", "connPool", "hooksMixin")
-	link.KeepOnly[Options]("Addr", "DB", "Protocol", "MaxRetries", "MinRetryBackoff",
+	simstate.KeepOnly[Client]("baseClient", "hooksMixin", "hooks", "ctx")
+	simstate.KeepOnly[baseClient]("opt", "connPool", "hooksMixin")
+	simstate.KeepOnly[Options]("Addr", "DB", "Protocol", "MaxRetries", "MinRetryBackoff",
 		"MaxRetryBackoff", "ReadTimeout", "ContextTimeoutEnabled")
-	link.KeepOnly[Script]("hash")
+	simstate.KeepOnly[Script]("hash")
 }
 
 type simPool struct {

@@ -12,7 +12,7 @@ import (
 	"github.com/redis/go-redis/v9/internal/proto"
 
 	"scrutineer/clients/redis/link"
-	"scrutineer/sched"
+	simstate "scrutineer/state"
 )
 
 type simPooler = pool.Pooler
@@ -26,7 +26,7 @@ var _, simNamesDeadline = reflect.TypeOf((*pool.Conn)(nil)).Elem().FieldByName("
 // These hooks are the same in every client, so leaving them out of the state saves time.
 func init() {
 	for _, field := range []string{"hooksMixin.initial", "hooksState.initial", "hooks.dial"} {
-		sched.LeftOut["github.com/redis/go-redis/v9."+field] = true
+		simstate.LeaveOut("github.com/redis/go-redis/v9." + field)
 	}
 }
 

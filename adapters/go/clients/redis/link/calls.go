@@ -1,4 +1,4 @@
-// From the commands of go-redis to the calls of the store.
+// This file translates the commands of go-redis into calls of the store.
 
 package link
 
@@ -9,8 +9,12 @@ import (
 	"strings"
 
 	"scrutineer/clients/redis/store"
+	"scrutineer/clock"
+	"scrutineer/datastore"
+	"scrutineer/lists"
+	"scrutineer/program"
+	"scrutineer/random"
 	"scrutineer/sched"
-	"scrutineer/sim"
 )
 
 type script struct {
@@ -19,7 +23,7 @@ type script struct {
 }
 
 var (
-	scripts      = map[string]*script{} // by digest; a cache for all lives
+	scripts      = map[string]*script{} // by digest; all incarnations share this cache
 	callInScript = regexp.MustCompile(`redis\.p?call\(\s*["'](\w+)`)
 	ttlInScript  = regexp.MustCompile(`(?i)["']ttl["']`)
 )
@@ -29,7 +33,7 @@ func scriptOf(text string) *script {
 	if scripts[digest] == nil {
 		var names []string
 		for _, match := range callInScript.FindAllStringSubmatch(text, -1) {
-			names = append(sched.Without(names, match[1]), match[1])
+			names = lists.WithLast(names, match[1])
 		}
 		scripts[digest] = &script{text, digest, strings.Join(names, " "), ttlInScript.MatchString(text)}
 	}
@@ -40,23 +44,24 @@ func (s *script) in(name string, args []string) store.Command {
 	return store.Command{Name: name, Args: args, Script: s.text, Digest: s.digest, Calls: s.calls}
 }
 
-// kept is what a node knows beside its clients. A server may forget its scripts at any time, so
-// they travel with each call, and the store has fewer states.
+// kept holds what all clients of a node share. A real server may forget its scripts at any time. So
+// each call carries its script, and the store has fewer states.
 type kept struct {
 	isLoaded map[string]bool // by digest
-	slots    uint64          // a bit for each that a Session has
+	slots    uint64          // has a bit for each slot that a Session uses
 }
 
-func node() *kept { return sim.Kept[kept]("redis") }
+func node() *kept { return datastore.Kept[kept]("redis") }
 
-// Begin comes with each new client, so that the state is the same before and after the first call.
+// Begin is called for each new client. It creates the node's shared data at once, so that the first
+// call does not change the state by doing so.
 func Begin() *Pool {
 	node()
 	return &Pool{}
 }
 
-// Command reads what go-redis has written. `seesRESP3`: the caller gets the reply as version 3 of
-// the protocol shapes it.
+// Command parses a command that go-redis has written. `seesRESP3` says that the caller would get
+// the raw reply in version 3 of the protocol.
 func Command(written string, seesRESP3 bool) store.Command {
 	words := store.Texts(store.FromRESP(written))
 	if len(words) == 0 {
@@ -64,7 +69,7 @@ func Command(written string, seesRESP3 bool) store.Command {
 	}
 	c := store.Command{Name: strings.ToUpper(words[0]), Args: words[1:]}
 	switch {
-	case sched.HasStamp(written) && c.Refusal() == "": // sim.Ask would miss it among bytes in hex
+	case clock.HasTimestamp(written) && c.Refusal() == "": // datastore.Ask would miss one in hex
 		sched.Refuse("a timestamp goes to Redis, but each node has a clock of its own; " +
 			store.Replace)
 	case c.Name == "EVAL" && len(c.Args) > 1:
@@ -107,7 +112,7 @@ func (e *Exchange) prepare(commands []store.Command, isAtomic bool) {
 
 var (
 	noScript = json.RawMessage(`{"error":"NOSCRIPT No matching script. Please use EVAL."}`)
-	rounding = &sched.Site{Where: "the rounding of TTL", Names: []string{"context"}}
+	rounding = &program.Site{Where: "the rounding of TTL", Names: []string{"context"}}
 )
 
 func (e *Exchange) ask(ctx context.Context, call store.Call) (json.RawMessage, error) {
@@ -123,7 +128,7 @@ func (e *Exchange) ask(ctx context.Context, call store.Call) (json.RawMessage, e
 		e.Session.mark(&call)
 	}
 	var reply store.Reply
-	err := sim.Ask(ctx, call.Name, call, &reply)
+	err := datastore.Ask(ctx, call.Name, call, &reply)
 	if n := node(); err == nil && call.Name == "SCRIPT" {
 		if n.isLoaded == nil {
 			n.isLoaded = map[string]bool{}
@@ -137,6 +142,6 @@ func anyRounding(ctx context.Context) *int {
 	frame := sched.Enter()
 	defer frame.Leave()
 	frame.At(rounding, &ctx)
-	place := sched.AnyCase("an exact TTL", "a TTL that rounds down", "a TTL that rounds up")
+	place := random.AnyCase("an exact TTL", "a TTL that rounds down", "a TTL that rounds up")
 	return &[]int{0, -1, 1}[place]
 }

@@ -1,5 +1,5 @@
-// Package link takes the place of go-redis's connections. It times out and repeats a command as
-// go-redis does, since a repeated SET NX finds its own key.
+// Package link replaces the connections of go-redis. It imitates the client's timeouts and retries,
+// because these matter: a repeated SET NX finds the key that its first attempt has set.
 package link
 
 import (
@@ -13,22 +13,25 @@ import (
 	"time"
 
 	"scrutineer/clients/redis/store"
+	"scrutineer/datastore"
+	"scrutineer/program"
+	"scrutineer/random"
 	"scrutineer/sched"
 	"scrutineer/sim"
 	timed "scrutineer/standin/context"
 )
 
-// Heeds says what of its context ends a call that is under way.
+// Heeds says whether the deadline or the cancellation of a context ends a call that is under way.
 type Heeds int
 
 const (
 	HeedsNothing Heeds = iota
 	HeedsDeadline
-	NamesDeadline // the same, but the error is a deadlineError
+	NamesDeadline // like HeedsDeadline, but the error is a deadlineError
 	HeedsAll
 )
 
-// A Pool stands for the connections of one client.
+// A Pool represents the connections of one client.
 type Pool struct {
 	Closed error // what each call returns after Close
 }
@@ -42,23 +45,24 @@ type Exchange struct {
 	Heeds                           Heeds
 	Retries                         int
 	Timeout, MinBackoff, MaxBackoff time.Duration
-	// FailsWithFirst says that go-redis takes an error of the first command for that of the attempt.
-	// The caller's line decides this, so the state need not have it.
+	// FailsWithFirst says that an error of the first command fails the whole attempt. It follows from
+	// the caller's line, so the state can omit it.
 	FailsWithFirst bool `state:"-"`
 
 	calls   []store.Call
 	attempt int
-	values  []json.RawMessage // of this attempt
+	values  []json.RawMessage // the replies that this attempt has received
 }
 
 var (
-	exchanges  = &sched.Site{Where: "go-redis", Names: []string{"exchange"}}
+	exchanges  = &program.Site{Where: "go-redis", Names: []string{"exchange"}}
 	errTimeout = &net.OpError{Op: "read", Net: "tcp", Err: os.ErrDeadlineExceeded}
 	errRefused = &net.OpError{Op: "dial", Net: "tcp",
 		Err: os.NewSyscallError("connect", syscall.ECONNREFUSED)}
 )
 
-// To errors.Is, a deadlineError is both the timeout and the end of the context. It equals neither.
+// For errors.Is, a deadlineError is both the timeout and the context's error. For ==, it is
+// neither.
 type deadlineError struct {
 	*net.OpError
 	end error
@@ -68,7 +72,7 @@ func (d deadlineError) Error() string     { return fmt.Sprint(d.end, ": ", d.OpE
 func (d deadlineError) Is(err error) bool { return err == d.end }
 func (d deadlineError) Unwrap() error     { return d.OpError }
 
-// Run returns the replies in RESP; none if a watch has stopped the transaction.
+// Run returns the replies in RESP. It returns none if a watched key has aborted the transaction.
 func (e *Exchange) Run(commands []store.Command, isAtomic bool) (replies []string, err error) {
 	frame := sched.Enter()
 	defer frame.Leave()
@@ -81,8 +85,8 @@ func (e *Exchange) Run(commands []store.Command, isAtomic bool) (replies []strin
 		e.backOff()
 		err = e.try()
 	}
-	if err == sim.ErrLost { // code may treat a net.Error otherwise
-		err = []error{io.EOF, errRefused}[sched.AnyCase("the error EOF", "a refused connection")]
+	if err == sim.ErrLost { // code may treat a net.Error differently from EOF
+		err = []error{io.EOF, errRefused}[random.AnyCase("the error EOF", "a refused connection")]
 		if e.Session != nil {
 			e.Session.broken = err
 		}
@@ -104,7 +108,7 @@ func (e *Exchange) try() error {
 	} else if s := e.Session; s != nil && s.broken != nil {
 		return s.broken
 	} else if e.Context.Err() != nil && (!s.hasConnection() || e.Heeds == HeedsAll) {
-		return e.Context.Err() // the pool looks at the context
+		return e.Context.Err() // the real pool checks the context before it hands out a connection
 	}
 	ctx, cancel, isDeadline := e.limited()
 	defer cancel()
@@ -133,7 +137,7 @@ func (e *Exchange) limited() (_ context.Context, cancel func(), isDeadline bool)
 	if e.Heeds == HeedsAll {
 		ctx = e.Context
 	} else if deadline, hasOne := e.Context.Deadline(); hasOne && e.Heeds != HeedsNothing {
-		if left := deadline.Sub(sched.Now()); left <= 0 { // its timer is due
+		if left := deadline.Sub(sched.Now()); left <= 0 { // the context's timer is due
 			ctx, limit, isDeadline = e.Context, 0, true
 		} else if limit == 0 || left <= limit {
 			limit, isDeadline = left, true
@@ -148,7 +152,7 @@ func (e *Exchange) limited() (_ context.Context, cancel func(), isDeadline bool)
 
 func (e *Exchange) failure(err error, isDeadline bool) error {
 	if err != sim.ErrLost && (e.Heeds != HeedsAll || e.Context.Err() == nil) {
-		if err = errTimeout; isDeadline { // both timers are one moment
+		if err = errTimeout; isDeadline { // the context must end at the same moment
 			sleep(e.Context)
 		}
 		if isDeadline && e.Heeds == NamesDeadline {
@@ -161,7 +165,7 @@ func (e *Exchange) failure(err error, isDeadline bool) error {
 	return err
 }
 
-var sleeps = &sched.Site{Where: "a wait of go-redis", Names: []string{"context"}}
+var sleeps = &program.Site{Where: "a wait of go-redis", Names: []string{"context"}}
 
 func sleep(until context.Context) {
 	frame := sched.Enter()
@@ -178,7 +182,7 @@ func (e *Exchange) backOff() {
 	} else if least < (most-least)>>e.attempt {
 		most = least + least<<e.attempt
 	}
-	if least > 0 && most >= sched.Tick && e.Context.Err() == nil {
+	if least > 0 && most >= datastore.Tick() && e.Context.Err() == nil {
 		ctx, cancel := timed.WithTimeout(e.Context, AnyWait(least, most))
 		defer cancel()
 		sleep(ctx)

@@ -7,6 +7,9 @@ import (
 	"regexp"
 
 	"scrutineer/clients/redis/store"
+	"scrutineer/datastore"
+	"scrutineer/program"
+	"scrutineer/random"
 	"scrutineer/sched"
 	"scrutineer/sim"
 )
@@ -39,8 +42,8 @@ func rejectionOf(c store.Command) Rejection {
 	return ""
 }
 
-// rejectionOfCall also covers transactions. One that writes only in scripts is not aborted: its
-// reads would need results, which a failed call does not have.
+// rejectionOfCall is like rejectionOf, but also covers transactions. It never aborts a transaction
+// that writes only in scripts: its reads would need results, which a failed call does not have.
 func rejectionOfCall(call store.Call) Rejection {
 	for _, c := range call.Commands {
 		if store.IsWrite(c.Name) {
@@ -53,7 +56,7 @@ func rejectionOfCall(call store.Call) Rejection {
 // afterFailure chooses whether the present call has lost its connection or has reached a replica.
 // It makes no choice if go-redis would repeat the call in both cases.
 func (e *Exchange) afterFailure() (json.RawMessage, error) {
-	if !sim.HasStoreErrors() {
+	if !datastore.HasServerErrors() {
 		return nil, sim.ErrLost
 	}
 	rejection := rejectionOfCall(e.calls[len(e.values)])
@@ -68,12 +71,13 @@ func (e *Exchange) afterFailure() (json.RawMessage, error) {
 	return json.Marshal(store.Failure{Text: string(rejection)})
 }
 
-var failures = &sched.Site{Where: "a failed call of Redis"}
+var failures = &program.Site{Where: "a failed call of Redis"}
 
-// The frame tells this choice from the one among the errors of a lost connection.
+// reachesReplica has a frame of its own, so that the state distinguishes this choice from the
+// choice among the errors of a lost connection.
 func reachesReplica() bool {
 	frame := sched.Enter()
 	defer frame.Leave()
 	frame.At(failures)
-	return sched.AnyCase("no reply", "the error READONLY") == 1
+	return random.AnyCase("no reply", "the error READONLY") == 1
 }

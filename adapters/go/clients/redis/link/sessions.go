@@ -5,21 +5,23 @@ import (
 	"math/bits"
 
 	"scrutineer/clients/redis/store"
+	"scrutineer/program"
+	"scrutineer/random"
 	"scrutineer/sched"
 )
 
 // A Session is the one connection that go-redis's Watch keeps.
 type Session struct {
-	Result error // of the user's function, while the last UNWATCH is under way
+	Result error // what the user's function has returned, while the last UNWATCH is under way
 
 	slot   int    // 0 before its first call
 	watch  string // a token; empty while it watches nothing
 	broken error
 }
 
-var sessions = &sched.Site{Where: "go-redis's Watch", Names: []string{"session", "held"}}
+var sessions = &program.Site{Where: "go-redis's Watch", Names: []string{"session", "held"}}
 
-// InSession runs `body`, and meanwhile has `held` in the state.
+// InSession runs `body`, and keeps `held` in the state meanwhile.
 func InSession(held any, body func(*Session) error) error {
 	s, n, frame := &Session{}, node(), sched.Enter()
 	defer frame.Leave()
@@ -40,7 +42,7 @@ func (s *Session) mark(call *store.Call) {
 	case call.Name == "WATCH":
 		if call.Extends = s.watch != ""; !call.Extends {
 			token := make([]byte, 4)
-			_, _ = sched.Draw{}.Fill(token) // it never fails
+			_, _ = random.Draw{}.Fill(token) // it never fails
 			s.watch = hex.EncodeToString(token)
 		}
 		call.Slot, call.Watch = s.slot, s.watch

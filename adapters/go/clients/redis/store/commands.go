@@ -1,10 +1,10 @@
-// The commands that the store plays. A test compares each with a real redis-server.
+// This file lists the commands that the store simulates. A test compares each with a real server.
 
 package store
 
 import "strings"
 
-// These are the commands on keys, which a script may call too. A replica rejects those that write.
+// These are the commands on keys, which a script may call too. A replica rejects the writing ones.
 var (
 	reading = setOf(`DBSIZE ECHO KEYS PING PUBLISH SCAN EXISTS PTTL TTL TYPE
 		BITCOUNT GET GETBIT GETRANGE MGET STRLEN
@@ -19,13 +19,13 @@ var (
 		ZADD ZINCRBY ZREM ZREMRANGEBYRANK ZREMRANGEBYSCORE`)
 )
 
-// IsWrite takes the name of a command, in capitals or not.
+// IsWrite reports whether the command with this name writes. It ignores case.
 func IsWrite(name string) bool { return writing[strings.ToUpper(name)] }
 
 var (
 	blocking = setOf("BLMOVE BLMPOP BLPOP BRPOP BRPOPLPUSH BZMPOP BZPOPMAX BZPOPMIN WAIT WAITAOF")
 	dated    = setOf("EXPIREAT EXPIRETIME PEXPIREAT PEXPIRETIME TIME")
-	// These write to their first key, if it exists, even where they leave it as it was.
+	// These count as a write to their first key, if it exists, even if they do not change it.
 	rewriting = setOf(`APPEND DECRBY GETSET HINCRBY HINCRBYFLOAT HMSET HSET INCRBY INCRBYFLOAT LMOVE
 		LSET LTRIM PSETEX RPOPLPUSH SDIFFSTORE SETEX SINTERSTORE SUNIONSTORE`)
 )
@@ -38,10 +38,11 @@ func setOf(names string) map[string]bool {
 	return set
 }
 
-// Replace is the way on for what the store lacks.
+// Replace is the advice in a refusal of something that the store lacks.
 const Replace = "replace its caller with sim.Replace"
 
-// HasOption looks at the arguments after the key, and after the value of SET.
+// HasOption reports whether the command has one of the options. It skips the key, and the value of
+// SET.
 func (c Command) HasOption(options ...string) bool {
 	for i, word := range c.Args {
 		for _, option := range options {
@@ -53,13 +54,13 @@ func (c Command) HasOption(options ...string) bool {
 	return false
 }
 
-// Refusal says why the store does not play a command on keys; it is empty if it does.
+// Refusal says why the store does not simulate a command on keys. It returns "" if it does.
 func (c Command) Refusal() string {
 	why := ""
 	switch {
 	case dated[c.Name] || (c.Name == "SET" || c.Name == "GETEX") && c.HasOption("EXAT", "PXAT"):
 		why = "needs the server's date, but the store only counts down; give the key a ttl, or "
-	case c.hasUnplayedCondition():
+	case c.hasUnsupportedCondition():
 		why = "is supported with only one condition, and not with IFDEQ or IFDNE; use IFEQ or IFNE, or "
 	case blocking[c.Name]:
 		why = "blocks, but the store answers each call at once; "
@@ -72,8 +73,8 @@ func (c Command) Refusal() string {
 	return "the Redis command " + c.Name + " " + why + Replace
 }
 
-// rewrites says whether a command that has succeeded, and has left an existing key as it was, still
-// counts as a write to it.
+// rewrites reports whether a successful command counts as a write to an existing key, although it
+// has not changed that key. A write aborts the transactions that watch the key.
 func (c Command) rewrites(key string, reply any) bool {
 	switch {
 	case c.Name == "MSET":
@@ -91,7 +92,7 @@ func (c Command) rewrites(key string, reply any) bool {
 	return false
 }
 
-// givesTime says whether a command that has succeeded has set the ttl of its key.
+// givesTime reports whether a successful command has set the ttl of its key.
 func (c Command) givesTime(reply any) bool {
 	switch c.Name {
 	case "EXPIRE", "PEXPIRE":

@@ -1,11 +1,11 @@
-// SET and DELEX with IFEQ or IFNE, which came with Redis 8.4. The engine lacks them.
+// Redis 8.4 has added the conditions IFEQ and IFNE to SET and DELEX. The engine lacks them.
 
 package store
 
 import "strings"
 
-// cutCondition returns the command without its IFEQ or IFNE, and the test of the key's entry. The
-// test is nil if there is no such option.
+// cutCondition returns the command without its IFEQ or IFNE, and that condition as a function. The
+// function is nil if the command has no condition.
 func (c Command) cutCondition() (Command, func(entry) bool) {
 	first, hasConditions := map[string]int{"SET": 2, "DELEX": 1}[c.Name]
 	for i := first; hasConditions && i+1 < len(c.Args); i++ {
@@ -20,16 +20,16 @@ func (c Command) cutCondition() (Command, func(entry) bool) {
 	return c, nil
 }
 
-// hasUnplayedCondition finds the conditions on digests, and those that Redis rejects.
-func (c Command) hasUnplayedCondition() bool {
+// hasUnsupportedCondition finds conditions on digests, and combinations that Redis rejects.
+func (c Command) hasUnsupportedCondition() bool {
 	rest, test := c.cutCondition()
 	return c.Name == "DELEX" && len(rest.Args) != 1 || c.Name == "SET" &&
 		(rest.HasOption("IFEQ", "IFNE", "IFDEQ", "IFDNE") || test != nil && rest.HasOption("NX", "XX"))
 }
 
-// decided returns a command of older versions that has the same effect and reply on the present
-// keys. If the command changes nothing, it may return the reply instead.
-func (c Command) decided() (_ Command, reply string) {
+// withoutCondition returns an older command that has the same effect and reply on the present keys.
+// If the command changes nothing, it may return the reply instead.
+func (c Command) withoutCondition() (_ Command, reply string) {
 	c, test := c.cutCondition()
 	if c.Name == "DELEX" {
 		c.Name = "DEL"

@@ -1,5 +1,5 @@
-// Runs the commands of one call, during which the clock stands still. The engine has the keys only
-// for that time, so nothing of it belongs to the state.
+// This file runs the commands of one call, during which the clock stands still. The engine holds
+// the keys only during that call, so it is not part of the state.
 
 package store
 
@@ -11,7 +11,7 @@ import (
 	"strings"
 	"time"
 
-	"scrutineer/sched"
+	"scrutineer/datastore"
 )
 
 // Engine runs a command, and returns the reply in RESP. It gives each command of a script to
@@ -25,11 +25,11 @@ type entry struct {
 	Ceiling int64    `json:"ttl_at_most,omitempty"` // see execution.ttl
 }
 
-// An outcome is shared, so nobody may change it.
+// An outcome is the result of a call. Outcomes are cached and shared, so nobody may change one.
 type outcome struct {
 	keys    map[string]entry
-	values  []any           // one for each command
-	touched map[string]bool // for each watched key
+	values  []any           // the reply to each command
+	touched map[string]bool // says for each watched key whether the call has written it
 	refusal string
 }
 
@@ -43,7 +43,7 @@ type execution struct {
 
 var outcomes = map[string]outcome{}
 
-// execute remembers its results, since a script takes long, and each replay repeats it.
+// execute caches its results, because a script is slow, and each replay repeats it.
 func execute(keys map[string]entry, call Call, watched []string) outcome {
 	const outcomesMax = 20_000
 	question := string(encoded([]any{keys, call.Parts(), call.Rounds, watched}))
@@ -91,9 +91,9 @@ func (e *execution) unload() {
 		if one.Left > 0 {
 			one.Ceiling = e.ceilings[key]
 		}
-		if left := time.Duration(one.Left) * time.Millisecond; left%sched.Tick != 0 {
+		if left := time.Duration(one.Left) * time.Millisecond; left%datastore.Tick() != 0 {
 			e.refuse(fmt.Sprintf("the key %q gets a ttl of %v, which is not a whole number of ticks "+
-				"of %v; give sim.UseRedis a Tick that divides it", key, left, sched.Tick))
+				"of %v; give sim.UseRedis a Tick that divides it", key, left, datastore.Tick()))
 		}
 		e.keys[key] = one
 	}
@@ -102,7 +102,8 @@ func (e *execution) unload() {
 	}
 }
 
-// The engine sorts hashes and sets, so equal values give equal entries.
+// read fetches a key from the engine, which sorts hashes and sets. So equal values give equal
+// entries.
 func read(key string) entry {
 	one := entry{Kind: ask("TYPE", key).(string)}
 	switch one.Kind {
@@ -126,7 +127,8 @@ func read(key string) entry {
 	return one
 }
 
-// refuse returns a reply that nobody will get. A script could catch an error, so it keeps the text.
+// refuse records why the call is unsupported, and returns a dummy reply. An error in the reply
+// would not do, because a script could catch it.
 func (e *execution) refuse(why string) string {
 	if e.refusal == "" {
 		e.refusal = why
@@ -134,7 +136,8 @@ func (e *execution) refuse(why string) string {
 	return "-ERR refused\r\n"
 }
 
-// Any other error may come from an option that only the engine lacks.
+// dependsOnData matches the errors that real Redis gives too. Any other error may come from an
+// option that only the engine lacks.
 var dependsOnData = regexp.MustCompile(`^WRONGTYPE|^ERR (no such key|index out of range|` +
 	`(hash )?value is not a|increment or decrement would|invalid expire time|Key should be of)`)
 
@@ -144,13 +147,13 @@ func (e *execution) run(c Command) string {
 	} else if c.Name == "TTL" && len(c.Args) == 1 {
 		return fmt.Sprintf(":%d\r\n", e.ttl(c.Args[0]))
 	}
-	c, text := c.decided()
+	c, text := c.withoutCondition()
 	before := map[string]entry{}
 	for key := range e.touched {
 		before[key] = read(key)
 	}
 	if text == "" {
-		text = mended(e.afterAMoment(c))
+		text = runAsRedis(e.withoutNeedlessGT(c))
 	}
 	reply := FromRESP(text)
 	if failure, hasFailed := reply.(Failure); hasFailed {
@@ -176,8 +179,9 @@ func (e *execution) run(c Command) string {
 	return text
 }
 
-// afterAMoment drops GT where a key gets the ttl that it has. A real key has lost some of that.
-func (e *execution) afterAMoment(c Command) Command {
+// withoutNeedlessGT drops GT from an EXPIRE whose ttl equals the key's. A real key would have lost
+// a moment of its ttl, so the new one would be greater.
+func (e *execution) withoutNeedlessGT(c Command) Command {
 	unit := map[string]string{"EXPIRE": "000"}[c.Name]
 	if strings.HasSuffix(c.Name, "EXPIRE") && c.HasOption("GT") && !e.isFresh[c.Args[0]] {
 		if left := read(c.Args[0]).Left; left > 0 && c.Args[1]+unit == strconv.FormatInt(left, 10) {
@@ -189,8 +193,9 @@ func (e *execution) afterAMoment(c Command) Command {
 
 func inSeconds(ms int64) int64 { return (ms + 500) / 1000 }
 
-// A real call falls between two ticks, and TTL rounds to seconds. So the caller chooses whether it
-// sees a bit less or more than is left. But the number never rises unless the key gets a new ttl.
+// ttl implements the command TTL. A real call falls between two ticks, and TTL rounds to seconds.
+// So the caller chooses whether it sees a bit less or more than is left. But the number never rises
+// unless the key gets a new ttl.
 func (e *execution) ttl(key string) int64 {
 	left := ask("PTTL", key).(int64)
 	if left < 0 {
@@ -199,7 +204,7 @@ func (e *execution) ttl(key string) int64 {
 		e.refuse("a script of Redis calls TTL indirectly; write that name into the script")
 	} else if !e.isFresh[key] {
 		shift := map[int]int64{-1: 501, 1: 500}[*e.rounds]
-		if tick := sched.Tick.Milliseconds(); shift >= tick {
+		if tick := datastore.Tick().Milliseconds(); shift >= tick {
 			shift = tick - 1
 		}
 		if shown := inSeconds(left + int64(*e.rounds)*shift); shown < e.ceilings[key] {

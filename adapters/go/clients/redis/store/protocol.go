@@ -1,5 +1,5 @@
-// What goes between a node and the store. It is JSON and not RESP, so that people can read a
-// trace, and so that Scrutineer finds the random tokens in it.
+// This file defines the messages between a node and the store. They are JSON instead of RESP, so
+// that people can read a trace, and so that Scrutineer finds the random tokens in them.
 
 package store
 
@@ -12,13 +12,13 @@ import (
 	"unicode/utf8"
 )
 
-// A Command has its name in capitals, and escaped texts.
+// A Command is one command of Redis. Its name is in capitals, and its strings are Escaped.
 type Command struct {
 	Name   string   `json:"type"`
 	Calls  string   `json:"calls,omitempty"` // the commands of the script, for the reader of a trace
 	Args   []string `json:"args,omitempty"`
 	Script string   `json:"script,omitempty"`
-	Digest string   `json:"-"` // stands for the script in the state
+	Digest string   `json:"-"` // replaces the script in the state
 }
 
 // A Call is one command, or EXEC with the commands of its transaction.
@@ -27,11 +27,12 @@ type Call struct {
 	Commands []Command `json:"commands,omitempty"`
 	Server   string    `json:"server"`           // the address and the database
 	Rounds   *int      `json:"rounds,omitempty"` // -1, 0 or 1, if it reads TTL; see execution.ttl
-	// A node has few slots, so the watches that its failed calls leave behind do not pile up. The
-	// token tells a late call from the present user of the slot.
+	// Slot and Watch identify a watch. A node reuses its few slots, so the watches that failed calls
+	// leave behind do not pile up. The token in Watch distinguishes a late call from the slot's
+	// present user.
 	Slot    int    `json:"slot,omitempty"`
 	Watch   string `json:"watch,omitempty"`
-	Extends bool   `json:"extends,omitempty"` // WATCH adds keys
+	Extends bool   `json:"extends,omitempty"` // this WATCH adds keys to an existing watch
 }
 
 // Parts returns the commands that the call runs.
@@ -42,7 +43,8 @@ func (c Call) Parts() []Command {
 	return []Command{c.Command}
 }
 
-// A Reply has null, a number, an escaped text, an object with "error", or a list of these.
+// A Reply answers a Call. Its value is null, a number, an Escaped string, a Failure, or a list of
+// these.
 type Reply struct {
 	Type  string          `json:"type"`
 	Value json.RawMessage `json:"value"`
@@ -55,7 +57,7 @@ type Failure struct {
 
 const inHex = "hex:"
 
-// Escaped makes any bytes fit for JSON.
+// Escaped turns any bytes into a string that JSON can carry.
 func Escaped(bytes string) string {
 	if utf8.ValidString(bytes) && !strings.HasPrefix(bytes, inHex) {
 		return bytes
@@ -108,7 +110,7 @@ func cutValue(text string) (value any, rest string) {
 	return list, rest
 }
 
-// Texts returns the parts of a list of texts.
+// Texts converts a list that FromRESP has returned, and that has only strings.
 func Texts(list any) (all []string) {
 	for _, part := range list.([]any) {
 		all = append(all, part.(string))
@@ -116,7 +118,8 @@ func Texts(list any) (all []string) {
 	return all
 }
 
-// ToRESP writes the value of a Reply. A status becomes a text, which go-redis reads alike.
+// ToRESP converts the value of a Reply. A status becomes a string, which go-redis reads the same
+// way.
 func ToRESP(value json.RawMessage) string {
 	switch value[0] {
 	case 'n':
@@ -133,7 +136,7 @@ func ToRESP(value json.RawMessage) string {
 	return ":" + string(value) + "\r\n"
 }
 
-// EachToRESP writes the parts of a list. It returns nil for null.
+// EachToRESP converts each element of a list. It returns nil for null.
 func EachToRESP(list json.RawMessage) (all []string) {
 	for _, part := range decoded[[]json.RawMessage](list) {
 		all = append(all, ToRESP(part))
@@ -149,6 +152,6 @@ func decoded[T any](text []byte) (value T) {
 }
 
 func encoded(value any) []byte {
-	text, _ := json.Marshal(value) // texts and numbers
+	text, _ := json.Marshal(value) // it has only strings and numbers
 	return text
 }

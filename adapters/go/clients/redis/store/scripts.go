@@ -1,4 +1,4 @@
-// Scripts in Lua. What the engine's Lua does otherwise than that of Redis is refused.
+// This file runs Lua scripts. It refuses the features in which the engine's Lua differs from Redis.
 
 package store
 
@@ -9,8 +9,8 @@ import (
 	"strings"
 )
 
-// The prelude shares its line with the script's first, so errors name the right lines. Without
-// pcall, no script can hide an error.
+// prelude disables these features. It shares a line with the beginning of the script, so errors
+// name the right lines. It also disables pcall, so that no script can hide an error.
 var prelude = strings.Join(strings.Fields(`do
 	local function lacks(name)
 		local function fail() error("the store lacks " .. name, 2) end
@@ -37,7 +37,7 @@ func Digest(script string) string {
 }
 
 func (e *execution) evaluate(c Command) any {
-	const hasFailed = "ERR Error compiling script (new function): " // also while it runs
+	const hasFailed = "ERR Error compiling script (new function): " // also for errors at run time
 	e.lastFailure = ""
 	words := append([]string{"EVAL", prelude + unescaped(c.Script)}, allUnescaped(c.Args)...)
 	reply := FromRESP(Engine(words, func(words []string) string {

@@ -1,45 +1,49 @@
-// Package store plays one database of one Redis server. It keeps the keys, their time and the
-// watches; an Engine runs the commands.
+// Package store simulates one database of one Redis server. It keeps the keys, their ttls and the
+// watches. An Engine runs the commands.
 package store
 
 import (
 	"fmt"
 	"reflect"
-	"sort"
 	"strings"
 
-	"scrutineer/sched"
+	"scrutineer/datastore"
+	"scrutineer/lists"
 	"scrutineer/sim"
 )
 
-// Versions of keys would give the states no end, so a watch exists only while it is good.
+// A watch exists only until one of its keys changes. Version numbers on the keys would make the
+// states endless.
 type watch struct {
 	Token string          `json:"token"`
 	Keys  map[string]bool `json:"keys"`
 }
 
 type server struct {
-	Name    string           `json:"name"` // as the first call had it
+	Name    string           `json:"name"` // the address that the first call has used
 	Keys    map[string]entry `json:"keys"` // shared with an outcome
 	Watches map[string]watch `json:"watches,omitempty"`
 }
 
 // New returns an empty server.
-func New() sim.Backend { return &server{Keys: map[string]entry{}, Watches: map[string]watch{}} }
+func New() datastore.Backend {
+	return &server{Keys: map[string]entry{}, Watches: map[string]watch{}}
+}
 
 func (s *server) State() any { return s }
 
-// Redis keeps a key at its last instant. There that is a millisecond; here it would be a tick.
+// Tick removes a key as soon as its ttl ends. Redis keeps it for one more millisecond, but one more
+// tick would be far too long.
 func (s *server) Tick() {
-	tick, kept := sched.Tick.Milliseconds(), map[string]entry{}
+	tick, kept := datastore.Tick().Milliseconds(), map[string]entry{}
 	for key, one := range s.Keys {
 		if one.Left == tick {
-			s.spoil(key)
+			s.breakWatches(key)
 			continue
 		} else if one.Left > 0 {
 			one.Left -= tick
 		}
-		if most := inSeconds(one.Left + 500); one.Ceiling > most { // so equal keys look equal
+		if most := inSeconds(one.Left + 500); one.Ceiling > most { // a higher ceiling has no effect
 			one.Ceiling = most
 		}
 		kept[key] = one
@@ -47,7 +51,7 @@ func (s *server) Tick() {
 	s.Keys = kept
 }
 
-func (s *server) spoil(key string) {
+func (s *server) breakWatches(key string) {
 	for slot, one := range s.Watches {
 		if one.Keys[key] {
 			delete(s.Watches, slot)
@@ -60,9 +64,9 @@ func replyWith(value any) Reply { return Reply{"Reply", encoded(value)} }
 func (s *server) Serve(src string, body []byte) (reply any, renews bool) {
 	call := decoded[Call](body)
 	if s.Name != "" && s.Name != call.Server {
-		return sim.Unplayable{Why: fmt.Sprintf("this calls Redis at %s, and an earlier call went to "+
-			"%s; the store is one database of one server, so give all clients the same", call.Server,
-			s.Name)}, false
+		return datastore.Unsupported{Why: fmt.Sprintf("this calls Redis at %s, and an earlier call "+
+			"went to %s; the store is one database of one server, so give all clients the same",
+			call.Server, s.Name)}, false
 	}
 	s.Name = call.Server
 	slot := fmt.Sprint(src, " ", call.Slot)
@@ -96,16 +100,16 @@ func (s *server) run(call Call) (reply any, renews bool) {
 			watched[key] = true
 		}
 	}
-	done := execute(s.Keys, call, sortedKeys(watched))
+	done := execute(s.Keys, call, lists.SortedKeys(watched))
 	if done.refusal != "" {
-		return sim.Unplayable{Why: done.refusal}, false
+		return datastore.Unsupported{Why: done.refusal}, false
 	}
 	for key, isTouched := range done.touched {
 		if isTouched {
-			s.spoil(key)
+			s.breakWatches(key)
 		}
 	}
-	// Any key with a ttl may be the lease. A write of another value takes it over.
+	// Any key with a ttl may be the lease. A write of another value is a takeover, not a renewal.
 	for key, before := range s.Keys {
 		after := done.keys[key]
 		renews = renews ||
@@ -119,17 +123,10 @@ func (s *server) run(call Call) (reply any, renews bool) {
 
 func (s *server) View() sim.Object {
 	view := sim.Object{}
-	for _, key := range sortedKeys(s.Keys) {
+	for _, key := range lists.SortedKeys(s.Keys) {
 		one := s.Keys[key]
-		sim.ShowKey(view, key, strings.Join(one.Parts, " "), one.Left/sched.Tick.Milliseconds())
+		ticksLeft := one.Left / datastore.Tick().Milliseconds()
+		datastore.ShowKey(view, key, strings.Join(one.Parts, " "), ticksLeft)
 	}
 	return view
-}
-
-func sortedKeys[V any](all map[string]V) (keys []string) {
-	for key := range all {
-		keys = append(keys, key)
-	}
-	sort.Strings(keys)
-	return keys
 }

@@ -1,42 +1,44 @@
-// Package rand draws as package sched says. The rewriter turns rand.Read(b) into For(use).Read(b).
+// Package rand takes its numbers from package random. The rewriter turns rand.Read(b) into
+// For(use).Read(b).
 package rand
 
 import (
-	"fmt"
 	"io"
 	"math/big"
 	"math/rand"
 
+	"scrutineer/compat"
+	"scrutineer/node"
+	"scrutineer/random"
 	"scrutineer/sched"
 )
 
-type draw struct{ sched.Draw }
+type draw struct{ random.Draw }
 
-func For(use sched.Use) draw { return draw{sched.Draw{Use: use}} }
+func For(use random.Use) draw { return draw{random.Draw{Use: use}} }
 
 type reader struct{}
 
-func (reader) Read(bytes []byte) (int, error) { return sched.Draw{}.Fill(bytes) }
+func (reader) Read(bytes []byte) (int, error) { return random.Draw{}.Fill(bytes) }
 
 var Reader io.Reader = reader{}
 
 func Read(bytes []byte) (int, error) { return Reader.Read(bytes) }
 
 func (d draw) Read(bytes []byte) (int, error) {
-	if _, isOurs := Reader.(reader); !isOurs { // the code has put its own there
+	if _, isOurs := Reader.(reader); !isOurs { // the code has replaced Reader
 		return io.ReadFull(Reader, bytes)
 	}
 	return d.Fill(bytes)
 }
 
-func Text() string {
-	if sched.IsFirstEdition {
-		return fmt.Sprintf("RANDOMTEXTOFTHENODEWITHID%c", 'A'+sched.Node)
-	}
+func Text() string { return compat.RandomText(node.Index, drawText) }
+
+func drawText() string {
 	const alphabet = "ABCDEFGHIJKLMNOPQRSTUVWXYZ234567"
-	text, d := make([]byte, 26), For(sched.Use{Purpose: sched.ForLetter})
+	text, d := make([]byte, 26), For(random.Use{Purpose: random.ForLetter})
 	for i := range text {
-		text[i] = sched.Letter(alphabet[d.Below(uint64(len(alphabet)), nil)])
+		text[i] = random.Letter(alphabet[d.Below(uint64(len(alphabet)), nil)])
 	}
 	return string(text)
 }
@@ -51,9 +53,9 @@ func (d draw) Int(_ io.Reader, bound *big.Int) (*big.Int, error) {
 	if bound.IsInt64() {
 		n = bound.Uint64()
 	}
-	return new(big.Int).SetUint64(d.Below(n, func(dice rand.Source64) uint64 {
-		if bound.BitLen() > 32 || sched.IsTimeReal() {
-			return uint64(dice.Int63()) % n
+	return new(big.Int).SetUint64(d.Below(n, func(source rand.Source64) uint64 {
+		if _, isFixed := source.(random.FixedSource); !isFixed || bound.BitLen() > 32 {
+			return uint64(source.Int63()) % n
 		}
 		return n / 2
 	})), nil

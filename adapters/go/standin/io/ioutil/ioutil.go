@@ -1,4 +1,4 @@
-// Package ioutil has the old names of functions of os.
+// Package ioutil has the old names for some functions of package os.
 package ioutil
 
 import (

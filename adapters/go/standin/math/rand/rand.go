@@ -1,5 +1,5 @@
-// Package rand draws as package sched says. The rewriter turns rand.Intn(n) into For(use).Intn(n),
-// and r.Intn(n) into On(r, use).Intn(n).
+// Package rand takes its numbers from package random. The rewriter turns rand.Intn(n) into
+// For(use).Intn(n), and r.Intn(n) into On(r, use).Intn(n).
 package rand
 
 import (
@@ -9,10 +9,11 @@ import (
 	"runtime/debug"
 	"strings"
 
-	"scrutineer/sched"
+	"scrutineer/program"
+	"scrutineer/random"
 )
 
-// setting returns a value of GODEBUG; empty for the newest way.
+// setting returns a value of GODEBUG. It returns "" if the toolchain's default applies.
 func setting(name string) (value string) {
 	all := os.Getenv("GODEBUG")
 	if info, ok := debug.ReadBuildInfo(); ok {
@@ -33,55 +34,55 @@ func setting(name string) (value string) {
 var seedsItself, ignoresSeed = setting("randautoseed") != "0", setting("randseednop") != "0"
 
 func init() {
-	sched.AtStart(func() {
-		sched.GlobalGenerator = sched.Generator{}
-		if !seedsItself || sched.Build.Toolchain < 20 && sched.Build.Language < 20 {
-			sched.GlobalGenerator.Seed(1)
+	program.AtStart(func() {
+		random.Global = random.Generator{}
+		if !seedsItself || program.Build.Toolchain < 20 && program.Build.Language < 20 {
+			random.Global.Seed(1)
 		}
 	})
 }
 
-type draw struct{ sched.Draw }
+type draw struct{ random.Draw }
 
-func For(use sched.Use) draw { return draw{sched.Draw{Use: use, From: &sched.GlobalGenerator}} }
+func For(use random.Use) draw { return draw{random.Draw{Use: use, From: &random.Global}} }
 
-// On takes a *rand.Rand or a rand.Source.
-func On(from any, use sched.Use) draw {
+// On returns a draw from a *rand.Rand or from a rand.Source.
+func On(from any, use random.Use) draw {
 	if r, ok := from.(*rand.Rand); ok {
-		from = sched.SourceOf(r)
+		from = random.SourceOf(r)
 	}
-	return draw{sched.Draw{Use: use, From: generatorOf(from.(rand.Source))}}
+	return draw{random.Draw{Use: use, From: generatorOf(from.(rand.Source))}}
 }
 
-func generatorOf(source rand.Source) *sched.Generator {
-	if g, ok := source.(*sched.Generator); ok {
+func generatorOf(source rand.Source) *random.Generator {
+	if g, ok := source.(*random.Generator); ok {
 		return g
 	}
-	return &sched.Generator{Own: source}
+	return &random.Generator{Own: source}
 }
 
 func New(source rand.Source) *rand.Rand { return rand.New(generatorOf(source)) }
 
 func (d draw) NewSource(seed int64) rand.Source {
-	g := new(sched.Generator)
+	g := new(random.Generator)
 	g.Reseed(seed, d.Use)
 	return g
 }
 
 func (d draw) Seed(seed int64) {
-	if d.From != &sched.GlobalGenerator || !ignoresSeed || sched.Build.Toolchain < 24 {
+	if d.From != &random.Global || !ignoresSeed || program.Build.Toolchain < 24 {
 		d.From.Reseed(seed, d.Use)
 	}
 }
 
-func below[T sched.Integer](d draw, n T, real func(*rand.Rand, T) T) T {
+func below[T random.Integer](d draw, n T, real func(*rand.Rand, T) T) T {
 	if n <= 0 {
-		return real(dice, n) // it panics
+		return real(shared, n) // the real function panics
 	}
 	return whole(d, uint64(n), func(r *rand.Rand) T { return real(r, n) })
 }
 
-func whole[T sched.Integer](d draw, n uint64, real func(*rand.Rand) T) T {
+func whole[T random.Integer](d draw, n uint64, real func(*rand.Rand) T) T {
 	return T(d.Below(n, func(s rand.Source64) uint64 { return uint64(real(rand.New(s))) }))
 }
 
@@ -97,22 +98,27 @@ func (d draw) Int63n(n int64) int64 { return below(d, n, (*rand.Rand).Int63n) }
 func (d draw) Read(bytes []byte) (int, error) { return d.Fill(bytes) }
 
 func (d draw) Float64() float64 {
-	return d.Fraction(dice.Float64(), func(s rand.Source64) float64 { return rand.New(s).Float64() })
+	return d.Fraction(shared.Float64(),
+		func(s rand.Source64) float64 { return rand.New(s).Float64() })
 }
 
 func (d draw) Float32() float32 { return float32(d.Float64()) }
 
 func NewZipf(*rand.Rand, float64, float64, uint64) *rand.Zipf {
-	sched.RefuseZipf()
+	random.RefuseZipf()
 	return nil
 }
 
-var dice, plain = rand.New(sched.Dice{IsShared: true}), For(sched.Use{Purpose: sched.MakesIDs})
+var (
+	shared   = rand.New(random.Shared{})
+	shuffler = rand.New(random.Shared{IsReported: true})
+	plain    = For(random.Use{Purpose: random.MakesIDs})
+)
 
-// These serve where the code takes a function as a value.
+// The code gets these variables where it uses a function as a value instead of calling it.
 var (
 	NewSource, Seed, Read   = plain.NewSource, plain.Seed, plain.Read
-	Perm, Shuffle           = rand.New(sched.Shuffler{}).Perm, rand.New(sched.Shuffler{}).Shuffle
+	Perm, Shuffle           = shuffler.Perm, shuffler.Shuffle
 	Int, Int31, Int63       = plain.Int, plain.Int31, plain.Int63
 	Intn, Int31n, Int63n    = plain.Intn, plain.Int31n, plain.Int63n
 	Uint32, Uint64          = plain.Uint32, plain.Uint64

@@ -12,20 +12,24 @@ import (
 	"strconv"
 	"strings"
 
+	"scrutineer/hook"
+	"scrutineer/network"
+	"scrutineer/program"
 	"scrutineer/sched"
-	"scrutineer/sim"
 	contexts "scrutineer/standin/context"
+	"scrutineer/state"
 )
 
 func init() {
-	sched.Accompany[http.Transport]("ResponseHeaderTimeout")
+	state.Accompany[http.Transport]("ResponseHeaderTimeout")
 	usual := Routed(&http.Transport{})
-	sched.AtStart(func() { http.DefaultClient, http.DefaultTransport = &http.Client{}, usual })
+	program.AtStart(func() { http.DefaultClient, http.DefaultTransport = &http.Client{}, usual })
 }
 
-// Routed makes the real RoundTrip of a transport come here, for packages that run as they are.
+// Routed diverts the requests of a real transport to the simulation. Packages that are not
+// rewritten need that.
 func Routed(t *http.Transport) *http.Transport {
-	t.TLSNextProto = map[string]func(string, *tls.Conn) http.RoundTripper{} // HTTP/2 would take https
+	t.TLSNextProto = map[string]func(string, *tls.Conn) http.RoundTripper{} // switches HTTP/2 off
 	t.RegisterProtocol("http", foreignTransport{})
 	t.RegisterProtocol("https", foreignTransport{})
 	return t
@@ -33,7 +37,8 @@ func Routed(t *http.Transport) *http.Transport {
 
 type foreignTransport struct{}
 
-// A dependency may wrap the transport of our client. But a real client would use the real clock.
+// RoundTrip accepts only the requests of our own client, whose transport a dependency may wrap. A
+// real client would use the real clock.
 func (foreignTransport) RoundTrip(r *http.Request) (*http.Response, error) {
 	if r.Context().Value(ourClient{}) == nil {
 		sched.Admit()
@@ -70,7 +75,7 @@ func (timeout) Timeout() bool   { return true }
 func (timeout) Temporary() bool { return true }
 
 func (timeout) Is(other error) bool {
-	return other == context.DeadlineExceeded && sched.Build.Toolchain >= 23
+	return other == context.DeadlineExceeded && program.Build.Toolchain >= 23
 }
 
 var usualPorts = map[string]string{"http": "80", "https": "443"}
@@ -95,11 +100,11 @@ func roundTrip(ctx context.Context, r *http.Request) (*http.Response, error) {
 		sent.Host = r.URL.Host
 	}
 	address := net.JoinHostPort(r.URL.Hostname(), port)
-	if err := sim.Dial(ctx, address); err != nil {
+	if err := network.Dial(ctx, address); err != nil {
 		return nil, err
 	}
-	received, err := sim.Exchange(ctx, protocol, address,
-		sim.Packet{Name: sent.name(), Shown: shown(text, sent.Method, sent.URI), Envelope: sent})
+	received, err := network.Exchange(ctx, protocol, address,
+		network.Packet{Name: sent.name(), Shown: shown(text, sent.Method, sent.URI), Envelope: sent})
 	if err != nil {
 		return nil, err
 	}
@@ -121,22 +126,23 @@ type client struct{ *http.Client }
 
 func OfClient(c *http.Client) client { return client{c} }
 
-// A journey is the transport of one request and its redirects.
-type journey struct {
+// A countingTransport serves one request and its redirects. It puts their number into the state.
+type countingTransport struct {
 	through  http.RoundTripper
 	requests int
 }
 
-func (j *journey) RoundTrip(r *http.Request) (*http.Response, error) {
+func (j *countingTransport) RoundTrip(r *http.Request) (*http.Response, error) {
 	j.requests++
-	return sched.Wrapped(j.through, OfTransport).RoundTrip(r)
+	return hook.Wrapped(j.through, OfTransport).RoundTrip(r)
 }
 
-var sending = &sched.Site{Where: "http.Client.Do", Names: []string{"journey"}}
+var sending = &program.Site{Where: "http.Client.Do", Names: []string{"journey"}}
 
-// The real client follows redirects and keeps cookies. Only its timeout would use the real clock.
+// Do lets the real client follow redirects and keep cookies. It takes over only the timeout, which
+// would use the real clock.
 func (c client) Do(r *http.Request) (*http.Response, error) {
-	j := &journey{through: c.Transport}
+	j := &countingTransport{through: c.Transport}
 	if j.through == nil {
 		j.through = http.DefaultTransport
 	}

@@ -1,5 +1,6 @@
-// Package http makes requests calls between nodes. The user's code keeps the real types, so that it
-// can hand them to any package; the rewriter sends their methods through the functions Of....
+// Package http turns requests into calls between nodes. The user's code keeps the real types, so
+// that it can hand them to any package. The rewriter sends their method calls through OfClient,
+// OfServer and OfTransport.
 package http
 
 import (
@@ -11,7 +12,7 @@ import (
 	"strings"
 	"unicode"
 
-	"scrutineer/sim"
+	"scrutineer/jsonbuf"
 )
 
 const protocol = "HTTP"
@@ -24,13 +25,14 @@ type request struct {
 }
 
 type response struct {
-	Status int // 0: the server has closed the connection
+	Status int // 0 if the server has closed the connection
 	Header http.Header
 	Body   string
 	IsCut  bool // the handler has flushed this much, and the rest does not arrive
 }
 
-// name returns the last word of the path that cannot be an id: a search needs few names.
+// name returns the name of the request's message: the last part of the path that has no digit. The
+// other parts may be ids, and a search needs a small set of names.
 func (r request) name() string {
 	path, _, _ := strings.Cut(r.URI, "?")
 	parts := strings.Split(path, "/")
@@ -43,14 +45,15 @@ func (r request) name() string {
 	return r.Method
 }
 
-var decodedBodies = map[string]sim.Object{} // the same few come again and again
+var decodedBodies = map[string]jsonbuf.Object{} // a cache, because the same few bodies recur
 
-// shown returns the members that a trace shows of a body, and one more.
-func shown(body, name string, value any) sim.Object {
+// shown returns the members that a trace shows of a body. It adds the given member unless its value
+// is nil.
+func shown(body, name string, value any) jsonbuf.Object {
 	if decodedBodies[body] == nil {
 		decodedBodies[body] = decoded(body)
 	}
-	all := sim.Object{}
+	all := jsonbuf.Object{}
 	for name, value := range decodedBodies[body] {
 		all[name] = value
 	}
@@ -60,21 +63,21 @@ func shown(body, name string, value any) sim.Object {
 	return all
 }
 
-func decoded(body string) sim.Object {
+func decoded(body string) jsonbuf.Object {
 	var tree any = strings.ToValidUTF8(strings.TrimSpace(body), "?")
 	if reader := json.NewDecoder(strings.NewReader(body)); json.Valid([]byte(body)) {
 		reader.UseNumber()
 		_ = reader.Decode(&tree) // it is valid
 	}
-	object, isObject := tree.(sim.Object)
+	object, isObject := tree.(jsonbuf.Object)
 	if tree == "" {
-		return sim.Object{}
+		return jsonbuf.Object{}
 	} else if !isObject {
-		return sim.Object{"body": tree}
+		return jsonbuf.Object{"body": tree}
 	}
-	members := sim.Object{}
+	members := jsonbuf.Object{}
 	for name, value := range object {
-		if name == "type" || name == "service" || name == "in_reply_to" { // the runtime's own
+		if name == "type" || name == "service" || name == "in_reply_to" { // these names are ours
 			name += "_"
 		} else if name == "Term" && object["term"] == nil {
 			name = "term"
@@ -84,7 +87,7 @@ func decoded(body string) sim.Object {
 	return members
 }
 
-// A body has no buffer, so two that have been read equally far are equal in the state.
+// A body keeps only its unread rest, so that the part already read does not distinguish states.
 type body struct {
 	rest            string
 	isCut, isClosed bool

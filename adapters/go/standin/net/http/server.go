@@ -10,20 +10,23 @@ import (
 	"path"
 	"strconv"
 
+	"scrutineer/network"
+	"scrutineer/program"
 	"scrutineer/sched"
-	"scrutineer/sim"
 	nets "scrutineer/standin/net"
 	"scrutineer/standin/os"
+	"scrutineer/state"
+	"scrutineer/step"
 )
 
 func init() {
-	sched.Accompany[http.Server]()
-	sched.AtStart(func() { http.DefaultServeMux = http.NewServeMux() })
+	state.Accompany[http.Server]()
+	program.AtStart(func() { http.DefaultServeMux = http.NewServeMux() })
 }
 
-// running is the companion of a real server.
+// running is the state.Companion of a real server.
 type running struct {
-	sim.Serving
+	network.Serving
 	handler    http.Handler
 	onShutdown []func()
 }
@@ -32,7 +35,7 @@ type server struct{ *http.Server }
 
 func OfServer(s *http.Server) server { return server{s} }
 
-func (s server) running() *running { return sched.Companion[running](s.Server) }
+func (s server) running() *running { return state.Companion[running](s.Server) }
 
 func (s server) Serve(listener net.Listener) error {
 	if s.ConnContext != nil {
@@ -81,7 +84,7 @@ func (s server) Close() error {
 	return nil
 }
 
-var onShutdown = &sched.Site{Where: "http.Server.Shutdown"}
+var onShutdown = &program.Site{Where: "http.Server.Shutdown"}
 
 func (s server) Shutdown(ctx context.Context) error {
 	r := s.running()
@@ -117,14 +120,14 @@ func (d Dir) Open(name string) (http.File, error) {
 
 func (*running) Protocol() string { return protocol }
 
-var handling = &sched.Site{Where: "a handler of HTTP", Names: []string{"response"}}
+var handling = &program.Site{Where: "a handler of HTTP", Names: []string{"response"}}
 
-func (r *running) Answer(ctx context.Context, call sim.Received, reply func(sim.Packet)) {
+func (r *running) Answer(ctx context.Context, call network.Received, reply func(network.Packet)) {
 	var got request
 	call.Envelope(&got)
 	w := &writer{header: http.Header{}, isHead: got.Method == http.MethodHead}
 	w.send = func(sent response, more any) {
-		reply(sim.Packet{Name: got.name() + "Reply", Shown: shown(sent.Body, "status", more),
+		reply(network.Packet{Name: got.name() + "Reply", Shown: shown(sent.Body, "status", more),
 			Envelope: sent})
 	}
 	frame := sched.Enter()
@@ -143,13 +146,13 @@ func (r *running) Answer(ctx context.Context, call sim.Received, reply func(sim.
 	r.handler.ServeHTTP(w, got.received(call.From).WithContext(ctx))
 	w.finish()
 	if w.status == http.StatusNotFound || w.status == http.StatusMethodNotAllowed {
-		sched.Bound(fmt.Sprintf("a server answers %s to %s %s%s", http.StatusText(w.status), got.Method,
+		step.Bound(fmt.Sprintf("a server answers %s to %s %s%s", http.StatusText(w.status), got.Method,
 			got.URI, hintOnPatterns()))
 	}
 }
 
 func hintOnPatterns() string {
-	if sched.Build.Toolchain < 22 && sched.Build.Language >= 22 {
+	if program.Build.Toolchain < 22 && program.Build.Language >= 22 {
 		return " (a pattern with a method or a wildcard needs Go 1.22; set GO to its path)"
 	}
 	return ""
@@ -159,7 +162,7 @@ func (r request) received(from int) *http.Request {
 	address, _ := url.ParseRequestURI(r.URI) // the client has made it from a URL
 	made := &http.Request{Method: r.Method, URL: address, Proto: "HTTP/1.1", ProtoMajor: 1,
 		ProtoMinor: 1, Header: http.Header{"User-Agent": {"Go-http-client/1.1"}}, Body: http.NoBody,
-		Host: r.Host, RequestURI: r.URI, RemoteAddr: sim.ClientAddress(from).String()}
+		Host: r.Host, RequestURI: r.URI, RemoteAddr: network.ClientAddress(from).String()}
 	for name, values := range r.Header {
 		made.Header[http.CanonicalHeaderKey(name)] = values
 	}

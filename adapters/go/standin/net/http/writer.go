@@ -11,8 +11,9 @@ import (
 	"scrutineer/sched"
 )
 
-// A writer sends when the real one would: at a Flush, when its buffer is full, and when the handler
-// returns. Each time it sends all that it has, since the client may get no more than that.
+// A writer is an http.ResponseWriter. It sends when the real one would: at a Flush, when its buffer
+// is full, and when the handler returns. Each message has the whole response so far, because the
+// client may receive no other.
 type writer struct {
 	header, sentHeader http.Header
 	status             int
@@ -101,7 +102,8 @@ func (w *writer) sendAll(hasReturned bool) {
 	w.send(sent, status)
 }
 
-// These serve a ResponseController. The network may lose any response, with a deadline or without.
+// These methods are for http.ResponseController. They do nothing, because the network may lose any
+// response anyway.
 func (*writer) SetReadDeadline(time.Time) error  { return nil }
 func (*writer) SetWriteDeadline(time.Time) error { return nil }
 func (*writer) EnableFullDuplex() error          { return nil }

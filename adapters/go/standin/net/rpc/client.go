@@ -6,8 +6,10 @@ import (
 	"net"
 	"net/rpc"
 
+	"scrutineer/codec"
+	"scrutineer/network"
+	"scrutineer/program"
 	"scrutineer/sched"
-	"scrutineer/sim"
 	nets "scrutineer/standin/net"
 )
 
@@ -15,12 +17,12 @@ type Client struct {
 	peer     int
 	isClosed bool
 	isJSON   bool            `state:"omitzero"`
-	codec    rpc.ClientCodec `state:"omitzero"` // nil unless the code has made the client of one
+	codec    rpc.ClientCodec `state:"omitzero"` // nil unless it comes from NewClientWithCodec
 }
 
-func Dial(network, address string) (*Client, error) {
-	peer := sim.Number(address)
-	if _, err := nets.Dial(network, address); err != nil {
+func Dial(protocol, address string) (*Client, error) {
+	peer := network.Number(address)
+	if _, err := nets.Dial(protocol, address); err != nil {
 		return nil, err
 	}
 	return &Client{peer: peer}, nil
@@ -35,12 +37,12 @@ func peerOf(connection io.ReadWriteCloser) int {
 		sched.Refuse("a client of net/rpc needs the result of net.Dial; use sim.Call for another " +
 			"transport")
 	}
-	return sim.Number(dialled.RemoteAddr().String())
+	return network.Number(dialled.RemoteAddr().String())
 }
 
 func NewClient(connection io.ReadWriteCloser) *Client { return &Client{peer: peerOf(connection)} }
 
-// AsJSON makes the client one of jsonrpc.
+// AsJSON makes the client encode its calls as jsonrpc does.
 func AsJSON(c *Client) *Client {
 	if c != nil {
 		c.isJSON = true
@@ -59,22 +61,22 @@ func (c *Client) Close() error {
 }
 
 func (c *Client) Call(method string, args, reply any) error {
-	call := sim.CallAsGob
+	pass := gobFor(args, reply)
 	if c.isClosed {
 		return rpc.ErrShutdown
 	} else if c.codec != nil {
 		return callThrough(c.codec, method, args, reply)
 	} else if c.isJSON {
-		call = sim.CallAsJSON
+		pass = codec.PassJSON
 	}
-	err := call(c.peer, method, args, reply)
-	if err == nil || errors.Is(err, sim.ErrLost) {
+	err := callWith(pass, c.peer, method, args, reply)
+	if err == nil || errors.Is(err, network.ErrLost) {
 		return err
 	}
 	return rpc.ServerError(err.Error())
 }
 
-var site = &sched.Site{Where: "the goroutine of rpc.Client.Go", Names: []string{"call"}}
+var site = &program.Site{Where: "the goroutine of rpc.Client.Go", Names: []string{"call"}}
 
 func (c *Client) Go(method string, args, reply any, done chan *rpc.Call) *rpc.Call {
 	if done == nil {
@@ -83,7 +85,7 @@ func (c *Client) Go(method string, args, reply any, done chan *rpc.Call) *rpc.Ca
 		panic("rpc: done channel is unbuffered")
 	}
 	call := &rpc.Call{ServiceMethod: method, Args: args, Reply: reply, Done: done}
-	sent := sim.Snapshot(args) // the real Go encodes the arguments before it returns
+	sent := codec.CopyPublic(args) // the real method encodes the arguments before it returns
 	sched.Spawn(site, func() {
 		frame := sched.Enter()
 		defer frame.Leave()

@@ -1,8 +1,8 @@
-// A codec of the user's runs, if it ends in the one of jsonrpc. One that writes bytes is refused by
-// its connection.
+// The user's own codec works if it wraps the codec of jsonrpc. A codec that writes bytes itself is
+// refused by its connection.
 //
-// The real client reads all responses in one goroutine. Here each call reads its own, once it has
-// arrived.
+// The real client reads all responses in one goroutine. Here each call reads its own response once
+// that has arrived.
 
 package rpc
 
@@ -14,11 +14,14 @@ import (
 	"net/rpc"
 	"reflect"
 
+	"scrutineer/codec"
+	"scrutineer/network"
+	"scrutineer/program"
 	"scrutineer/sched"
-	"scrutineer/sim"
+	"scrutineer/state"
 )
 
-// With these names here, the code may call the methods of the interfaces.
+// These aliases keep the rewriter from refusing the methods of the two interfaces.
 type (
 	ClientCodec = rpc.ClientCodec
 	ServerCodec = rpc.ServerCodec
@@ -26,8 +29,9 @@ type (
 
 func NewClientWithCodec(codec rpc.ClientCodec) *Client { return &Client{codec: codec} }
 
-// A passage is what one goroutine's call has told the innermost codec, or has to learn from it.
-type passage struct {
+// A codecCall carries one goroutine's request from the innermost codec to the network, and the
+// response back.
+type codecCall struct {
 	isOpen, isWritten bool
 	peer              int
 	method            string
@@ -36,8 +40,8 @@ type passage struct {
 	failure           string
 }
 
-func currentPassage() *passage {
-	p := sched.Companion[passage](sched.Me())
+func currentCall() *codecCall {
+	p := state.Companion[codecCall](sched.Me())
 	if !p.isOpen {
 		refuseCodec()
 	}
@@ -46,10 +50,12 @@ func currentPassage() *passage {
 
 func refuseCodec() {
 	sched.Refuse("a codec must hand each call to the codec of jsonrpc, once and at once; let the " +
-		"adapter replace the function that makes the client (sim.Replace) by one that uses rpc.NewClient")
+		"adapter replace the function that makes the client (sim.Replace) by one that uses " +
+		"rpc.NewClient")
 }
 
-// A counter would make each heartbeat a new state, and two open calls are never equal.
+// serialOf derives the sequence number from the call, because a counter would make each heartbeat a
+// new state. Two open calls are never equal.
 func serialOf(method string, args any) uint64 {
 	hash := fnv.New32a()
 	text, _ := json.Marshal(args) // the innermost codec reports the error
@@ -58,36 +64,37 @@ func serialOf(method string, args any) uint64 {
 	return uint64(hash.Sum32())
 }
 
-var passing = &sched.Site{Where: "a call through a codec", Names: []string{"codec", "call"}}
+var passing = &program.Site{Where: "a call through a codec", Names: []string{"codec", "call"}}
 
-func callThrough(codec rpc.ClientCodec, method string, args, reply any) error {
-	p := sched.Companion[passage](sched.Me())
-	*p = passage{isOpen: true}
-	defer func() { *p = passage{} }()
+func callThrough(own rpc.ClientCodec, method string, args, reply any) error {
+	p := state.Companion[codecCall](sched.Me())
+	*p = codecCall{isOpen: true}
+	defer func() { *p = codecCall{} }()
 	frame := sched.Enter()
 	defer frame.Leave()
-	frame.At(passing, &codec, &p)
+	frame.At(passing, &own, &p)
 	request := rpc.Request{ServiceMethod: method, Seq: serialOf(method, args)}
-	if err := codec.WriteRequest(&request, args); err != nil {
+	if err := own.WriteRequest(&request, args); err != nil {
 		return err
 	} else if !p.isWritten {
 		refuseCodec()
 	}
-	if reply != nil { // the reply overwrites only what it has, so it goes into a copy
-		p.reply = sim.Snapshot(reply)
+	if reply != nil { // a reply may leave fields as they are, so it starts from a copy
+		p.reply = codec.CopyPublic(reply)
 	}
-	if err := sim.CallAsJSON(p.peer, p.method, p.args, p.reply); errors.Is(err, sim.ErrLost) {
+	err := callWith(codec.PassJSON, p.peer, p.method, p.args, p.reply)
+	if errors.Is(err, network.ErrLost) {
 		return err
 	} else if err != nil {
 		p.failure = err.Error()
 	}
 	var response rpc.Response
-	if err := codec.ReadResponseHeader(&response); err != nil {
+	if err := own.ReadResponseHeader(&response); err != nil {
 		return err
 	} else if response.Error != "" {
-		_ = codec.ReadResponseBody(nil) // the real client also drops this error
+		_ = own.ReadResponseBody(nil) // the real client also drops this error
 		return rpc.ServerError(response.Error)
-	} else if err := codec.ReadResponseBody(reply); err != nil {
+	} else if err := own.ReadResponseBody(reply); err != nil {
 		return errors.New("reading body " + err.Error())
 	}
 	return nil
@@ -98,7 +105,7 @@ type jsonCodec struct {
 	connection io.Closer
 }
 
-// NewJSONCodec is jsonrpc.NewClientCodec.
+// NewJSONCodec implements jsonrpc.NewClientCodec.
 func NewJSONCodec(connection io.ReadWriteCloser) rpc.ClientCodec {
 	return &jsonCodec{peerOf(connection), connection}
 }
@@ -106,7 +113,7 @@ func NewJSONCodec(connection io.ReadWriteCloser) rpc.ClientCodec {
 func (c *jsonCodec) Close() error { return c.connection.Close() }
 
 func (c *jsonCodec) WriteRequest(request *rpc.Request, args any) error {
-	p := currentPassage()
+	p := currentCall()
 	if p.isWritten {
 		refuseCodec()
 	} else if _, err := json.Marshal(args); err != nil {
@@ -114,19 +121,19 @@ func (c *jsonCodec) WriteRequest(request *rpc.Request, args any) error {
 	}
 	p.isWritten, p.peer, p.method, p.serial = true, c.peer, request.ServiceMethod, request.Seq
 	if args != nil {
-		p.args = sim.Snapshot(args)
+		p.args = codec.CopyPublic(args)
 	}
 	return nil
 }
 
 func (*jsonCodec) ReadResponseHeader(response *rpc.Response) error {
-	p := currentPassage()
+	p := currentCall()
 	*response = rpc.Response{ServiceMethod: p.method, Seq: p.serial, Error: p.failure}
 	return nil
 }
 
 func (*jsonCodec) ReadResponseBody(into any) error {
-	p := currentPassage()
+	p := currentCall()
 	if into == nil {
 		return nil
 	} else if reflect.TypeOf(into) != reflect.TypeOf(p.reply) {

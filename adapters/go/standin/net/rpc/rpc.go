@@ -8,12 +8,13 @@ import (
 	"net/http"
 	"net/rpc"
 
+	"scrutineer/network"
+	"scrutineer/program"
 	"scrutineer/sched"
-	"scrutineer/sim"
 )
 
 func init() {
-	sim.Assume("a call of net/rpc goes straight to its service, so the code does not depend " +
+	program.Assume("a call of net/rpc goes straight to its service, so the code does not depend " +
 		"on what a server does with a connection or its codec")
 }
 
@@ -22,8 +23,8 @@ type Server struct{}
 var DefaultServer = NewServer()
 
 func NewServer() *Server                              { return &Server{} }
-func (*Server) Register(service any) error            { return sim.TryRegister("", service) }
-func (*Server) RegisterName(name string, s any) error { return sim.TryRegister(name, s) }
+func (*Server) Register(s any) error                  { return network.Register("", s, false) }
+func (*Server) RegisterName(name string, s any) error { return network.Register(name, s, false) }
 func (*Server) Accept(listener net.Listener)          { _, _ = listener.Accept() }
 func (*Server) ServeConn(io.ReadWriteCloser)          { refuseToServe() }
 func (*Server) HandleHTTP(_, _ string)                {}
@@ -41,6 +42,6 @@ var (
 func HandleHTTP() {}
 
 func refuseToServe() {
-	sched.Refuse("net/rpc serves only what a listener of net.Listen accepts; for another transport, " +
-		"let the adapter use sim.Register and sim.Call")
+	sched.Refuse("net/rpc serves only what a listener of net.Listen accepts; for another " +
+		"transport, let the adapter use sim.Register and sim.Call")
 }

@@ -5,41 +5,37 @@ import (
 	"context"
 	"os"
 
+	"scrutineer/program"
 	"scrutineer/sched"
 	contexts "scrutineer/standin/context"
+	"scrutineer/state"
 )
 
 func Notify(c chan<- os.Signal, signals ...os.Signal) {
 	if c == nil {
 		panic("os/signal: Notify using nil channel")
 	}
-	sched.Listen(c, sched.SignalsOf(signals))
+	sched.Listen(c, signals)
 }
 
 func Stop(c chan<- os.Signal) {
 	if c != nil {
-		sched.Unlisten(c, sched.AllSignals)
+		sched.Unlisten(c, nil)
 	}
 }
 
-func Reset(signals ...os.Signal) { sched.Unlisten(nil, sched.SignalsOf(signals)) }
+func Reset(signals ...os.Signal) { sched.Unlisten(nil, signals) }
 
-func Ignore(signals ...os.Signal) {
-	Reset(signals...)
-	sched.Live.Ignored |= sched.SignalsOf(signals)
-}
+func Ignore(signals ...os.Signal) { sched.Ignore(signals) }
+func Ignored(one os.Signal) bool  { return sched.IsIgnored(one) }
 
-func Ignored(one os.Signal) bool {
-	return sched.Live.Ignored&sched.SignalsOf([]os.Signal{one}) != 0
-}
-
-// From Go 1.26 on, this is the cause of a context that a signal has ended.
+// received is the cause of a context that a signal has ended, since Go 1.26.
 type received string
 
 func (r received) Error() string     { return string(r) + " signal received" }
 func (received) Is(other error) bool { return other == context.Canceled }
 
-var site = &sched.Site{Where: "signal.NotifyContext", Names: []string{"context", "signals"}}
+var site = &program.Site{Where: "signal.NotifyContext", Names: []string{"context", "signals"}}
 
 func NotifyContext(parent context.Context, signals ...os.Signal,
 ) (context.Context, context.CancelFunc) {
@@ -53,12 +49,12 @@ func NotifyContext(parent context.Context, signals ...os.Signal,
 		signal := sched.In[os.Signal](c)
 		if sched.Select(signal.Case, sched.In(ctx.Done()).Case) > 0 {
 			return
-		} else if sched.Build.Toolchain >= 26 {
+		} else if program.Build.Toolchain >= 26 {
 			cancel(received(signal.Value().String()))
 		}
 		cancel(nil)
 	})
-	return ctx, sched.Closure(func() {
+	return ctx, state.Closure(func() {
 		cancel(nil)
 		Stop(c)
 	}, site, &ctx, &c)

@@ -1,4 +1,4 @@
-// Package filepath walks package disk.
+// Package filepath walks the files in package disk.
 package filepath
 
 import (
@@ -9,7 +9,7 @@ import (
 	"scrutineer/standin/os"
 )
 
-// The functions of io/fs do the work. They leave the spelling of a path to the file system.
+// anyPath is a file system that also accepts absolute paths, so that io/fs can do the walking.
 type anyPath struct{}
 
 func (anyPath) Stat(name string) (fs.FileInfo, error) { return os.Lstat(name) }
@@ -32,7 +32,7 @@ func EvalSymlinks(name string) (string, error) {
 }
 
 func Glob(pattern string) ([]string, error) {
-	// The working folder is the root, so only the spelling of the names differs.
+	// The working folder is the root, so an absolute pattern only adds a slash to each name.
 	below := strings.TrimPrefix(pattern, "/")
 	names, err := fs.Glob(anyPath{}, below)
 	if err != nil {

@@ -8,11 +8,11 @@ import (
 	coordination "k8s.io/client-go/kubernetes/typed/coordination/v1"
 	"k8s.io/client-go/rest"
 
-	"scrutineer/sched"
+	"scrutineer/state"
 )
 
 // Only the client for Leases is in the state. The others stay nil, and their stubs refuse calls.
-func init() { sched.Accompany[Clientset]("coordinationV1") }
+func init() { state.Accompany[Clientset]("coordinationV1") }
 
 func NewForConfig(c *rest.Config) (*Clientset, error) { return NewForConfigOrDie(c), nil }
 

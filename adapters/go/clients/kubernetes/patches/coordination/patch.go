@@ -13,11 +13,12 @@ import (
 	"k8s.io/client-go/rest"
 
 	store "scrutineer/clients/kubernetes"
+	"scrutineer/datastore"
 	"scrutineer/sched"
-	"scrutineer/sim"
+	"scrutineer/state"
 )
 
-func init() { sched.Accompany[rest.Config]("Timeout") }
+func init() { state.Accompany[rest.Config]("Timeout") }
 
 // noConnection refuses the calls that the simulated Leases leave to the real client.
 type noConnection struct {
@@ -38,7 +39,7 @@ func (c noConnection) Delete() *rest.Request               { return c.Verb("DELE
 func (c noConnection) Patch(types.PatchType) *rest.Request { return c.Verb("PATCH") }
 
 func NewForConfig(c *rest.Config) (*CoordinationV1Client, error) {
-	sim.Require("Kubernetes")
+	datastore.Require("Kubernetes")
 	return &CoordinationV1Client{noConnection{timeout: c.Timeout}}, nil
 }
 

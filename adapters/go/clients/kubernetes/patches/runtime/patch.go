@@ -2,14 +2,18 @@
 
 package runtime
 
-import "context"
+import (
+	"context"
+
+	"scrutineer/gap"
+)
 
 // The real functions log a panic with its stack, and panic again. The runtime ends each incarnation
 // with a panic, and formatting that stack would take longer than running the incarnation.
 
 func HandleCrash(...func(interface{})) {
 	if !ReallyCrash {
-		panic("(not played) ReallyCrash is false, but HandleCrash recovers nothing here")
+		panic(gap.Reached("ReallyCrash is false, but HandleCrash recovers nothing here"))
 	}
 }
 

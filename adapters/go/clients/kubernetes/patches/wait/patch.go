@@ -6,7 +6,7 @@ import (
 	"context"
 	"time"
 
-	"scrutineer/sched"
+	"scrutineer/datastore"
 )
 
 // After acquiring the lease, the loop draws one more delay that it never waits for. isLastDraw
@@ -37,10 +37,10 @@ func Jitter(least time.Duration, factor float64) time.Duration {
 	if isLastDraw {
 		isLastDraw = false
 		return least
-	} else if sched.Tick == 0 { // the adapter has no store
+	} else if !datastore.IsInUse() {
 		return real_Jitter(least, factor)
 	} else if factor <= 0 {
 		factor = 1
 	}
-	return sched.AnyTicks(least, least+time.Duration(factor*float64(least)))
+	return datastore.AnyTicks(least, least+time.Duration(factor*float64(least)))
 }

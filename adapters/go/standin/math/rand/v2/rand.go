@@ -1,7 +1,7 @@
 //go:build go1.22
 
-// Package rand draws as package sched says. The rewriter turns rand.IntN(n) into For(use).IntN(n),
-// and r.IntN(n) into On(r, use).IntN(n).
+// Package rand takes its numbers from package random. The rewriter turns rand.IntN(n) into
+// For(use).IntN(n), and r.IntN(n) into On(r, use).IntN(n).
 package rand
 
 import (
@@ -13,15 +13,20 @@ import (
 	first "math/rand"
 	"math/rand/v2"
 
-	"scrutineer/sched"
+	"scrutineer/compat"
+	"scrutineer/node"
+	"scrutineer/random"
+	"scrutineer/state"
 )
 
-type draw struct{ sched.Draw }
+func init() { random.ShowInState[rand.Rand]() }
 
-func For(use sched.Use) draw { return draw{sched.Draw{Use: use}} }
+type draw struct{ random.Draw }
 
-func On(r *rand.Rand, use sched.Use) draw {
-	return draw{sched.Draw{Use: use, From: generatorOf(sched.SourceOf(r).(rand.Source))}}
+func For(use random.Use) draw { return draw{random.Draw{Use: use}} }
+
+func On(r *rand.Rand, use random.Use) draw {
+	return draw{random.Draw{Use: use, From: generatorOf(random.SourceOf(r).(rand.Source))}}
 }
 
 // older gives a source the methods of math/rand.
@@ -30,25 +35,25 @@ type older struct{ rand.Source }
 func (o older) Int63() int64 { return int64(o.Uint64() >> 1) }
 func (older) Seed(int64)     {}
 
-func generatorOf(source rand.Source) *sched.Generator {
+func generatorOf(source rand.Source) *random.Generator {
 	switch source := source.(type) {
-	case *sched.Generator:
+	case *random.Generator:
 		return source
 	case *rand.PCG:
 		return seededBy(source)
 	case *rand.ChaCha8:
 		return seededBy(source)
 	}
-	return &sched.Generator{Own: older{source}}
+	return &random.Generator{Own: older{source}}
 }
 
 func seededBy[T any, Source interface {
 	*T
 	rand.Source
 	encoding.BinaryMarshaler
-}](source Source) *sched.Generator {
-	g, use, seeded := new(sched.Generator), *sched.Companion[sched.Use]((*T)(source)), *source
-	if use.Purpose&sched.Unforeseen == 0 {
+}](source Source) *random.Generator {
+	g, use, seeded := new(random.Generator), *state.Companion[random.Use]((*T)(source)), *source
+	if use.Purpose&random.Unpredictable == 0 {
 		seed, _ := source.MarshalBinary() // it never fails
 		g.Fix(fmt.Sprintf("%08x", crc32.ChecksumIEEE(seed)), use, func() first.Source64 {
 			fresh := seeded
@@ -61,37 +66,33 @@ func seededBy[T any, Source interface {
 func New(source rand.Source) *rand.Rand { return rand.New(generatorOf(source)) }
 
 func (d draw) NewPCG(high, low uint64) *rand.PCG {
-	if sched.IsUnforeseen(high, d.Use) || sched.IsUnforeseen(low, d.Use) {
-		d.Purpose, high, low = sched.Unforeseen, 0, uint64(sched.Node) // all clocks start alike
-		if sched.IsTimeReal() {
-			high = dice.Uint64()
-		}
+	if random.IsUnpredictable(high, d.Use) || random.IsUnpredictable(low, d.Use) {
+		// The clocks of all nodes start at the same time, so the seed would not tell them apart.
+		d.Purpose, high, low = random.Unpredictable, random.Entropy(0), uint64(node.Index)
 	}
 	source := rand.NewPCG(high, low)
-	*sched.Companion[sched.Use](source) = d.Use
+	*state.Companion[random.Use](source) = d.Use
 	return source
 }
 
 func (d draw) NewChaCha8(seed [32]byte) *rand.ChaCha8 {
-	if d.Purpose&(sched.Unforeseen|sched.MayBeUnforeseen) != 0 {
-		d.Purpose, seed[0] = sched.Unforeseen, seed[0]+byte(sched.Node)
-		if sched.IsTimeReal() {
-			binary.LittleEndian.PutUint64(seed[:], dice.Uint64())
-		}
+	if d.Purpose&(random.Unpredictable|random.MayBeUnpredictable) != 0 {
+		d.Purpose, seed[0] = random.Unpredictable, seed[0]+byte(node.Index)
+		binary.LittleEndian.PutUint64(seed[:], random.Entropy(binary.LittleEndian.Uint64(seed[:])))
 	}
 	source := rand.NewChaCha8(seed)
-	*sched.Companion[sched.Use](source) = d.Use
+	*state.Companion[random.Use](source) = d.Use
 	return source
 }
 
-func below[T sched.Integer](d draw, n T, real func(*rand.Rand, T) T) T {
+func below[T random.Integer](d draw, n T, real func(*rand.Rand, T) T) T {
 	if n <= 0 {
-		return real(dice, n) // it panics
+		return real(shared, n) // the real function panics
 	}
 	return whole(d, uint64(n), func(r *rand.Rand) T { return real(r, n) })
 }
 
-func whole[T sched.Integer](d draw, n uint64, real func(*rand.Rand) T) T {
+func whole[T random.Integer](d draw, n uint64, real func(*rand.Rand) T) T {
 	return T(d.Below(n, func(s first.Source64) uint64 { return uint64(real(rand.New(s))) }))
 }
 
@@ -108,37 +109,40 @@ func (d draw) UintN(n uint) uint       { return below(d, n, (*rand.Rand).UintN) 
 func (d draw) Uint32N(n uint32) uint32 { return below(d, n, (*rand.Rand).Uint32N) }
 func (d draw) Uint64N(n uint64) uint64 { return below(d, n, (*rand.Rand).Uint64N) }
 
-func NFor[T sched.Integer](use sched.Use, n T) T {
+func NFor[T random.Integer](use random.Use, n T) T {
 	if n <= 0 {
 		panic("invalid argument to N")
 	}
 	return T(For(use).Uint64N(uint64(n)))
 }
 
-func N[T sched.Integer](n T) T { return NFor(plain.Use, n) }
+func N[T random.Integer](n T) T { return NFor(plain.Use, n) }
 
 func (d draw) Float64() float64 {
-	return d.Fraction(0.5, func(s first.Source64) float64 {
-		if d.From == nil && sched.IsFirstEdition {
-			return 0.5
-		}
-		return rand.New(s).Float64()
-	})
+	value := d.Fraction(0.5, func(s first.Source64) float64 { return rand.New(s).Float64() })
+	if d.From == nil {
+		return compat.GlobalFraction(value)
+	}
+	return value
 }
 
 func (d draw) Float32() float32 { return float32(d.Float64()) }
 
 func NewZipf(*rand.Rand, float64, float64, uint64) *rand.Zipf {
-	sched.RefuseZipf()
+	random.RefuseZipf()
 	return nil
 }
 
-var dice, plain = rand.New(sched.Dice{IsShared: true}), For(sched.Use{Purpose: sched.MakesIDs})
+var (
+	shared   = rand.New(random.Shared{})
+	shuffler = rand.New(random.Shared{IsReported: true})
+	plain    = For(random.Use{Purpose: random.MakesIDs})
+)
 
-// These serve where the code takes a function as a value.
+// The code gets these variables where it uses a function as a value instead of calling it.
 var (
 	NewPCG, NewChaCha8      = plain.NewPCG, plain.NewChaCha8
-	Perm, Shuffle           = rand.New(sched.Shuffler{}).Perm, rand.New(sched.Shuffler{}).Shuffle
+	Perm, Shuffle           = shuffler.Perm, shuffler.Shuffle
 	Int, Int32, Int64       = plain.Int, plain.Int32, plain.Int64
 	IntN, Int32N, Int64N    = plain.IntN, plain.Int32N, plain.Int64N
 	Uint, Uint32, Uint64    = plain.Uint, plain.Uint32, plain.Uint64

@@ -1,4 +1,4 @@
-// Package jsonrpc is net/rpc with the habits of JSON.
+// Package jsonrpc makes clients of net/rpc whose values pass through JSON instead of gob.
 package jsonrpc
 
 import (

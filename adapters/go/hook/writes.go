@@ -1,0 +1,73 @@
+// Rewritten code calls these functions around its assignments, but only while trail.Watching.
+
+package hook
+
+import (
+	"strings"
+
+	"scrutineer/clock"
+	"scrutineer/program"
+	"scrutineer/sched"
+	"scrutineer/state"
+	"scrutineer/trail"
+)
+
+var rootsBeforeWrite string
+
+// WillWrite is called before each assignment that Wrote or WroteCaptured follows.
+func WillWrite() { rootsBeforeWrite = state.TextOfRoots() }
+
+// Values lists what an assignment has written.
+type Values []any
+
+// Wrote is called after an assignment to a field, an element or a global. The trail shows the
+// assignment if it has changed the node.
+func Wrote(target string, values func() Values) { wrote(target, values, false) }
+
+// WroteCaptured is like Wrote, for a variable that goroutines may share. The trail always shows it.
+func WroteCaptured(target string, values func() Values) { wrote(target, values, true) }
+
+func wrote(target string, values func() Values, isCaptured bool) {
+	fact, meaning, hasChanged := "", "", false
+	var changes []string
+	sched.Outside(func() {
+		defer func() { _ = recover() }() // the node may be half built
+		hasChanged = isCaptured || state.TextOfRoots() != rootsBeforeWrite
+		if all := values(); len(all) > 1 || clock.Current().IsWorthShowing(all[0]) {
+			fact = target + " = " + all.text()
+		}
+		if hasChanged {
+			meaning, changes = trail.ViewChanges()
+		}
+	})
+	if fact != "" && hasChanged {
+		trail.Did(fact + " (" + program.Caller() + ")")
+		trail.AddEventHere(fact, append(changes, trail.ChangesState)...)
+	} else if fact != "" {
+		trail.AddEventHere(fact) // the target may be a field of a reply, for example
+	}
+	if meaning != "" {
+		trail.Comment(meaning + " at " + program.UsersLines().String())
+	}
+}
+
+func (all Values) text() string {
+	var texts []string
+	for _, value := range all {
+		texts = append(texts, shortened(state.TextOf(value, 1)))
+	}
+	return strings.Join(texts, ", ")
+}
+
+// shortened removes the quotes and commas from JSON, and cuts it to a readable length.
+func shortened(json string) string {
+	const sizeMax = 48
+	if strings.HasPrefix(json, `{"hex":`) {
+		return "..."
+	}
+	text := []rune(strings.NewReplacer(`""`, `""`, `"`, "", ",", " ").Replace(json))
+	if len(text) > sizeMax {
+		return string(text[:sizeMax]) + "..."
+	}
+	return string(text)
+}

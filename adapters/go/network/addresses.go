@@ -1,0 +1,86 @@
+package network
+
+import (
+	"fmt"
+	"net"
+	"strconv"
+	"strings"
+
+	"scrutineer/node"
+	"scrutineer/sched"
+)
+
+// SetAddresses replaces the address of each node.
+func SetAddresses(of func(index int) string) {
+	for index := range live.addresses {
+		live.addresses[index] = of(index)
+	}
+}
+
+// Address returns the address of a node.
+func Address(index int) string { return live.addresses[index] }
+
+// split takes "host:port", a URL, or a target of gRPC. All names of this machine become 127.0.0.1.
+func split(address string) (host string, port int) {
+	if _, rest, hasScheme := strings.Cut(address, "://"); hasScheme {
+		address, _, _ = strings.Cut(strings.TrimPrefix(rest, "/"), "/")
+	}
+	host, number, err := net.SplitHostPort(address)
+	if err != nil {
+		return address, 0
+	}
+	port, _ = strconv.Atoi(number)
+	switch host {
+	case "", "localhost", "0.0.0.0", "::", "::1":
+		host = "127.0.0.1"
+	}
+	return host, port
+}
+
+// TCPAddress returns the address that the node's listener reports. A host name becomes 127.0.1.N.
+func TCPAddress(index int) *net.TCPAddr {
+	host, port := split(Address(index))
+	address := &net.TCPAddr{IP: net.ParseIP(host), Port: port}
+	if address.IP == nil {
+		address.IP = net.IPv4(127, 0, 1, byte(index+1))
+	}
+	return address
+}
+
+// ClientAddress returns the remote address that a server sees when this node calls it.
+func ClientAddress(index int) *net.TCPAddr {
+	return &net.TCPAddr{IP: TCPAddress(index).IP, Port: 50000}
+}
+
+// Number returns the node that has this address or this name. It refuses any other address.
+func Number(address string) int {
+	index := numberOf(address)
+	if index < 0 {
+		sched.Refuse(fmt.Sprintf("no node has the address %q; the addresses are %s. Give the code "+
+			"these, or call sim.SetAddresses", address, strings.Join(live.addresses, ", ")))
+	}
+	return index
+}
+
+func numberOf(address string) int {
+	for index, one := range live.addresses {
+		if one == address || node.Name(index) == address {
+			return index
+		}
+	}
+	host, port := split(address)
+	var onHost []int
+	for index, one := range live.addresses {
+		itsHost, itsPort := split(one)
+		if itsHost != host && TCPAddress(index).IP.String() != host {
+			continue
+		} else if itsPort == port {
+			return index
+		}
+		onHost = append(onHost, index)
+	}
+	if len(onHost) == 1 { // a node may have several ports
+		return onHost[0]
+	}
+	return -1
+}

@@ -1,0 +1,155 @@
+package network
+
+import (
+	"context"
+	"errors"
+
+	"scrutineer/clock"
+	"scrutineer/lists"
+	"scrutineer/program"
+	"scrutineer/sched"
+	"scrutineer/step"
+	"scrutineer/trail"
+)
+
+// ErrLost is the error of a call that fails. The peer may or may not have received it.
+var ErrLost = errors.New("the call has failed")
+
+// An OpenCall waits for its reply.
+type OpenCall struct {
+	peer      int
+	key       string // see Message.Key
+	goroutine *sched.Goroutine
+	context   context.Context // nil if the caller's context can never end
+	end       <-chan struct{} // forces the call to end; nil if only the search can end it
+	reply     *Message        // stays nil if the call fails
+}
+
+// WaitsForReply is the site of a goroutine with an open call.
+var WaitsForReply = &program.Site{Where: "a call", Names: []string{"context"}}
+
+// exchange sends a call, and waits for its end.
+func exchange(ctx context.Context, peer int, body []byte) (*Message, error) {
+	if err := ctx.Err(); err != nil {
+		return nil, err
+	}
+	body = forPeer(body)
+	call := Parse(body).callWith(peer)
+	c := &OpenCall{peer: peer, key: call.Key, goroutine: sched.Me()}
+	if done := ctx.Done(); done != nil {
+		c.context, c.end = ctx, clock.Current().CallEnd(done)
+		frame := sched.Enter()
+		defer frame.Leave()
+		frame.At(WaitsForReply, &ctx)
+	}
+	if older := findCall(live.calls, c.key); older != nil &&
+		older.goroutine.Drop("an equal "+call.Method+" is open, so the older call never returns") {
+		live.calls = lists.Without(live.calls, older)
+	}
+	c.goroutine.Calls, live.calls = call, append(live.calls, c)
+	what := ""
+	if trail.Watching {
+		what = trail.DidHere("calls "+call.Method+" at "+call.Peer, trail.ChangesNetwork)
+	}
+	if send(peer, body, what); c.end != nil {
+		c.goroutine.WakeAt(c.end)
+	}
+	sched.Park(nil)
+	live.calls = lists.Without(live.calls, c) // it is still listed if its context has ended it
+	// A late reply can replace a preemption right after the reply, unless a context may drop it.
+	if c.goroutine.Calls = nil; c.context == nil {
+		c.goroutine.Refresh()
+	}
+	if c.reply != nil {
+		return c.reply, nil
+	}
+	if trail.Watching {
+		trail.Did("gets no reply to " + call.Method + " from " + call.Peer)
+	}
+	if err := ctx.Err(); err != nil {
+		return nil, err
+	}
+	return nil, ErrLost
+}
+
+// OpenCalls returns a copy of the list of open calls.
+func OpenCalls() []*OpenCall { return append([]*OpenCall(nil), live.calls...) }
+
+// Goroutine returns the caller.
+func (c *OpenCall) Goroutine() *sched.Goroutine { return c.goroutine }
+
+// MayStayOpen reports whether the call may wait for ever.
+func (c *OpenCall) MayStayOpen() bool { return c.end == nil }
+
+func findCall(all []*OpenCall, key string) *OpenCall {
+	for _, c := range all {
+		if c.key == key {
+			return c
+		}
+	}
+	return nil
+}
+
+// AwaitedCall returns the oldest call that would accept a reply with this key, or nil.
+func AwaitedCall(key string) *OpenCall {
+	for _, c := range live.calls {
+		if c.key == key && c.ended() == nil {
+			return c
+		}
+	}
+	return nil
+}
+
+// AppendAwaitedKeys appends the key of each call that would accept a reply.
+func AppendAwaitedKeys(keys []string) []string {
+	for _, c := range live.calls {
+		if c.ended() == nil {
+			keys = append(keys, c.key)
+		}
+	}
+	return keys
+}
+
+func endCall(c *OpenCall, reply *Message) {
+	c.reply, live.calls = reply, lists.Without(live.calls, c)
+	if err := c.ended(); err != nil {
+		c.goroutine.Wake("whose call ends with " + err.Error())
+	} else if reply == nil {
+		c.goroutine.Wake("whose call fails")
+	} else {
+		c.goroutine.Wake("with the reply")
+	}
+}
+
+func sendReply(dest int, call *Message, body []byte) {
+	what := ""
+	if trail.Watching {
+		what = "replies"
+	}
+	send(dest, call.replyWith(body), what)
+}
+
+var handlers = &program.Site{Where: "a handler", Names: []string{"reply"}}
+
+// Deliver hands a message to the node. For a call, it returns the goroutine of the handler.
+func Deliver(src int, m *Message) *sched.Goroutine {
+	if m.isReply {
+		if c := AwaitedCall(m.Key(src)); c != nil {
+			endCall(c, m)
+		}
+		return nil
+	}
+	if len(live.services) == 0 && m.route == nil {
+		step.Abandon("a call is lost, since its receiver has registered no service (sim.Register)")
+		return nil
+	}
+	g := sched.Spawn(handlers, func() {
+		if m.route != nil {
+			answer(src, m)
+		} else if body := handle(m); body != nil {
+			sendReply(src, m, body)
+		}
+	})
+	g.Serves = m.callWith(src)
+	return g
+}

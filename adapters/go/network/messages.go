@@ -1,0 +1,102 @@
+package network
+
+import (
+	"encoding/json"
+	"reflect"
+	"strings"
+
+	"scrutineer/clock"
+	"scrutineer/codec"
+	"scrutineer/jsonbuf"
+	"scrutineer/node"
+	"scrutineer/sched"
+)
+
+// oneWay follows the name of the service in a message that expects no reply.
+const oneWay = " (one way)"
+
+// A Message is a parsed call or reply. The fields of the user's struct are members of its body, so
+// that traces show them. They begin with a capital, and our own members do not.
+type Message struct {
+	service, method string
+	members         jsonbuf.Object
+	route           jsonbuf.Object      // the hidden members of a message to or from a port
+	call            string              // the body of the call, with its members sorted
+	calls           map[int]*sched.Call // caches callWith
+	isReply         bool
+	isOneWay        bool
+}
+
+func messageOf(tree any) *Message {
+	m := &Message{members: tree.(map[string]any)}
+	call := m.members
+	if repeated, isReply := m.members["in_reply_to"]; isReply {
+		m.isReply, call = true, repeated.(map[string]any)
+	}
+	text, _ := json.Marshal(call) // it sorts the members
+	m.method, m.call = call["type"].(string), string(text)
+	m.service, _ = call["service"].(string)
+	m.service, _, m.isOneWay = strings.Cut(m.service, oneWay)
+	m.route, _ = m.members["service"].(map[string]any)
+	return m
+}
+
+// Parse returns the message with this body. Messages are shared, so nobody may change one.
+func Parse(body []byte) *Message {
+	m := live.parsed[string(body)]
+	if m == nil {
+		m = messageOf(jsonbuf.Parse(body))
+		live.parsed[string(body)] = m
+	}
+	return m
+}
+
+// IsReply reports whether the message is a reply. The message may be nil.
+func (m *Message) IsReply() bool { return m != nil && m.isReply }
+
+// Key identifies a call by its method, its peer and its body. A reply has the key of its call.
+func (m *Message) Key(peer int) string { return m.callWith(peer).Key }
+
+func (m *Message) callWith(peer int) *sched.Call {
+	call := m.calls[peer]
+	if call == nil {
+		name := node.Name(peer)
+		call = &sched.Call{Method: m.method, Peer: name, Key: m.method + " " + name + " " + m.call}
+		if m.calls == nil {
+			m.calls = map[int]*sched.Call{}
+		}
+		m.calls[peer] = call
+	}
+	return call
+}
+
+func forPeer(body []byte) []byte {
+	body, err := clock.Current().ForPeer(body)
+	sched.RefuseIf(err)
+	return body
+}
+
+// replyWith completes the body of a reply to this call.
+func (m *Message) replyWith(body []byte) []byte {
+	return append(append(append(forPeer(body), `"in_reply_to":`...), m.call...), '}')
+}
+
+// bodyOf begins a body. The caller adds more members, and closes it.
+func bodyOf(kind string, payload reflect.Value) []byte {
+	body := append(jsonbuf.String([]byte(`{"type":`), kind), ',')
+	for payload.Kind() == reflect.Pointer {
+		payload = payload.Elem()
+	}
+	if payload.IsValid() && codec.HasMembers(payload.Type()) {
+		return codec.AppendMembers(body, payload)
+	}
+	return append(codec.AppendPublic(append(body, `"value":`...), payload), ',')
+}
+
+func (m *Message) decode(into any, d codec.Decoder) {
+	if codec.HasMembers(reflect.TypeOf(into)) {
+		d.MembersInto(into, m.members)
+	} else {
+		d.Into(into, m.members["value"])
+	}
+}

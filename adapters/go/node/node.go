@@ -1,0 +1,84 @@
+// Package node says which node the process simulates now, and whether that node has ended.
+//
+// An incarnation is the time from one start of a node to its crash. A process simulates many
+// incarnations of all nodes, one after the other.
+package node
+
+// An Incarnation records how the node has ended by itself. Once Panic, Exit or Refusal is set, no
+// more code runs.
+type Incarnation struct {
+	Observer
+	Panic   string // describes a bug
+	Advice  string // follows Panic in a report
+	Exit    string // describes an intended exit
+	Refusal *Refusal
+
+	// HasHadTrouble is set by a failed write, a failed dial or a signal. The code may then exit.
+	HasHadTrouble bool
+	// HasStartMetFailure is set from a failed call of the store until the adapter has made its node.
+	// A service that cannot reach its store at the start usually exits, and is started again.
+	HasStartMetFailure bool
+	// BoundOfView describes behaviour that was cut while the view ran, outside any step.
+	BoundOfView string
+}
+
+// A Refusal says why the runtime cannot simulate the code.
+type Refusal struct {
+	Text string
+	Asks map[string]any // settings with which another attempt may succeed; may be nil
+}
+
+// An Observer shows the lower layers what the rest of the cluster could see of the node.
+type Observer interface {
+	// ViewAndDisk returns what the adapter's View and Disk show now.
+	ViewAndDisk() string
+	// PossibleDisks returns the JSON of each disk that a crash may leave, with unchanged timestamps.
+	PossibleDisks() string
+	// TakesCalls reports whether a message or a client may start a goroutine.
+	TakesCalls() bool
+}
+
+// Unobserved is the Observer of code that runs without an adapter.
+type Unobserved struct{}
+
+func (Unobserved) ViewAndDisk() string   { return "" }
+func (Unobserved) PossibleDisks() string { return "" }
+func (Unobserved) TakesCalls() bool      { return true }
+
+var (
+	// Index is the number of the simulated node. Node 0 is n1 on the wire.
+	Index int
+	// Count is the size of the cluster.
+	Count = 1
+	// IsInContainer says that each node is the first process of a container.
+	IsInContainer bool
+	// Current is the incarnation that runs now.
+	Current = Incarnation{Observer: Unobserved{}}
+	// Intrusion is set when a goroutine that we do not schedule has entered rewritten code. It
+	// outlasts a restart, because no later answer of the process can be trusted.
+	Intrusion string
+)
+
+// Restart begins a new incarnation.
+func Restart() { Current = Incarnation{Observer: Unobserved{}} }
+
+// Name returns the name of a node on the wire.
+func Name(index int) string { return "n" + string(rune('1'+index)) }
+
+// IsOver reports whether the incarnation has ended by itself.
+func IsOver() bool {
+	return Current.Panic != "" || Current.Exit != "" || Current.Refusal != nil || Intrusion != ""
+}
+
+// MarkUnsupported ends the incarnation with a refusal, and returns. Code that runs inside one of
+// the node's goroutines calls sched.Refuse instead, which does not return.
+func MarkUnsupported(why string) { Current.Refusal = &Refusal{Text: why} }
+
+// Ending describes why the incarnation is over. It returns "" while the node runs.
+func Ending() string {
+	text := Current.Panic + Current.Exit
+	if Current.Refusal != nil {
+		text += Current.Refusal.Text
+	}
+	return text + Intrusion
+}

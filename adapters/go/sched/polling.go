@@ -1,0 +1,54 @@
+// A loop that polls would never let another goroutine run, or would make each poll a step.
+
+package sched
+
+import "scrutineer/clock"
+
+// Poll records that the running goroutine has read something that others change.
+func Poll() { me.polls++ }
+
+// Spins is called in each iteration of a loop that may be a busy wait. It reports whether the loop
+// should call Rest.
+func Spins() bool {
+	g := me
+	g.iterations++
+	live.iterations++
+	const pollsMax, iterationsMax = 20, 10000
+	isPolling := g.iterations > pollsMax && g.polls > pollsMax && len(g.locks) == 0
+	return (isPolling || g.iterations > iterationsMax) && g != outside
+}
+
+// Rest waits until another goroutine has run, or time has passed.
+func Rest() {
+	g := me
+	g.isResting = true
+	sleep(clock.Current().PollInterval())
+	g.isResting = false
+}
+
+func wakeResting() {
+	for _, g := range live.all {
+		if g.isResting {
+			g.Wake("")
+		}
+	}
+}
+
+// IdlesWhile declares that the running goroutine has nothing to do at its timer while `isIdle`
+// holds. Client libraries have loops of this kind, and their phases would multiply the states.
+func IdlesWhile(isIdle func() bool) { me.isIdle = isIdle }
+
+// SkipIdleRounds is called after a tick, and treats each idle loop as if it had just run. Real
+// timers drift, so that can be true at any tick. The loop then finds its work as late as possible.
+func SkipIdleRounds() {
+	for _, g := range live.all {
+		if g.isIdle == nil || !g.isIdle() {
+			continue
+		}
+		for _, one := range g.cases {
+			if c := one.channel; c != nil && c.timer != nil && c.timer.IsActive() {
+				c.timer.Rewind()
+			}
+		}
+	}
+}

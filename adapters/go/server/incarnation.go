@@ -1,0 +1,191 @@
+// This file runs the node's code for one request.
+
+package server
+
+import (
+	"scrutineer/choice"
+	"scrutineer/clock"
+	"scrutineer/console"
+	"scrutineer/crash"
+	"scrutineer/datastore"
+	"scrutineer/network"
+	"scrutineer/node"
+	"scrutineer/nodeview"
+	"scrutineer/random"
+	"scrutineer/sched"
+	"scrutineer/step"
+	"scrutineer/trail"
+)
+
+// An incarnation holds what the server knows of the node from one start to its crash.
+type incarnation struct {
+	Node
+	crash.Storage
+	start    *request
+	hash     uint64           // covers its requests, including the present one
+	hasBegun bool             // the clock's FirstEvent has come
+	starter  *sched.Goroutine // runs the adapter's start; nil once that has returned
+	written  written
+	isTrial  bool           // see stepWithTrial
+	due      []*clock.Timer // the timers that were due when the step began
+}
+
+var live = &incarnation{}
+
+// LoadDisk implements sim.Host.Load.
+func LoadDisk(into any) bool { return live.Load(into) }
+
+func (l *incarnation) view() nodeview.View { return nodeview.Read(l.View) }
+
+// ViewAndDisk must not end the incarnation, because the node may be in the middle of a change.
+func (l *incarnation) ViewAndDisk() string {
+	if l.View == nil {
+		return ""
+	}
+	defer func(before *node.Refusal) { node.Current.Refusal = before }(node.Current.Refusal)
+	return l.view().Text + string(l.OfAdapter())
+}
+
+func (l *incarnation) TakesCalls() bool { return network.TakesCalls() || l.Write != nil }
+
+func restart(r *request) {
+	sched.Restart()
+	node.Index = r.node
+	clock.Skip(r.startTime)
+	network.Restart()
+	datastore.Restart()
+	live = &incarnation{start: r, Storage: crash.Mount(r.disk)}
+	node.Current.Observer = live
+}
+
+// A detail says how much a step has to record.
+type detail int
+
+const (
+	forReplay detail = iota // only the resulting state matters
+	forAnswer
+	forTrace // the answer also has the trail
+)
+
+func (s *server) detailOf(r *request) detail {
+	if r.Replay {
+		return forReplay
+	} else if s.explains {
+		return forTrace
+	}
+	return forAnswer
+}
+
+func beginStep(options step.Options, takenTokens []int) {
+	sched.BeginStep(options)
+	random.BeginStep(takenTokens)
+	network.BeginStep()
+	live.ForgetPoints()
+}
+
+// apply lets the live node take a step. If the request is a call, it returns the handler.
+func (s *server) apply(r *request, level detail) (handler *sched.Goroutine) {
+	if r.Type == "start" {
+		restart(r)
+	}
+	l, isDebugged := live, r.Debug > 0 && level != forReplay
+	if isDebugged {
+		defer sched.Debug(r.Debug == 1)()
+	}
+	l.hash = mixed(r.after(l.hash), uint64(r.variant.Group)<<32|uint64(r.variant.Number))
+	begins := !l.hasBegun && r.is(clock.Current().FirstEvent())
+	options := step.Options{IsStart: begins, Variant: r.variant, Fault: r.Fail, FaultAt: r.At}
+	if level == forReplay {
+		options.SkipsChoices = r.Choice == 0
+	} else {
+		options.IsReported, options.OnCrashPoint = true, l.NotePoint
+	}
+	if beginStep(options, r.Taken); node.IsOver() || !l.hasBegun && !begins {
+		return nil
+	} else if r.Type == "tick" {
+		l.tick()
+		s.refuseInertCluster()
+		return nil
+	} else if !begins {
+		l.prepareStep()
+	}
+	console.SetVerbose(level == forTrace || isDebugged)
+	if level == forTrace && r.Type == "start" && r.Choice == 0 { // the usual start needs no trail
+		level = forAnswer
+	} else if level == forTrace {
+		trail.Watch(nodeview.Watcher(l.View))
+	}
+	handler = s.runEvent(r)
+	if console.SetVerbose(false); level == forTrace {
+		trail.Unwatch()
+	} else if step.Current.Failure != "" && s.explains {
+		trail.Summarise(step.Current.Failure)
+	}
+	if begins && l.start.disk == nil && s.needsProbe() {
+		if s.probeCluster(); r != l.start {
+			s.apply(l.start, forReplay)
+		}
+		return s.apply(r, level)
+	}
+	return handler
+}
+
+func (s *server) runEvent(r *request) (handler *sched.Goroutine) {
+	switch {
+	case !live.hasBegun:
+		s.begin()
+	case r.Src == network.StoreName:
+		datastore.Deliver(r.Call, r.Body)
+	case r.Type == "deliver":
+		handler = network.Deliver(r.node, r.message)
+	case datastore.TakeInput(r.Name):
+	case r.signal() != "":
+		sched.Raise(r.signal())
+	case r.refusedPeer() != "":
+		network.FailCallsTo(r.refusedPeer())
+		sched.Settle()
+		step.Current.Choices.Counts = choice.Counts{} // this input offers no preemptions
+	default:
+		live.take(r.Name)
+		s.refuseInertCluster()
+	}
+	sched.Settle()
+	crash.EndStep()
+	datastore.FitMemory(0)
+	sched.EndStep(node.Count - 1)
+	return handler
+}
+
+// prepareStep is called before any code runs, except in the start.
+func (l *incarnation) prepareStep() {
+	network.SendPostponed()
+	cacheKey := l.hash
+	if step.Current.Options.IsReported || l.start.hash == 0 {
+		cacheKey = 0
+	}
+	survey := clock.Current().Survey(cacheKey)
+	if l.due = survey.Due; l.isTrial {
+		survey.MakeYoungest()
+	} else {
+		survey.Blur()
+	}
+}
+
+// tick moves the clock. A draw takes no time, and a pause at the draw would add to the pause at the
+// timer that it sets. So each open draw first takes its greatest value.
+func (l *incarnation) tick() {
+	const drawsMax = 100 // the code may draw again until it accepts the value
+	if sched.DrawValues() > 0 {
+		l.prepareStep()
+		for k := 0; k < drawsMax && sched.DrawValues() > 0 && !node.IsOver(); k++ {
+			sched.CompleteDraw(sched.DrawValues() - 1)
+			sched.Settle()
+		}
+		crash.EndStep()
+		l.ForgetPoints()
+		network.Postpone()
+	}
+	passed := clock.Current().Tick()
+	sched.Outside(sched.SkipIdleRounds)
+	datastore.FitMemory(passed)
+}

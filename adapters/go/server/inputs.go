@@ -1,0 +1,106 @@
+// An input is an event that needs no message. The node offers its inputs in each answer.
+
+package server
+
+import (
+	"fmt"
+
+	"scrutineer/choice"
+	"scrutineer/clock"
+	"scrutineer/datastore"
+	"scrutineer/network"
+	"scrutineer/node"
+	"scrutineer/nodeview"
+	"scrutineer/program"
+	"scrutineer/sched"
+	"scrutineer/step"
+)
+
+// written counts a client's writes to a leader, which gets only a few in each term.
+type written struct {
+	term  string
+	count int
+}
+
+var writes = &program.Site{Where: "the client's write"}
+
+// inputs returns the members `inputs` and `due` of an answer.
+func (s *server) inputs(v nodeview.View, dueTimers int) (inputs, due []string) {
+	pending := clock.Pending{Leads: v.Leads(),
+		DueTimers: step.NumberedInputs("wake", choice.DueTimer.Inputs(dueTimers)),
+		Resumes:   step.NumberedInputs("resume", len(sched.Preempted())),
+		Draws:     step.NumberedInputs("jitter", sched.DrawValues())}
+	pending.Optional, pending.Picks = datastore.AwaitedInputs()
+	for _, ending := range []network.Ending{network.Fail, network.Expire} {
+		if ending.Calls() != nil {
+			pending.Optional = append(pending.Optional, string(ending))
+		}
+	}
+	if network.HasPostponed() { // each step sends these messages, and this input does nothing else
+		pending.Draws = append(pending.Draws, "send")
+	}
+	if inputs, due = clock.Current().Offer(pending); s.takesWrite(v) {
+		inputs = append(inputs, "write")
+	}
+	return inputs, due
+}
+
+func (s *server) takesWrite(v nodeview.View) bool {
+	return live.Write != nil && v.Leads() && live.writtenIn(v.Term) < s.options.MaxWrites
+}
+
+func (l *incarnation) writtenIn(term string) int {
+	if l.written.term != term {
+		return 0
+	}
+	return l.written.count
+}
+
+func (l *incarnation) take(input string) {
+	switch kind, index := step.SplitInput(input); kind {
+	case "timeout", "heartbeat":
+		clock.Current().PassTime(beginTimeout())
+	case string(network.Fail):
+		network.Fail.Apply()
+	case string(network.Expire):
+		network.Expire.Apply()
+		clock.Current().AfterExpiry(beginTimeout)
+	case "wake":
+		if index < len(l.due) {
+			l.due[index].Fire()
+		}
+	case "resume":
+		if all := sched.Preempted(); index < len(all) {
+			all[index].Resume()
+		}
+	case "jitter":
+		sched.CompleteDraw(index)
+	case "write":
+		term := l.view().Term
+		l.written = written{term, l.writtenIn(term) + 1}
+		value := fmt.Sprintf("w%s%c", term, 'a'+l.written.count-1)
+		sched.Spawn(writes, func() { l.Write(value) })
+	}
+}
+
+// A timeout remembers how the node looked before time began to pass.
+type timeout struct {
+	view      string
+	preempted int
+	open      []*network.OpenCall
+}
+
+func beginTimeout() clock.Node {
+	return &timeout{live.view().Text, len(sched.Preempted()), network.OpenCalls()}
+}
+
+// React ends the step at a preemption, a new message or a new view. Repeating an open call does not
+// count, or a short timer could keep all longer ones from ever firing.
+func (t *timeout) React() bool {
+	hasRun := sched.Settle()
+	return len(sched.Preempted()) != t.preempted || step.Current.Choices.Stalls ||
+		hasRun && (node.IsOver() || network.HasSentBeyond(t.open) || live.view().Text != t.view)
+}
+
+func (*timeout) HasSent() bool             { return len(network.Sent()) > 0 }
+func (*timeout) Deadlines() []*clock.Timer { return network.Deadlines() }

@@ -1,0 +1,127 @@
+// In real time, timers, random numbers and the order of goroutines are as on a real machine.
+//
+// A search fixes all three, so that its states repeat. That can keep a correct cluster from ever
+// electing a leader, so only a run in real time may claim that no leader comes. If the runtime has
+// to cut any behaviour there, the run is void.
+//
+// Only a start ends real time, so these requests need no history, no dumps and no undo.
+
+package server
+
+import (
+	"strconv"
+	"time"
+
+	"scrutineer/clock"
+	"scrutineer/crash"
+	"scrutineer/jsonbuf"
+	"scrutineer/network"
+	"scrutineer/node"
+	"scrutineer/nodeview"
+	"scrutineer/random"
+	"scrutineer/sched"
+	"scrutineer/step"
+)
+
+type realTimeRun struct {
+	server *server
+	timers clock.RealTime
+	bounds []string // why the run is void; each later answer repeats that
+}
+
+func (s *server) beginRealTime(r *request) []byte {
+	source := random.NewSource(r.Seed)
+	timers, err := clock.Current().NewRealTime(source)
+	if err != nil {
+		return append(jsonbuf.Member([]byte("{"), "unsupported", err.Error()), '}')
+	}
+	s.goBack()
+	run := &realTimeRun{server: s, timers: timers}
+	if beginStep(step.Options{SkipsChoices: true}, nil); !node.IsOver() {
+		s.respond, live.written = run.answer, written{}
+		timers.Begin()
+		sched.ScheduleFairly(source)
+		random.Sample(source)
+		network.UseOwnCache()
+		network.EnforceContexts()
+		sched.Settle()
+		run.takeStep(r)
+	}
+	return append(run.report(), '}')
+}
+
+func (run *realTimeRun) answer(r *request) []byte {
+	fired := []string{}
+	beginStep(step.Options{SkipsChoices: true}, nil)
+	if step.Current.Bounds = run.bounds; !step.IsVoid() {
+		fired = append(fired, run.takeStep(r)...)
+	}
+	text := run.report()
+	if r.Type == "long_timers" {
+		text = jsonbuf.Member(append(text, ','), "fired", fired)
+	}
+	return append(text, '}')
+}
+
+func (run *realTimeRun) takeStep(r *request) (fired []string) {
+	elapsed := clock.Current().SharedTime()
+	if r.Now != nil {
+		elapsed = time.Duration(*r.Now) * time.Microsecond
+	}
+	switch run.timers.PassUntil(elapsed, sched.Settle); {
+	case step.IsVoid():
+	case r.Type == "deliver":
+		network.Deliver(r.node, r.message)
+	case r.Type == "long_timers":
+		fired = run.timers.FireLongTimers(sched.Settle)
+	case r.Name == "write" && live.Write != nil:
+		live.take(r.Name)
+	case r.refusedPeer() != "":
+		network.FailCallsTo(r.refusedPeer())
+	}
+	sched.Settle()
+	crash.EndStep()
+	sched.EndStep(0)
+	return fired
+}
+
+// report returns an answer without its closing bracket.
+func (run *realTimeRun) report() []byte {
+	var v nodeview.View
+	if !node.IsOver() {
+		v = live.view()
+	}
+	text := []byte("{")
+	switch {
+	case isRefused():
+		text = appendRefusal(text)
+	case node.Current.Panic != "":
+		text = jsonbuf.Member(text, "panic", node.Current.Panic+node.Current.Advice)
+	case node.Current.Exit != "":
+		text = jsonbuf.Member(text, "exit", node.Current.Exit)
+	default:
+		text = append(append(append(text, `"view":`...), v.Text...), `,"inputs":[`...)
+		if run.server.takesWrite(v) {
+			text = append(text, `"write"`...)
+		}
+		text = appendOutlook(append(text, ']'), run.timers.Outlook())
+	}
+	if run.bounds = step.Current.Bounds; len(run.bounds) > 0 {
+		return appendBounds(text, run.bounds)
+	}
+	return network.AppendSent(text, network.Sent())
+}
+
+func appendOutlook(text []byte, o clock.Outlook) []byte {
+	add := func(name string, length time.Duration) {
+		microseconds := int64((length + time.Microsecond - 1) / time.Microsecond)
+		text = strconv.AppendInt(jsonbuf.Key(append(text, ','), name), microseconds, 10)
+	}
+	if o.HasNext && !step.IsVoid() {
+		add("next", o.Next)
+	}
+	if o.Longest > 0 {
+		add("longest", o.Longest)
+	}
+	return text
+}

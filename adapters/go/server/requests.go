@@ -1,0 +1,112 @@
+package server
+
+import (
+	"encoding/json"
+	"fmt"
+	"hash/fnv"
+	"strings"
+	"time"
+
+	"scrutineer/choice"
+	"scrutineer/jsonbuf"
+	"scrutineer/network"
+	"scrutineer/step"
+)
+
+// A request has the members of the wire, and what the server has derived from them.
+type request struct {
+	Type, Node, Name, Src, Call string
+	Nodes                       []string
+	Settings, Disk, Body        json.RawMessage
+	Choice, At, Edition         int
+	Fail                        step.Fault
+	Taken                       []int
+	Replay, Explain, Digest     bool
+	Stay                        bool
+	Debug                       int // see cli/launch/debugger.h
+	Seed                        int64
+	Now                         *int64 // microseconds of real time
+
+	node      int // the node that starts, or that has sent the message
+	disk      any // Disk, parsed
+	message   *network.Message
+	key       string         // the key of the message's call
+	hash      uint64         // covers all members that affect the step; 0 if the server made it
+	usualHash uint64         // the same without Choice
+	variant   choice.Variant // the meaning of Choice; see withVariant
+	startTime time.Duration  // where the clock starts; see requireMovableTimestamps
+
+	// These fields predict the outcome from earlier uses of the same request.
+	wasUndone bool // its last step was undone
+	timesKept int  // how many of its steps were kept; -1 once one has needed the undo
+}
+
+func (s *server) parse(line []byte) *request {
+	r := s.parsed[string(line)]
+	if r == nil {
+		// A request of real time hardly ever recurs, so it would only fill the cache.
+		if r = parseRequest(line); r.Now == nil && r.Type != "real_time" {
+			s.parsed[string(line)] = r
+		}
+	}
+	return r
+}
+
+func parseRequest(line []byte) *request {
+	r := &request{}
+	if err := json.Unmarshal(line, r); err != nil {
+		panic(err)
+	}
+	if name := r.Node + r.Src; len(name) == 2 {
+		r.node = int(name[1] - '1')
+	}
+	if r.Disk != nil {
+		r.disk = jsonbuf.Parse(r.Disk)
+	}
+	if r.Body != nil && r.Src != network.StoreName {
+		r.message = network.Parse(r.Body)
+		r.key = r.message.Key(r.node)
+	}
+	hash := fnv.New64a()
+	fmt.Fprint(hash, r.Type, r.node, r.Name, r.Call, string(r.Disk), string(r.Body), r.Fail, r.At,
+		r.Taken)
+	r.usualHash = hash.Sum64()
+	fmt.Fprint(hash, r.Choice)
+	r.hash = hash.Sum64()
+	return r
+}
+
+// is reports whether the request has this type, or is the input with this name.
+func (r *request) is(event string) bool { return r.Type == event || r.Name == event }
+
+// signal returns "SIGTERM" for the input "(SIGTERM)", and "" for other inputs.
+func (r *request) signal() string {
+	if !strings.HasPrefix(r.Name, "(SIG") {
+		return ""
+	}
+	return strings.Trim(r.Name, "()")
+}
+
+// refusedPeer returns "n2" for the input "(refuse n2)", and "" for other inputs.
+func (r *request) refusedPeer() string {
+	const prefix = "(refuse "
+	if !strings.HasPrefix(r.Name, prefix) {
+		return ""
+	}
+	return strings.TrimSuffix(r.Name[len(prefix):], ")")
+}
+
+// after extends the hash of a history by this request.
+func (r *request) after(history uint64) uint64 { return mixed(history, r.hash) }
+
+func mixed(first, second uint64) uint64 {
+	return (first<<23 | first>>41 ^ second) * 0x9e3779b97f4a7c15
+}
+
+func (r *request) noteOutcome(isKept bool) {
+	if r.wasUndone = !isKept; !isKept {
+		r.timesKept = -1
+	} else if r.timesKept >= 0 {
+		r.timesKept++
+	}
+}

@@ -1,0 +1,85 @@
+package server
+
+import (
+	"strings"
+	"syscall"
+
+	"scrutineer/clock"
+	"scrutineer/compat"
+	"scrutineer/crash"
+	"scrutineer/datastore"
+	"scrutineer/network"
+	"scrutineer/node"
+	"scrutineer/program"
+	"scrutineer/random"
+	"scrutineer/sched"
+	"scrutineer/state"
+	"scrutineer/step"
+)
+
+var starts = &program.Site{Where: "the start"}
+
+// begin initialises the user's packages, and runs the adapter's start.
+func (s *server) begin() {
+	const sleepsMax = 512
+	l := live
+	l.hasBegun = true
+	crash.NoteDowntime(l.start.Disk)
+	l.addRoots()
+	l.starter = sched.Spawn(starts, func() {
+		program.Initialise()
+		compat.RenewIDs(random.ShowTokensOfGlobals)
+		l.Node = s.adapter.Start()
+		l.Source, l.starter = l.Disk, nil
+		if datastore.EndStart(); s.options.PreemptsStart {
+			step.Current.Choices.Stalls = true
+		}
+	})
+	sched.Settle()
+	for k := 0; k < sleepsMax && l.starter != nil && l.starter.Calls == nil && !node.IsOver() &&
+		clock.Current().WakeConstructor(); k++ {
+		sched.Settle()
+	}
+	if l.requireNode(); l.start.disk == nil {
+		refuseEndAtFirstStart()
+	}
+}
+
+// addRoots must keep its order, on which the states in stored checkpoints depend.
+func (l *incarnation) addRoots() {
+	state.AddRoot("View", &l.View)
+	state.AddRoot("Disk", &l.Disk)
+	state.AddRoot("Write", &l.Write)
+	network.AddRoots()
+	crash.AddRoots()
+	state.AddRoot("(written)", &l.written)
+	datastore.AddRoots()
+}
+
+// requireNode refuses a start that does not return, which has mostly called the node's main loop. A
+// start may last several steps only while it is preempted, waits for a draw or for the store, or
+// may be retrying a failed call.
+func (l *incarnation) requireNode() {
+	switch {
+	case l.View != nil || node.IsOver():
+	case l.starter == nil:
+		node.MarkUnsupported("the adapter's start returns a sim.Node without a View")
+	case sched.DrawValues() == 0 && !datastore.HasOpenCalls() && !node.Current.HasStartMetFailure &&
+		len(sched.Preempted()) == 0:
+		node.MarkUnsupported(l.starter.Where() + ": the adapter's start waits here, and never " +
+			"returns its node; call what runs for ever with go")
+	}
+}
+
+// refuseEndAtFirstStart handles a first start that ends because a file or an argument is missing.
+// That is a gap in the adapter, and not a bug in the code.
+func refuseEndAtFirstStart() {
+	switch ending := node.Current.Panic + node.Current.Exit; {
+	case node.Current.HasHadTrouble:
+	case strings.Contains(ending, syscall.ENOENT.Error()):
+		node.MarkUnsupported(ending + "; the disk starts empty, so let the adapter write that file")
+	case node.Current.Exit != "":
+		node.MarkUnsupported(ending + ", so the process ends in its first start; let the adapter " +
+			"give it the arguments and settings that it needs, or call what main would call")
+	}
+}

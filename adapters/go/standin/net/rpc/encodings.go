@@ -1,0 +1,56 @@
+package rpc
+
+import (
+	"context"
+	"fmt"
+	"reflect"
+
+	"scrutineer/codec"
+	"scrutineer/compat"
+	"scrutineer/network"
+	"scrutineer/sched"
+)
+
+// An encoding passes a value through gob or JSON.
+type encoding = func(from, into any) error
+
+// gobFor returns nil if our own decoder would treat both values as gob does.
+func gobFor(args, reply any) encoding {
+	if codec.IsFlat(reflect.TypeOf(args)) && codec.IsFlat(reflect.TypeOf(reply)) {
+		return nil
+	}
+	return codec.PassGob
+}
+
+// callWith makes a call whose messages carry whole values. It passes the arguments through the real
+// encoding before they leave, and the reply after it has arrived.
+func callWith(pass encoding, peer int, method string, args, reply any) error {
+	call := func(args, reply any, d codec.Decoder) error {
+		return network.Call(context.Background(), peer, method, args, reply, d)
+	}
+	if pass = compat.RPCEncoding(pass); pass == nil {
+		return call(args, reply, codec.Decoder{SkipsZeros: true})
+	}
+	mustPass := func(from, into any) {
+		if err := pass(from, into); err != nil {
+			sched.Refuse(fmt.Sprintf("every real call of %s with a %T like this one fails (%v); "+
+				"change the type, or use sim.Call", method, from, err))
+		}
+	}
+	if v := reflect.ValueOf(args); reflect.Indirect(v).IsValid() {
+		codec.AppendPublic(nil, v) // refuses a cycle, which gob would follow for ever
+		sent := reflect.New(v.Type())
+		mustPass(args, sent.Interface())
+		args = sent.Elem().Interface()
+	}
+	into := reflect.ValueOf(reply)
+	if into.Kind() != reflect.Pointer || into.IsNil() {
+		return call(args, reply, codec.Decoder{})
+	}
+	whole := reflect.New(into.Type().Elem()).Interface()
+	err := call(args, whole, codec.Decoder{})
+	if err == nil {
+		mustPass(whole, reply)
+	}
+	return err
+}

@@ -1,0 +1,36 @@
+package state
+
+import (
+	"strconv"
+	"strings"
+	"time"
+)
+
+// A Version replaces a store's real version number or date, which would never repeat. The code may
+// only ask whether a version is the newest, so the state shows no more than that.
+type Version struct {
+	Text string    // the Date in RFC 3339
+	Date time.Time `state:"-"`
+}
+
+// Renew gives the version a value that this incarnation has never seen.
+func (v *Version) Renew() {
+	if v.Text == "" {
+		live.versions = append(live.versions, v)
+	}
+	live.renewals++
+	v.Date = time.Date(1701, time.January, 1, 0, 0, live.renewals, 0, time.UTC)
+	v.Text = v.Date.Format(time.RFC3339)
+}
+
+func withoutVersions(text string) string {
+	if !strings.Contains(text, "1701-01-") {
+		return text
+	}
+	for index, v := range live.versions {
+		if before, after, isThere := strings.Cut(text, v.Text); isThere {
+			return before + "(newest " + strconv.Itoa(index+1) + ")" + after
+		}
+	}
+	return "(outdated)"
+}

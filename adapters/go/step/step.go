@@ -1,0 +1,112 @@
+// Package step records what happens in one step, which is a node's reaction to one event: the
+// choices that it meets, the operations that could fail, and the behaviour that the runtime cuts.
+package step
+
+import (
+	"sort"
+
+	"scrutineer/choice"
+	"scrutineer/compat"
+	"scrutineer/node"
+	"scrutineer/program"
+	"scrutineer/trail"
+)
+
+// A Fault is a kind of operation that may fail. Its value is its name on the wire.
+type Fault string
+
+const (
+	WriteFault Fault = "write"
+	DialFault  Fault = "dial"
+)
+
+// Options say how a step is to run.
+type Options struct {
+	IsStart bool           // the step runs the adapter's start
+	Variant choice.Variant // the preemption that it takes
+	Fault   Fault          // the kind of operation that fails, or ""
+	FaultAt int            // which of these operations fails, counted from 1
+
+	IsReported   bool // the answer needs the number of possible faults, and the fixed choices
+	SkipsChoices bool // the step takes no preemption, and nobody asks how many it offers
+
+	OnCrashPoint func(what string) // receives the calls of CrashPoint; may be nil
+}
+
+// A Record holds what a step has met so far.
+type Record struct {
+	Options       Options
+	Number        int // 0 for the start
+	Choices       choice.Step
+	ChoiceSite    *program.Site // where the latest choice was made
+	Writes, Dials int           // how many could have failed
+	Failure       string        // describes the operation that has failed
+	Bounds        []string      // sorted sentences about the behaviour that was cut
+	Abandons      bool          // a call or a goroutine was dropped where real code would go on
+}
+
+// Current is the record of the present step.
+var Current Record
+
+// Begin starts the record of the next step.
+func Begin(options Options) {
+	number := Current.Number + 1
+	if options.IsStart {
+		number = 0
+	}
+	Current = Record{Options: options, Number: number}
+	Current.Choices.Variant = options.Variant
+	trail.BeginStep()
+}
+
+// IsStart reports whether the node has had no event since its start.
+func IsStart() bool { return Current.Number == 0 }
+
+// Choose returns the index of one of n candidates. The usual candidate has the index 0.
+func Choose(kind choice.Kind, n int) int { return ChooseIn(kind.Group(), kind, n) }
+
+// ChooseIn is like Choose, but numbers the preemptions in another group. Within a start, all
+// preemptions count as choice.StartOrder.
+func ChooseIn(group choice.Group, kind choice.Kind, n int) int {
+	choices := &Current.Choices
+	if IsStart() && choice.Table[kind].Treatment == choice.Preemption {
+		if choices.Choose(choice.Start, n); choices.Stalls {
+			return 0
+		}
+		return choices.Choose(choice.StartOrder, compat.StartCandidates(n))
+	}
+	return choices.ChooseIn(group, kind, n)
+}
+
+// ChooseAt is like Choose, for a choice that comes while no goroutine runs. Reports name the site.
+func ChooseAt(site *program.Site, kind choice.Kind, n int) int {
+	Current.ChoiceSite = site
+	return Choose(kind, n)
+}
+
+// Bound records that the step has cut behaviour that real code has. A report quotes the text.
+func Bound(text string) {
+	index := sort.SearchStrings(Current.Bounds, text)
+	if index == len(Current.Bounds) || Current.Bounds[index] != text {
+		Current.Bounds = append(Current.Bounds, text)
+		sort.Strings(Current.Bounds)
+	}
+}
+
+// Abandon is like Bound, for a step that drops a call or stops a goroutine for good.
+func Abandon(text string) {
+	Current.Abandons = true
+	Bound(text)
+}
+
+// IsVoid reports whether the node has ended, or has stopped behaving like real code.
+func IsVoid() bool { return node.IsOver() || len(Current.Bounds) > 0 }
+
+// CrashPoint says that a crash may come here, inside the step. It is called after each write, and
+// after each send, because the write that a message relies on may come later. In a watched step,
+// `what` says what has just happened.
+func CrashPoint(what string) {
+	if note := Current.Options.OnCrashPoint; note != nil {
+		note(what)
+	}
+}
