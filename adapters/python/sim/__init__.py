@@ -4,12 +4,16 @@ Import this package before the code under test, because the import replaces `tim
 more. docs/ordinary-python.md is the manual, and docs/internals.md lists the layers. Read
 server/server.py first, then server/node_party.py and sched/scheduler.py.
 """
+import gc
 import os
 import sys
 
 # All processes of the program must iterate over a set of strings in the same order.
 if "PYTHONHASHSEED" not in os.environ:
     os.execve(sys.executable, sys.orig_argv, {**os.environ, "PYTHONHASHSEED": "0"})
+
+# Imports create many objects and little garbage, so frequent collections only cost time.
+gc.set_threshold(200_000)
 
 from .state.frames import obstacle
 

@@ -3,10 +3,16 @@
 The runtime's modules are `sim` and `wire`. If the user has a module of either name, ours gets an
 alias. Only the runtime's own imports and the adapter's `import sim` then resolve to the alias.
 """
-import builtins
-import importlib.util
+# flake8: noqa: E402
 import os
 import sys
+
+# sim/__init__.py says why. This comes first, since the new process repeats all imports.
+if os.environ.get("PYTHONHASHSEED", "random") in ("", "random"):
+    os.execve(sys.executable, sys.orig_argv, {**os.environ, "PYTHONHASHSEED": "0"})
+
+import builtins
+import importlib.util
 import types
 from importlib.machinery import ModuleSpec
 from typing import Any
@@ -47,8 +53,6 @@ class Finder:
 
 
 def main() -> None:
-    if os.environ.get("PYTHONHASHSEED", "random") in ("", "random"):  # sim/__init__.py says why.
-        os.execve(sys.executable, sys.orig_argv, {**os.environ, "PYTHONHASHSEED": "0"})
     del sys.argv[0]
     adapter, scripts = os.path.realpath(sys.argv[0]), os.path.dirname(os.path.realpath(__file__))
     sys.path[:] = [os.path.dirname(adapter), *(one for one in sys.path if one != scripts)]

@@ -22,6 +22,7 @@ from . import shutdown
 
 # An operator or a supervisor sends these signals. A search sends no others.
 SENT = ("SIGHUP", "SIGINT", "SIGQUIT", "SIGTERM", "SIGUSR1", "SIGUSR2")
+NAMES = {one.value: one.name for one in signal.Signals}
 SIGNAL_TO_ITSELF = ("the code sends a signal", "call the handler, or sys.exit")
 
 
@@ -37,7 +38,7 @@ def default_of(name: str) -> Any:
 def name_of(number: int) -> str:
     if not 0 < number < signal.NSIG:
         raise ValueError("signal number out of range")
-    return next((one.name for one in signal.Signals if one == number), str(number))
+    return NAMES.get(number) or str(number)
 
 
 def get_handler(signalnum: int) -> Any:

@@ -180,10 +180,11 @@ class Dumper(wire.WireDumper):
         frames, frame = [], strand.green.gr_frame
         while frame:
             # An example is sum(ask(peer) for peer in peers).
-            if frame.f_code.co_name == "<genexpr>":
+            code = frame.f_code  # Each read of f_code calls the audit hook.
+            if code.co_name == "<genexpr>":
                 wire.WireStep.gaps.add(("what a function in C has taken from a generator that "
-                                        "waits decides nothing", frame.f_code.co_qualname))
-            if id(frame.f_code) not in omitted_codes and not frame.f_globals.get(
+                                        "waits decides nothing", code.co_qualname))
+            if object.__hash__(code) not in omitted_codes and not frame.f_globals.get(
                     "__name__", "").startswith(ClientFrames.modules):
                 frames.append(frame)
             frame = frame.f_back

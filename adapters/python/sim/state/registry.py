@@ -34,7 +34,7 @@ SIMPLIFIERS: dict[Any, Callable[[Any], Any]] = {}
 
 def omit_frames(*functions: Callable[..., object]) -> None:
     """Leaves these functions' frames out of the state. They must hold nothing that matters."""
-    omitted_codes.update(id(function.__code__) for function in functions)
+    omitted_codes.update(object.__hash__(function.__code__) for function in functions)
 
 
 def hide_wrapper(wrapper: Callable[..., Any]) -> Callable[..., Any]:
