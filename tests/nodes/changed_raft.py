@@ -50,7 +50,6 @@ def lines_for_three(lines):
         yield line
 
 
-if CHANGE == "greets-three":
-    sys.stdin = lines_for_three(sys.stdin)
 raft.Node = Node
-raft.main()
+requests = raft.request_lines()
+raft.main(lines_for_three(requests) if CHANGE == "greets-three" else requests)

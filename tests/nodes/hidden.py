@@ -28,11 +28,11 @@ def take(node, event, *arguments):
         getattr(node, "on_" + event)(*arguments)
 
 
-for line in sys.stdin:
+for line in raft.request_lines():
     request = json.loads(line)
     if request["type"] == "hello":
         names = request["nodes"]
-        print(json.dumps({"version": 1, "name": "hidden"}), flush=True)
+        print(json.dumps({"version": 1, "name": "hidden"}))
         continue
     if request["type"] == "start":
         node = raft.Node(request["node"], names, RULES, request["disk"])
@@ -45,4 +45,4 @@ for line in sys.stdin:
     if answer and "shown" in WORDS:
         answer["state"]["hidden"] = node.hidden
     node.sent = []
-    print(json.dumps(answer), flush=True)
+    print(json.dumps(answer))

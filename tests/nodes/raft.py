@@ -130,16 +130,25 @@ class Node:
         }
 
 
-def main():
-    for line in sys.stdin:
+def request_lines():
+    """Yields each request, and flushes only before it waits. A batch then costs one write."""
+    sys.stdout.reconfigure(write_through=False)
+    rest = b""
+    while chunk := sys.stdin.buffer.read1():
+        *lines, rest = (rest + chunk).split(b"\n")
+        yield from map(bytes.decode, lines)
+        sys.stdout.flush()
+
+
+def main(lines):
+    for line in lines:
         request = json.loads(line)
         if request["type"] == "hello":
             nodes = request["nodes"]
             rules = {name: request["settings"].get(name, setting["default"])
                      for name, setting in SETTINGS.items()}
             print(json.dumps({"version": 1, "name": "python-raft", "settings": SETTINGS,
-                              "sentence": "at most one server is elected in each term"}),
-                  flush=True)
+                              "sentence": "at most one server is elected in each term"}))
             continue
         if request["type"] == "start":
             node = Node(request["node"], nodes, rules, request["disk"])
@@ -147,9 +156,9 @@ def main():
             getattr(node, "on_" + request["name"])()
         else:
             getattr(node, "on_" + request["body"]["type"])(request["src"], request["body"])
-        print("{}" if request.get("replay") else json.dumps(node.answer()), flush=True)
+        print("{}" if request.get("replay") else json.dumps(node.answer()))
         node.sent = []
 
 
 if __name__ == "__main__":
-    main()
+    main(request_lines())

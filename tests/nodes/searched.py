@@ -5,6 +5,8 @@
 import json
 import sys
 
+import raft
+
 NAME = sys.argv[1]
 NUMBER = int(sys.argv[2]) if len(sys.argv) > 2 else 0
 
@@ -74,17 +76,17 @@ def first_index(state, event):
 
 def main():
     step = globals()[NAME]
-    for line in sys.stdin:
+    for line in raft.request_lines():
         request = json.loads(line)
         if request["type"] == "hello":
-            print(json.dumps({"version": 1, "name": NAME}), flush=True)
+            print(json.dumps({"version": 1, "name": NAME}))
             continue
         if request["type"] == "start":
             state = {"me": request["node"]} if NAME != "counter" else {}
         answer = step(state, request.get("name") or request.get("body", {}).get("type"))
         if "panic" not in answer:
             answer["state"] = state
-        print("{}" if request.get("replay") else json.dumps(answer), flush=True)
+        print("{}" if request.get("replay") else json.dumps(answer))
 
 
 if __name__ == "__main__":

@@ -8,6 +8,8 @@ thing on; NAME=OTHER calls a member of the view or a role otherwise. `has` marks
 import json
 import sys
 
+import raft
+
 WORDS = set(sys.argv[1:])
 NAMES = dict(word.split("=") for word in WORDS if "=" in word)
 
@@ -126,12 +128,12 @@ class Node:
         return answer
 
 
-for line in sys.stdin:
+for line in raft.request_lines():
     request, sent = json.loads(line), []
     if request["type"] == "hello":
         names = request["nodes"]
         assumes = [f"{len(names)} clocks stand still"] if has("assumes") else None
-        print(json.dumps({"version": 1, "name": "slips", "assumes": assumes}), flush=True)
+        print(json.dumps({"version": 1, "name": "slips", "assumes": assumes}))
         continue
     if request["type"] == "start":
         node = Node(request["node"], names)
@@ -139,4 +141,4 @@ for line in sys.stdin:
         getattr(node, "on_" + request["name"])()
     else:
         node.deliver(request["src"], request["body"])
-    print("{}" if request.get("replay") else json.dumps(node.report()), flush=True)
+    print("{}" if request.get("replay") else json.dumps(node.report()))
