@@ -149,6 +149,16 @@ execute_process(COMMAND go env GOCACHE OUTPUT_VARIABLE cache OUTPUT_STRIP_TRAILI
 if(IS_ABSOLUTE "${cache}")
   set(ENV{GOCACHE} "${cache}")
 endif()
+# Node programs run with -B, so without this bytecode each start would compile the runtime.
+execute_process(COMMAND /usr/bin/python3 -m compileall -qq "@PROJECT_SOURCE_DIR@/adapters/python")
+# With this variable, each `print` of a node program would cost two writes.
+unset(ENV{PYTHONUNBUFFERED})
+# All clones share the newer Pythons and servers, and mypy's cache.
+foreach(folder "$ENV{XDG_CACHE_HOME}" "$ENV{HOME}/.cache")
+  if(NOT DEFINED ENV{SCRUTINEER_TEST_TOOLS} AND IS_DIRECTORY "${folder}")
+    set(ENV{SCRUTINEER_TEST_TOOLS} "${folder}/scrutineer-tests")
+  endif()
+endforeach()
 set(ENV{TSAN_OPTIONS} "suppressions=@CMAKE_CURRENT_SOURCE_DIR@/tsan.supp")
 set(ENV{SCRUTINEER_SKIPPED_LIST} "@CMAKE_CURRENT_BINARY_DIR@/skipped.txt")
 set(CTEST_CUSTOM_PRE_TEST "cp /dev/null \"$ENV{SCRUTINEER_SKIPPED_LIST}\"")
@@ -235,7 +245,7 @@ set_tests_properties(portable_build PROPERTIES FIXTURES_SETUP portable RUN_SERIA
 set_tests_properties(packages PROPERTIES FIXTURES_REQUIRED portable)
 # The linters on node programs, and the suites of real code.
 foreach(name linters wire starters into incident etcd c-raft pysyncobj hashicorp
-             sim redis-lock kubernetes sql peers)
+             redis-lock kubernetes sql peers)
   add_entry(nodes/${name}
     ${here}/node_examples.sh ${PROJECT_SOURCE_DIR} $<TARGET_FILE:scrutineer_program> ${name})
 endforeach()
@@ -244,6 +254,12 @@ foreach(name first unit linters library_linters loops reuse programs standins in
   add_entry(go/${name} ${here}/go/run.sh
     ${PROJECT_SOURCE_DIR} $<TARGET_FILE:scrutineer_program> ${artefacts}/go-cache ${name})
 endforeach()
+file(GLOB files CONFIGURE_DEPENDS RELATIVE ${here}/nodes/sim nodes/sim/*_test.py)
+list(TRANSFORM files REPLACE "_test[.]py$" "")
+foreach(name ${files})
+  add_entry(nodes/sim/${name} ${here}/nodes/sim/run.sh ${name})
+endforeach()
+add_entry(nodes/sim/traps ${here}/nodes/sim/run.sh traps $<TARGET_FILE:scrutineer_program>)
 foreach(folder green clients)
   file(GLOB files CONFIGURE_DEPENDS RELATIVE ${here}/${folder} ${folder}/*_test.py)
   foreach(file ${files})

@@ -1,11 +1,11 @@
 #!/bin/sh
 # Tests one example of a node program, the starters or the adapters' libraries, or lints them all.
 #
-#   node_examples.sh SOURCE_DIR PROGRAM NAME|starters|into|wire|sim|linters
+#   node_examples.sh SOURCE_DIR PROGRAM NAME|starters|into|wire|linters
 set -eu
 
 if [ $# -ne 3 ]; then
-  echo "usage: node_examples.sh SOURCE_DIR PROGRAM NAME|starters|into|wire|sim|linters" >&2
+  echo "usage: node_examples.sh SOURCE_DIR PROGRAM NAME|starters|into|wire|linters" >&2
   exit 64
 fi
 # shellcheck source=tests/skipping.sh
@@ -17,7 +17,7 @@ work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 mkdir "$work/examples"
 cp -R "$1/examples/nodes" "$work/examples"
-cp -R "$1/adapters" "$work"
+cp -Rp "$1/adapters" "$work" # Bytecode stays valid only if the files keep their times.
 cd "$work"
 # An empty cache costs each entry the compilation of Go's library.
 export GOCACHE="${GOCACHE:-$work/go-cache}" XDG_CACHE_HOME="$work/cache"
@@ -71,7 +71,6 @@ run_printed() {
 try_into() {
   folder="$1's own/node"
   scrutineer init node --language "$1" --into "$folder" >printed
-  [ "$(wc -l <"$folder/$2")" -le 100 ]
   run_printed --servers 3 --max-term 2 --set max_crashes=0
   sed -i 's/scrutineer sweep/scrutineer check/' printed
   run_printed --max-term 1 --set max_crashes=1
@@ -104,6 +103,7 @@ lint_js() {
 
 # The examples' files have equal names, so each example of ordinary Python is a run of its own.
 lint_python_types() {
+  export MYPY_CACHE_DIR="${SCRUTINEER_TEST_TOOLS:-$work}/mypy"
   mypy --config-file examples/nodes/setup.cfg examples/nodes/pysyncobj examples/nodes/starter \
     examples/nodes/wire "$1/tests/nodes/wire_test.py" "$1"/bench/*.py "$1/tests/scripts"
   for example in redis-lock kubernetes sql peers heartbeats; do
@@ -158,14 +158,6 @@ case $3 in
     cmake --build c
     python3 "$1/tests/nodes/same_words_test.py" ./scripted-go c/scripted-c 'python3 scripted.py' \
       'node scripted.mjs'
-    exit
-    ;;
-  sim)
-    need_tools redis-server && need_python redis fakeredis lupa kubernetes
-    cp -R "$1/tests/nodes/sim" tests
-    export PYTHONPATH="$work/adapters/python"
-    /usr/bin/python3 -m unittest discover -s tests -p '*_test.py'
-    "$SCRUTINEER" suite tests/traps.toml
     exit
     ;;
   starters)

@@ -1,6 +1,6 @@
 #!/bin/sh
 # Prints the path of a tool that is newer than Debian's, and installs it into FOLDER at its first
-# use. Several tests may ask at once.
+# use. Several tests may ask at once. SCRUTINEER_TEST_TOOLS overrides FOLDER; ctest sets it.
 #
 #   provide.sh FOLDER python           Debian's Python, with the packages of requirements.txt
 #   provide.sh FOLDER python3.MINOR    that version of Python, with the same packages
@@ -28,8 +28,9 @@ case $program in
   kube-apiserver) pins='kubernetes-server=1.34 etcd' ;;
   *) usage ;;
 esac
-mkdir -p "$1"
-prefix=$(CDPATH='' cd -- "$1" && pwd)/$program
+folder=${SCRUTINEER_TEST_TOOLS:-$1}
+mkdir -p "$folder"
+prefix=$(CDPATH='' cd -- "$folder" && pwd)/$program
 
 from_conda_forge() { # folder, then packages
   command -v micromamba >/dev/null || need_tools "micromamba (for $program)"

@@ -7,7 +7,7 @@ set -eu
 
 here=$(CDPATH='' cd -- "$(dirname -- "$0")" && pwd)
 tools=$2/toolchains
-PYTHON=$("$here/provide.sh" "$tools" python)
+[ "$3" = python ] || PYTHON=$("$here/provide.sh" "$tools" python)
 export PYTHON SCRUTINEER="$1" XDG_CACHE_HOME="$2"
 export PYTHONPATH="$here:$here/../nodes/sim:$here/../green:$here/../../adapters/python"
 
@@ -35,6 +35,7 @@ case $3 in
     cd "$here/../nodes/sim" # tests/green has files of the same names
     for minor in 15 ${SCRUTINEER_TEST_ALL:+14 13 12}; do
       PYTHON=$("$here/provide.sh" "$tools" "python3.$minor")
+      "$PYTHON" -m compileall -qq "$here/../../adapters/python" || true # It may be read-only.
       "$PYTHON" -B -m unittest frames_test alike_test runtime_test.State runtime_test.Threads \
         events_test.Peers chance_test.Jitter projects_test.Names projects_test.Versions \
         quick_start_test
