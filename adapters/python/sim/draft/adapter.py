@@ -156,7 +156,7 @@ class Draft:
         return self.call_lines(f"run=lambda: {owner}.{name}", wanted, ",")
 
     def role_value(self, owner: str, pattern: str) -> str:
-        """Returns an expression for the value that the code assigns for such a role, or ""."""
+        """Returns an expression for the value that the code assigns for this role, or ""."""
         role = self.scope.reading(ROLE).strip("_()")
         for name, value in assignments(ast.walk(self.tree)):
             text = ast.unparse(value)

@@ -152,7 +152,7 @@ class Flow:
         return max(min(before, after) - 1, 0)
 
     def layout(self, offset: int) -> tuple[str, list[tuple[str, int]], range]:
-        """Returns a name for the place, the slots of the live variables, and those of the stack."""
+        """Returns a name for the place, the live variables' slots, and the stack's slots."""
         if offset not in self.layouts:
             index, code = self.index_of(offset), self.code
             if self.steps[index].opname == "PRECALL":  # In hot code, PRECALL makes the call itself.

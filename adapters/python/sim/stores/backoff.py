@@ -31,7 +31,7 @@ class End:
 
 @pinned("waits_at:30")
 def waits_at(side: int, module: ModuleType, waits: Callable[[], list[float]]) -> list[float]:
-    setattr(module, "random", End(side))
+    setattr(module, "random", End(side))  # Each client's connection.py declares this patch.
     try:
         # A user's own backoff draws from the usual stand-in, whose numbers carry their range.
         return [max(one.ends()[side] if isinstance(one, jitter.Drawn) else one, 0)
