@@ -196,7 +196,7 @@ func (r *rewriter) typeLists() (typeList, constants []string) {
 //
 //	var term int
 //	func vote() { term = ask() }
-//	=> var _ = __compat.Newest
+//	=> var _, _ = __s.Me, __compat.Newest
 //	   var __sites = [...]__program.Site{{Where: "node.go:3", ...}, ...}
 //	   func init() { __program.AddPackage(__program.Package{Path: "example", ...,
 //	   Globals: []__program.Global{{"term", &term}},
@@ -216,9 +216,10 @@ func (r *rewriter) packageText(steps *initialisation) string {
 	typeList, constants := r.typeLists()
 	list := func(all []string) string { return strings.Join(append(all, ""), ",\n") }
 	return fmt.Sprintf(`package %s
+import __s "scrutineer/sched"
 import __compat "scrutineer/compat"
 import __program "scrutineer/program"
-var _ = __compat.Newest
+var _, _ = __s.Me, __compat.Newest
 var __sites = [...]__program.Site{%s}
 func init() {
 __program.AddPackage(__program.Package{Path: %q, Folder: %q, ShortFolder: %q, IsForIDs: %s,
