@@ -14,6 +14,7 @@
 #include "checks/safety/kit_properties.h"
 #include "checks/sampled_check.h"
 #include "checks/subject/evidence.h"
+#include "explorer/work_clock.h"
 
 namespace scrutineer {
 
@@ -118,7 +119,7 @@ ReductionPlan plan_question(const Check& check, const LivenessQuestion& question
 // and the judge (`traces/judge.h`) replays it with the plain rules. Questions about liveness
 // (`liveness/`) follow, unless a violation has ended the check.
 CheckOutcome run_searches(Check& check, const CheckOptions& options) {
-  using Clock = std::chrono::steady_clock;
+  using Clock = WorkClock;
   const Clock::time_point begin = Clock::now();
   const PropertyChoice& asked = check.properties;
   const bool is_alone = asked.asked().size() == 1;

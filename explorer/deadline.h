@@ -11,6 +11,7 @@
 #include <string>
 
 #include "explorer/verdict.h"
+#include "explorer/work_clock.h"
 
 namespace scrutineer {
 
@@ -32,7 +33,7 @@ struct WorkStopped {
 /// Cheap to copy; any thread. The flag of the signal must outlive it.
 class Deadline {
  public:
-  using Clock = std::chrono::steady_clock;
+  using Clock = WorkClock;
   using Seconds = std::chrono::duration<double>;
   using TimeMax = std::optional<std::chrono::milliseconds>;
 

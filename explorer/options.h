@@ -13,6 +13,7 @@
 
 #include "explorer/deadline.h"
 #include "explorer/ranks/ranks.h"
+#include "explorer/work_clock.h"
 
 namespace scrutineer {
 
@@ -123,14 +124,14 @@ struct SearchOptions {
 
 /// If it is time to tell, or somebody asks, returns a report that has only its time, and sets
 /// `told` to now.
-[[nodiscard]] inline std::optional<Progress> due_progress(
-    const SearchOptions& options, std::chrono::steady_clock::time_point begin,
-    std::chrono::steady_clock::time_point& told) {
+[[nodiscard]] inline std::optional<Progress> due_progress(const SearchOptions& options,
+                                                          WorkClock::time_point begin,
+                                                          WorkClock::time_point& told) {
   if (!options.on_progress) return std::nullopt;
   std::atomic<bool>* const request = options.progress_requested;
   Progress progress;
   progress.is_requested = request != nullptr && request->load() && request->exchange(false);
-  const auto now = std::chrono::steady_clock::now();
+  const auto now = WorkClock::now();
   if (!progress.is_requested && now - told < options.progress_interval) return std::nullopt;
   told = now;
   progress.elapsed = now - begin + options.elapsed_before;

@@ -11,6 +11,7 @@
 #include "checks/cover/search.h"
 #include "checks/safety/limited_work.h"
 #include "checks/safety/thresholds.h"
+#include "explorer/work_clock.h"
 #include "properties/cluster_view.h"
 #include "traces/judge.h"
 
@@ -18,7 +19,7 @@ namespace scrutineer::cover {
 namespace {
 
 using Properties = std::vector<Property<kit::Cluster>>;
-using Clock = std::chrono::steady_clock;
+using Clock = WorkClock;
 
 bool may_read_cuts(const Property<kit::Cluster>& property) {
   return property.reads.empty() || std::ranges::count(property.reads, "cut") > 0;
@@ -148,6 +149,9 @@ class CoverCheck {
     found_.levels = counts.levels;
     found_.depth = static_cast<std::uint32_t>(counts.levels.size() - 1);
     found_.search_bytes = counts.bytes + machine_.protocol().bytes();
+    // A search that begins again counts from zero.
+    const std::uint64_t before = std::exchange(charged_states_, counts.kept);
+    WorkClock::charge(WorkClock::step, counts.kept - std::min(before, counts.kept) + 1);
     found_.cover = {counts.kept, counts.cores, counts.rows};
     found_.actions.clear();
     for (std::size_t kind = 0; kind < counts.steps.size(); ++kind) {
@@ -180,6 +184,7 @@ class CoverCheck {
   const SearchOptions& options_;
   const kit::Machine machine_ = covering_machine(real_, properties_);
   const std::vector<Property<kit::World>> on_worlds_ = on_worlds(properties_);
+  std::uint64_t charged_states_ = 0;
   Clock::time_point begin_ = Clock::now();
   Clock::time_point told_ = begin_;
   LimitedWork work_{options_};

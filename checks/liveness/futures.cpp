@@ -7,6 +7,7 @@
 
 #include "checks/safety/kit_check.h"
 #include "checks/safety/learner.h"
+#include "explorer/work_clock.h"
 #include "model/kit/condition.h"
 #include "model/kit/term_gaps.h"
 #include "model/reduction/relative_terms.h"
@@ -325,7 +326,7 @@ LivenessResult check_traps(const LivenessCheck& check, const Visit& visit) {
   std::optional<LivenessResult> proved;
   CheckOptions left = options;
   if (may_combine) {
-    const auto begin = std::chrono::steady_clock::now();
+    const auto begin = WorkClock::now();
     proved = judge_combinations(
         {is_lowered ? settings : lowering(), question, options, reductions, span});
     left = options.left_since(begin);

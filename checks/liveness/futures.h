@@ -14,6 +14,7 @@
 #include "explorer/graph/grown_graph.h"
 #include "explorer/options.h"
 #include "explorer/verdict.h"
+#include "explorer/work_clock.h"
 #include "model/kit/bounds.h"
 #include "model/kit/renaming.h"
 #include "model/reduction/local_steps.h"
@@ -38,7 +39,7 @@ class Effort {
   [[nodiscard]] std::optional<StopReason> is_over() const { return deadline_.reason_to_stop(); }
 
  private:
-  using Clock = std::chrono::steady_clock;
+  using Clock = WorkClock;
   const SearchOptions& options_;
   Clock::time_point begin_ = Clock::now();
   mutable Clock::time_point told_ = begin_;

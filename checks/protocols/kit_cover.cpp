@@ -8,6 +8,7 @@
 #include "checks/cover/cover_check.h"
 #include "checks/protocols/kit_subject.h"
 #include "checks/safety/thresholds.h"
+#include "explorer/work_clock.h"
 
 namespace scrutineer::served {
 namespace {
@@ -59,7 +60,7 @@ std::string KitSubject::obstacle_to_cover(const Values& values,
 
 CheckOutcome KitSubject::cover(const Values& values, const PropertyChoice& choice,
                                const CheckOptions& options, const ReductionNames& in_force) const {
-  const auto begin = std::chrono::steady_clock::now();
+  const auto begin = WorkClock::now();
   const served::Settings here = rulebook_.configured(values, choice.names_and_witnesses());
   const Path<Model> way = path_after(Model(here), start_);
   const auto exactly = [&](const CoverSummary& cover) {

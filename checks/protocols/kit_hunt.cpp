@@ -11,13 +11,12 @@
 #include "checks/safety/kit_properties.h"
 #include "checks/safety/novelty.h"
 #include "checks/safety/simulation.h"
+#include "explorer/work_clock.h"
 #include "model/packed/known.h"
 #include "properties/cluster_view.h"
 
 namespace scrutineer::served {
 namespace {
-
-using HuntClock = std::chrono::steady_clock;
 
 // Returns the bits of a node that a property reads; all of them if that is not known.
 kit::Value members_read(const Property<State>& property, const kit::Protocol& rules) {
@@ -137,7 +136,7 @@ class Hunt {
     for (std::size_t p = 0; p < found.size(); ++p) {
       if (found[p].trace) judge(terrain.plain, properties[p], *found[p].trace);
     }
-    outcome.seconds = std::chrono::duration<double>(HuntClock::now() - begin_).count();
+    outcome.seconds = std::chrono::duration<double>(WorkClock::now() - begin_).count();
   }
 
   HuntOutcome outcome;  // without its properties
@@ -223,7 +222,7 @@ class Hunt {
 
   void look_at_limits(std::size_t k) {
     deadline_.heed();
-    const HuntClock::time_point now = HuntClock::now();
+    const WorkClock::time_point now = WorkClock::now();
     if (bytes() > options_.limits.memory_bytes_max.value_or(UINT64_MAX)) {
       stop_ = StopReason::memory_limit;
     }
@@ -240,8 +239,8 @@ class Hunt {
   const Terrain& terrain_;
   std::vector<Property<State>> asked_;
   const SearchOptions& options_;
-  HuntClock::time_point begin_ = HuntClock::now();
-  HuntClock::time_point last_progress_ = begin_;
+  WorkClock::time_point begin_ = WorkClock::now();
+  WorkClock::time_point last_progress_ = begin_;
   Deadline deadline_ = options_.deadline(begin_);
   ShorteningLimits shortening_{deadline_.with_grace()};
   Workers workers_{options_.threads};

@@ -9,6 +9,7 @@
 #include "checks/recovery/finding.h"
 #include "checks/recovery/sample_answer.h"
 #include "checks/recovery/sampling.h"
+#include "explorer/work_clock.h"
 #include "properties/cluster_view.h"
 
 namespace scrutineer::served {
@@ -24,7 +25,7 @@ std::string KitSubject::obstacle_to_recovery(const Values& values) const {
 CheckOutcome KitSubject::sample_recovery(const Values& values, const PropertyChoice& choice,
                                          const SearchOptions& options,
                                          recovery::Tally& tally) const {
-  const auto begin = std::chrono::steady_clock::now();
+  const auto begin = WorkClock::now();
   const served::Settings here = rulebook_.configured(values, choice.names);
   const Path<Model> prefix = path_after(Model(here), start_);
   std::vector<Property<State>> watched = on_worlds(rulebook_.chosen(choice, here));
@@ -48,7 +49,7 @@ CheckOutcome KitSubject::sample_recovery(const Values& values, const PropertyCho
   outcome.remarks = answer.remarks;
   outcome.stop = sample.finding ? StopReason::violation : answer.stop;
   add_answer(outcome, std::make_shared<const LivenessResult>(std::move(answer)));
-  outcome.seconds = std::chrono::duration<double>(std::chrono::steady_clock::now() - begin).count();
+  outcome.seconds = std::chrono::duration<double>(WorkClock::now() - begin).count();
   return outcome;
 }
 

@@ -14,6 +14,7 @@
 #include "checks/sweep/offer.h"
 #include "checks/vacuity/cuts.h"
 #include "checks/vacuity/vacuity.h"
+#include "explorer/work_clock.h"
 #include "properties/lua/questions.h"
 #include "traces/kit/phrases.h"
 
@@ -228,7 +229,7 @@ CheckOutcome KitSubject::check(const Values& values, const PropertyChoice& choic
   const served::Settings here = rulebook_.configured(values, choice.names_and_witnesses());
   const Path<Model> way = path_after(Model(here), start_);
   const auto asked = rulebook_.chosen(choice, here);
-  const auto begin = std::chrono::steady_clock::now();
+  const auto begin = WorkClock::now();
   const bool is_relative = kit::has_relative_terms(values);
   std::optional<Outcome<kit::ReadableModel>> own;
   if (has_representatives(values) && (is_relative || !options.closure_rows_max)) {

@@ -35,6 +35,7 @@ class RoundRun {
   RunOutcome run(const Deadline& deadline) && {
     cluster_.break_calls();
     while (round_ < plan_.rounds && !cluster_.outcome.meets(demand_) && cluster_.bound.empty()) {
+      WorkClock::charge(WorkClock::round);
       deadline.heed();
       cluster_.outcome.last_round.clear();
       take_round();

@@ -29,6 +29,7 @@ class TickRun {
     int loop = 0;  // the length of the loop in ticks; 0 if none is found
     for (; tick_ < (cluster_.rng ? horizon_of_random_run : horizon) && led_at_ < late_tick;
          ++tick_) {
+      WorkClock::charge(WorkClock::round);
       deadline.heed();
       const auto [place, is_new] =
           seen.try_emplace({cluster_.world().node, cluster_.world().service}, tick_);

@@ -109,6 +109,7 @@ class Walker {
     const std::uint64_t length = nodes_.goes_by_ticks() ? 2 * profile_.length : profile_.length;
     for (std::uint64_t k = 0;
          k < tries_per_step * length && walk_.steps.size() < length && !walk_.violated; ++k) {
+      WorkClock::charge(WorkClock::step);
       deadline.heed();
       const bool is_long = nodes_.goes_by_ticks() || is_leader_isolated_;
       if (has_chance(is_long ? chance::long_isolation_changes : chance::isolation_changes)) {

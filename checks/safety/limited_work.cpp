@@ -33,6 +33,7 @@ void LimitedWork::heed_limits() const {
 void LimitedWork::share(std::size_t count, bool is_worth_threads,
                         FunctionRef<void(std::size_t)> body) {
   workers_.for_each_index(count, is_worth_threads, [&](std::size_t k) {
+    WorkClock::charge(WorkClock::step);
     heed_limits();
     body(k);
   });

@@ -15,6 +15,7 @@
 #include "explorer/paths/graph.h"
 #include "explorer/paths/shortest_path.h"
 #include "explorer/search/search.h"
+#include "explorer/work_clock.h"
 #include "model/kit/condition.h"
 #include "model/transition_system.h"
 #include "traces/judge.h"
@@ -172,11 +173,11 @@ Outcome<Told> check_translated(const Searched& searched,
                                const Told& told,
                                const std::vector<Property<typename Told::State>>& properties,
                                const Teller& teller, const CheckOptions& options) {
-  const auto begin = std::chrono::steady_clock::now();
+  const auto begin = WorkClock::now();
   const Deadline deadline = options.search.deadline(begin).with_grace();
   Search<Searched> search(searched, std::move(searched_properties), options.search);
   const SearchResult<Searched>& result = search.run();
-  const std::chrono::duration<double> elapsed = std::chrono::steady_clock::now() - begin;
+  const std::chrono::duration<double> elapsed = WorkClock::now() - begin;
 
   Outcome<Told> outcome = detail::outcome_of<Told>(searched, result);
   outcome.seconds_before = result.seconds_before;

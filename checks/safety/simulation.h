@@ -12,6 +12,7 @@
 #include "explorer/paths/shortening.h"
 #include "explorer/verdict.h"
 #include "explorer/walks/simulation.h"
+#include "explorer/work_clock.h"
 #include "traces/judge.h"
 
 namespace scrutineer {
@@ -24,7 +25,7 @@ SimulationOutcome<Told> simulate_judged(
     const Walked& walked, const std::vector<Property<typename Walked::State>>& walked_properties,
     const Told& told, const std::vector<Property<typename Told::State>>& properties,
     const SimulationOptions& options) {
-  const auto begin = std::chrono::steady_clock::now();
+  const auto begin = WorkClock::now();
   const ShorteningLimits limits{options.deadline().with_grace()};
   const SimulationResult result = simulate_walks(walked, walked_properties, options);
   SimulationOutcome<Told> outcome;
@@ -47,7 +48,7 @@ SimulationOutcome<Told> simulate_judged(
     outcome.properties.push_back(std::move(one));
     outcome.evidence.push_back(evidence);
   }
-  const std::chrono::duration<double> elapsed = std::chrono::steady_clock::now() - begin;
+  const std::chrono::duration<double> elapsed = WorkClock::now() - begin;
   outcome.seconds = elapsed.count();
   return outcome;
 }

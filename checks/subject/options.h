@@ -6,6 +6,7 @@
 #include <optional>
 
 #include "explorer/options.h"
+#include "explorer/work_clock.h"
 
 namespace scrutineer {
 
@@ -40,9 +41,9 @@ struct CheckOptions {
   Learner* learner = nullptr;
 
   /// For a further search of a check that began then: with the time that is left, if it is limited.
-  [[nodiscard]] CheckOptions left_since(std::chrono::steady_clock::time_point begin) const {
+  [[nodiscard]] CheckOptions left_since(WorkClock::time_point begin) const {
     CheckOptions left = *this;
-    left.search.elapsed_before += std::chrono::steady_clock::now() - begin;
+    left.search.elapsed_before += WorkClock::now() - begin;
     left.search.limits.time_max = search.deadline(begin).time_max();
     return left;
   }

@@ -8,6 +8,7 @@
 
 #include "checks/subject/evidence.h"
 #include "checks/subject/liveness.h"
+#include "explorer/work_clock.h"
 #include "model/kit/bounds.h"
 #include "traces/replay/trace_file.h"
 #include "traces/text/amounts.h"
@@ -27,7 +28,7 @@ CheckOutcome Subject::rehearse(Check trial, CheckOptions options,
   constexpr std::uint64_t states_max = 50'000;
   Settings& values = trial.settings;
   if (kit::has_relative_terms(values)) assign_text(values, "terms", "bounded");
-  const auto begin = std::chrono::steady_clock::now();
+  const auto begin = WorkClock::now();
   options.search.limits.states_max = 1;
   CheckOutcome outcome = check(values, {}, options, {});
   if (!outcome.tables || outcome.tables->is_whole()) return outcome;

@@ -92,6 +92,7 @@ Check RealSearches::check_for(const SearchRequest& request) const {
 
 Attempt RealSearches::run(const SearchRequest& request) {
   const Clock::time_point begin = now();
+  Clock::charge(Clock::call);  // Even a search that ends at once must use up some of a budget.
   limit_preparation(request.time_max * share_of_preparation(request));
   Attempt attempt{request.settings, check_for(request)};
   Check& check = attempt.check;

@@ -1,5 +1,6 @@
 // `scrutineer sweep`: looks for a bug, and proves what it can, without bounds from the user.
 #include <algorithm>
+#include <cstdlib>
 #include <filesystem>
 #include <ostream>
 
@@ -20,6 +21,7 @@
 #include "cli/files/last_finding.h"
 #include "cli/files/node_programs.h"
 #include "cli/files/settings_file.h"
+#include "cli/options/quantities.h"
 #include "cli/options/target.h"
 #include "cli/options/view.h"
 #include "cli/suite/gate.h"
@@ -84,6 +86,7 @@ class SweepCommand final : public Command {
   [[nodiscard]] bool is_search() const override { return true; }
 
   int run(const Streams& streams) override try {
+    const auto counting = take_budget_in_calls();
     limit_builds(Deadline::after(limits_.time_max, begun_));
     if (!limits_.time_max) limits_.time_max = std::chrono::minutes(2);
     limit_programs(Deadline::after(limits_.time_max, begun_), limits_.memory_bytes_max);
@@ -112,6 +115,20 @@ class SweepCommand final : public Command {
 
  private:
   // ---- settings
+
+  // Tests replace the time limit by a budget in calls, so that a sweep repeats (`work_clock.h`).
+  // Returns null if there is no budget.
+  [[nodiscard]] std::unique_ptr<WorkClock::Counting> take_budget_in_calls() {
+    constexpr const char* variable = "SCRUTINEER_SWEEP_CALLS";
+    const char* const text = std::getenv(variable);
+    if (text == nullptr || *text == '\0') return nullptr;
+    const auto calls = static_cast<std::int64_t>(parse_count_up_to(1'000'000'000, variable, text));
+    limits_.time_max = std::chrono::ceil<std::chrono::milliseconds>(calls * WorkClock::call);
+    if (!was_typed(option::threads)) check_options_.search.threads = 1;
+    auto counting = std::make_unique<WorkClock::Counting>();
+    begun_ = WorkClock::now();
+    return counting;
+  }
 
   [[nodiscard]] Check usual_check(const sweep::Assignments& more, const Streams& streams) const {
     Target target = target_;

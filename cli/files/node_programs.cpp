@@ -16,6 +16,7 @@
 #include "cli/files/toml_file.h"
 #include "cli/system/errors.h"
 #include "cli/system/signals.h"
+#include "explorer/work_clock.h"
 #include "programs/traces/recording.h"
 
 namespace scrutineer::cli {
@@ -32,7 +33,7 @@ struct Programs {
   std::optional<std::uint64_t> memory_bytes_max;
   std::optional<double> share_of_walks;
   Deadline end_of_builds;
-  std::chrono::steady_clock::duration build_time{};
+  WorkClock::duration build_time{};
 };
 Programs& programs() {
   static Programs all;
@@ -75,10 +76,10 @@ node::Command command_on_runtime(std::string_view key, const std::string& path) 
   (key == "go" ? command.go_package : command.python_file) = path;
   std::vector<std::string>& words = programs().built[command];
   if (words.empty()) {
-    const auto begin = std::chrono::steady_clock::now();
+    const auto begin = WorkClock::now();
     const Deadline& end = programs().end_of_builds;
     words = key == "go" ? std::vector{build_go_package(path, end)} : python_command(path, end);
-    const auto time = std::chrono::steady_clock::now() - begin;
+    const auto time = WorkClock::now() - begin;
     programs().build_time += time;
     Deadline& deadline = programs().deadline;
     if (deadline.has_end())
@@ -173,9 +174,9 @@ void limit_first_walks(double share) { programs().share_of_walks = share; }
 
 void limit_builds(const Deadline& deadline) { programs().end_of_builds = deadline; }
 
-std::chrono::steady_clock::duration unlimited_build_time() {
+WorkClock::duration unlimited_build_time() {
   const bool is_limited = programs().end_of_builds.has_end();
-  return is_limited ? std::chrono::steady_clock::duration() : programs().build_time;
+  return is_limited ? WorkClock::duration() : programs().build_time;
 }
 
 const node::ProgramSubject& typed_program(const std::set<std::string>& keys) {

@@ -42,7 +42,7 @@ void limit_first_walks(double share);
 /// all of a default. A build that is too late throws WorkStopped.
 void limit_builds(const Deadline& deadline);
 /// How long the builds of this command have taken outside of any limit.
-[[nodiscard]] std::chrono::steady_clock::duration unlimited_build_time();
+[[nodiscard]] Deadline::Clock::duration unlimited_build_time();
 
 /// The program of `node_options`; it starts now. `keys`: the settings that the user names. Throws
 /// UsageError, kit::Refusal and ConfigurationError.

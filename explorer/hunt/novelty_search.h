@@ -26,6 +26,7 @@
 #include "explorer/base/state_hash.h"
 #include "explorer/base/workers.h"
 #include "explorer/path.h"
+#include "explorer/work_clock.h"
 #include "model/transition_system.h"
 
 namespace scrutineer {
@@ -104,7 +105,7 @@ class NoveltySearch {
   /// hundredths of a second. Returns false if `see` has ended the search.
   bool advance(std::uint64_t most, See see, Fail fail) {
     if (kept() < seeds_.size()) return keep_seeds(see);
-    const auto begin = std::chrono::steady_clock::now();
+    const auto begin = WorkClock::now();
     if (courtesy_.announce) batch_ = std::clamp<std::size_t>(expanded_ / 8, 2, 512);
     const std::size_t count = std::min({most, batch_, frontier_.size()});
     if (courtesy_.announce) courtesy_.announce(frontier_, count);
@@ -117,7 +118,8 @@ class NoveltySearch {
     }
     frontier_.erase(frontier_.begin(), frontier_.begin() + static_cast<std::ptrdiff_t>(count));
     expanded_ += count;
-    const bool is_quick = std::chrono::steady_clock::now() - begin < std::chrono::milliseconds(20);
+    WorkClock::charge(WorkClock::round, count);
+    const bool is_quick = WorkClock::now() - begin < std::chrono::milliseconds(20);
     batch_ = std::clamp<std::size_t>(is_quick ? batch_ * 2 : batch_ / 2, workers_.threads(),
                                      std::size_t{256} * workers_.threads());
     return true;

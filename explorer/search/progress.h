@@ -9,13 +9,14 @@
 #include "explorer/options.h"
 #include "explorer/search/result.h"
 #include "explorer/store/state_store.h"
+#include "explorer/work_clock.h"
 
 namespace scrutineer {
 
 template <class Model>
 class SearchProgress {
  public:
-  using Clock = std::chrono::steady_clock;
+  using Clock = WorkClock;
   using Store = StateStore<typename Model::State>;
 
   /// `options` must outlive it.

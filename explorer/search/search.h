@@ -296,6 +296,7 @@ class Search {
 
   // Moves what a slab has counted and found into the result.
   void take_tally(Slab<Model>& slab) {
+    WorkClock::charge(WorkClock::step, slab.expanded);
     result_.expanded += std::exchange(slab.expanded, 0);
     for (std::size_t k = 0; k < slab.actions.size(); ++k) {
       loads_[ranks().rank()].generated += slab.actions[k];

@@ -31,6 +31,7 @@
 #include "explorer/paths/shortening.h"
 #include "explorer/search/distinct_estimate.h"
 #include "explorer/walks/random_walk.h"
+#include "explorer/work_clock.h"
 #include "model/transition_system.h"
 #include "properties/property.h"
 
@@ -185,7 +186,7 @@ class Simulation {
   }
 
  private:
-  using Clock = std::chrono::steady_clock;
+  using Clock = WorkClock;
   static constexpr std::size_t slabs_per_round = 64;
   static constexpr std::uint64_t slab_steps = 16'384;
   static constexpr std::uint64_t slab_walks_max = 256;

@@ -11,6 +11,7 @@
 #include <fmt/ranges.h>
 #include <nlohmann/json.hpp>
 
+#include "explorer/work_clock.h"
 #include "model/kit/condition.h"
 #include "model/kit/fields.h"
 #include "programs/wire/plain_text.h"
@@ -137,9 +138,9 @@ Process::Response Program::round_trip(Process& process, std::string_view text, s
   const ProcessPool::Purpose purpose = first_calls > 0 || has_used_up_time_
                                            ? ProcessPool::Purpose::preparation
                                            : ProcessPool::Purpose::search;
-  const auto begin = std::chrono::steady_clock::now();
+  const auto begin = WorkClock::now();
   Process::Response response = pool_->ask_steps(process, text, count, purpose);
-  const std::chrono::nanoseconds each = (std::chrono::steady_clock::now() - begin) / count;
+  const std::chrono::nanoseconds each = (WorkClock::now() - begin) / count;
   nanoseconds_of_request_ = (3 * nanoseconds_of_request_ + each.count()) / 4;
   if (response.end.empty()) require_no_more(process, response, count);
   has_lost_process_ = has_lost_process_ || !response.end.empty();

@@ -54,6 +54,7 @@ DirectedHunt::DirectedHunt(CheckedProgram& program, const served::Settings& here
   const auto goes_on = [&](const Director::Steps& run) {
     note_decided(asked, run, options.continue_after_violation, *this);
     if (++outcome.distinct == options.limits.states_max) throw WorkStopped{StopReason::state_limit};
+    WorkClock::charge(WorkClock::step);
     deadline.heed();
     const kit::World& now = state_after(run, run.steps.size());
     return std::ranges::all_of(within, [&](const auto& one) { return one.holds(now); });

@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 
 #include "checks/check.h"
+#include "explorer/work_clock.h"
 #include "model/packed/known.h"
 #include "programs/cache/coverage.h"
 #include "programs/directed/directed_hunt.h"
@@ -188,7 +189,7 @@ CheckOutcome ProgramSubject::check_in_stages(const Values& values, const Propert
   if (!program_->environment().has_service() || later == 0 || first.names.empty()) {
     return KitSubject::check(values, choice, options, in_force);
   }
-  const auto begin = std::chrono::steady_clock::now();
+  const auto begin = WorkClock::now();
   const auto first_rules = program_->rules(values);
   kit::Known known_values;
   CheckOptions both = options;

@@ -65,6 +65,7 @@ ProcessPool::Caveats ProcessPool::caveats(const std::string& hello) {
 
 Process::Response ProcessPool::ask(Process& process, std::string_view text, std::size_t count,
                                    milliseconds first_timeout, Purpose purpose) {
+  WorkClock::charge(WorkClock::call, count);
   // Preparation has no result to lose, so its requests get only a short grace period.
   const Deadline last_moment =
       Deadline(deadline.end()).not_before(Deadline::Clock::now()).with_grace();
