@@ -21,10 +21,19 @@ endif()
 if(NOT PROJECT_IS_TOP_LEVEL AND NOT DEFINED CMAKE_UNITY_BUILD)
   set(CMAKE_UNITY_BUILD ON)
 endif()
-# With the base folder, one checkout also finds what another one has compiled.
-find_program(CCACHE ccache)
-if(CCACHE AND PROJECT_IS_TOP_LEVEL AND NOT DEFINED CMAKE_CXX_COMPILER_LAUNCHER)
-  set(CMAKE_CXX_COMPILER_LAUNCHER env CCACHE_BASEDIR=${PROJECT_SOURCE_DIR} ${CCACHE})
+if(PROJECT_IS_TOP_LEVEL)
+  # No object names the folder of its checkout, so ccache can reuse it in another one.
+  add_compile_options(-ffile-prefix-map=${PROJECT_SOURCE_DIR}/=)
+  find_program(CCACHE ccache)
+  if(CCACHE AND NOT DEFINED CMAKE_CXX_COMPILER_LAUNCHER)
+    # Without this sloppiness, ccache skips each file that uses a precompiled header.
+    set(CMAKE_CXX_COMPILER_LAUNCHER env CCACHE_BASEDIR=${PROJECT_SOURCE_DIR} CCACHE_NOHASHDIR=1
+        CCACHE_SLOPPINESS=pch_defines,time_macros ${CCACHE})
+  endif()
+endif()
+if(CMAKE_CXX_COMPILER_ID STREQUAL GNU)
+  # GCC otherwise collects its garbage from 128 MB on, which our files reach within their headers.
+  add_compile_options(--param=ggc-min-heapsize=1000000)
 endif()
 
 # ---- dependencies, all from the distribution

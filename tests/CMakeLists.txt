@@ -26,10 +26,6 @@ target_link_libraries(scrutineer_test_needs INTERFACE scrutineer_needs doctest::
 # The examples include what is installed, as <scrutineer/...>.
 target_include_directories(scrutineer_test_needs INTERFACE ${public_headers})
 target_compile_definitions(scrutineer_test_needs INTERFACE
-  SCRUTINEER_SOURCE_DIR="${PROJECT_SOURCE_DIR}"
-  SCRUTINEER_PROGRAM="$<TARGET_FILE:scrutineer_program>"
-  SCRUTINEER_EXHAUSTED_PROGRAM="$<TARGET_FILE:scrutineer_exhausted>"
-  SCRUTINEER_ARTEFACTS="${artefacts}"
   SCRUTINEER_SANITIZED=${is_sanitized}
   SCRUTINEER_HAS_MPI=$<BOOL:${SCRUTINEER_MPI}>
   $<$<BOOL:${SCRUTINEER_SHUFFLE_NUMBERS}>:SCRUTINEER_SHUFFLED=1>)
@@ -85,6 +81,11 @@ list(REMOVE_ITEM elections election/checks.cpp)
 add_cases(scrutineer_test_elections "${engine_options}" ${elections})
 add_cases(scrutineer_test_tools "${plain_options}"
   main.cpp run_program.cpp run_inside.cpp source_tree.cpp chromium.cpp election/checks.cpp)
+add_cases(scrutineer_test_paths "${plain_options}" paths.cpp)
+target_compile_definitions(scrutineer_test_paths PRIVATE
+  SCRUTINEER_SOURCE_DIR="${PROJECT_SOURCE_DIR}"
+  SCRUTINEER_PROGRAM="$<TARGET_FILE:scrutineer_program>"
+  SCRUTINEER_TESTS_DIR="${CMAKE_CURRENT_BINARY_DIR}")
 set(shared_cases ${cases})
 
 function(add_test_program program)
@@ -120,8 +121,7 @@ if(MPI_FOUND AND long_names)
                                                   RUNTIME_OUTPUT_DIRECTORY mpi)
   target_link_libraries(scrutineer_mpi PRIVATE scrutineer_cli scrutineer_warnings MPI::MPI_CXX)
   add_dependencies(scrutineer_long_tests scrutineer_mpi)
-  target_compile_definitions(scrutineer_long_tests_plain PRIVATE
-    SCRUTINEER_MPI_FOLDER="$<TARGET_FILE_DIR:scrutineer_mpi>")
+  target_compile_definitions(scrutineer_long_tests_plain PRIVATE SCRUTINEER_TESTS_MPI)
 endif()
 
 # No build needs this target. It gives clang-tidy a command for each of these programs.

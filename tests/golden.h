@@ -12,12 +12,13 @@
 
 #include <doctest/doctest.h>
 
+#include "tests/paths.h"
 #include "tests/run_program.h"
 
 namespace scrutineer::test {
 
 inline const std::filesystem::path golden_folder =
-    std::filesystem::path(SCRUTINEER_SOURCE_DIR) / "tests" / "golden";
+    std::filesystem::path(test_paths::source()) / "tests" / "golden";
 
 /// A failure shows only the first line that differs: a whole trace in a message helps nobody.
 inline void expect_golden(const std::filesystem::path& name, const std::string& text) {

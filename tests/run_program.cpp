@@ -11,6 +11,8 @@
 
 #include <doctest/doctest.h>
 
+#include "tests/paths.h"
+
 namespace scrutineer::test {
 
 std::string read_file(const std::string& path) {
@@ -35,7 +37,7 @@ ProgramResult run_shell(const std::string& command_line) {
 }
 
 ProgramResult run_scrutineer(const std::string& words) {
-  return run_shell(std::string("'") + SCRUTINEER_PROGRAM + "' " + words);
+  return run_shell("'" + test_paths::program() + "' " + words);
 }
 
 TemporaryFolder::TemporaryFolder() {

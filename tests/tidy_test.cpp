@@ -8,6 +8,7 @@
 #include "reached_headers.h"
 #include "rooms.h"
 #include "source_tree.h"
+#include "tests/paths.h"
 
 namespace scrutineer::tidy {
 namespace {
@@ -25,7 +26,7 @@ std::string found(Check check, const std::string& path, const std::string& text)
 
 // Returns the files of the real tree, read once.
 const std::vector<SourceFile>& real_tree() {
-  static const std::vector<SourceFile> files = read_tree(SCRUTINEER_SOURCE_DIR);
+  static const std::vector<SourceFile> files = read_tree(test_paths::source());
   return files;
 }
 

@@ -2,6 +2,7 @@
 #include "audit/model/server.h"
 #include "properties/lua/protocol_file.h"
 #include "tests/audit/simulated_logs.h"
+#include "tests/paths.h"
 
 namespace scrutineer::test {
 namespace {
@@ -10,7 +11,7 @@ using audit::Standing;
 
 // `raft.lua` with other texts in place of some.
 audit::ModelRules rules_with(const std::map<std::string, std::string>& changes = {}) {
-  std::string text = read_file(std::string(SCRUTINEER_SOURCE_DIR) + "/examples/protocols/raft.lua");
+  std::string text = read_file(test_paths::source() + "/examples/protocols/raft.lua");
   for (const auto& [old, now] : changes) {
     const std::size_t at = text.find(old);
     REQUIRE(at != std::string::npos);

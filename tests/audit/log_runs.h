@@ -15,6 +15,7 @@
 #include <nlohmann/json.hpp>
 
 #include "audit/reports/report.h"
+#include "tests/paths.h"
 #include "tests/run_program.h"
 
 namespace scrutineer::test {
@@ -27,7 +28,7 @@ struct LogRun {
   nlohmann::json expected;
 };
 
-inline const std::filesystem::path audit_tests_folder = SCRUTINEER_SOURCE_DIR "/tests/audit";
+inline const std::filesystem::path audit_tests_folder = test_paths::source() + "/tests/audit";
 
 /// The files of a folder, unpacked and without their ending ".zst".
 inline LogTexts unpacked_files(const std::filesystem::path& folder) {
@@ -60,7 +61,7 @@ inline std::vector<LogRun> log_runs_in(const std::filesystem::path& root, std::s
 }
 
 inline std::vector<LogRun> example_log_runs() {
-  return log_runs_in(std::filesystem::path(SCRUTINEER_SOURCE_DIR) / "examples" / "logs", 5);
+  return log_runs_in(std::filesystem::path(test_paths::source()) / "examples" / "logs", 5);
 }
 
 inline std::vector<LogRun> all_log_runs() {

@@ -6,16 +6,17 @@
 #include <algorithm>
 #include <string>
 
+#include "tests/paths.h"
 #include "tests/run_program.h"
 #include "tests/skipping.h"
 
 namespace scrutineer::test {
 namespace {
 
-const std::string ours = SCRUTINEER_PROGRAM;
+const std::string ours = test_paths::program();
 
 ProgramResult compare_builds(const std::string& words) {
-  return run_shell("'" SCRUTINEER_SOURCE_DIR "/bench/compare_builds' " + words);
+  return run_shell("'" + test_paths::source() + "/bench/compare_builds' " + words);
 }
 
 }  // namespace
@@ -53,10 +54,9 @@ TEST_CASE("builds: one that counts otherwise, or fails, is not compared") {
 
 TEST_CASE("builds: a proof of ordinary Go is compared with itself") {
   if (!has_tool("go")) return;
-  const ProgramResult run =
-      run_shell("XDG_CACHE_HOME='" SCRUTINEER_ARTEFACTS "/go-cache' '" SCRUTINEER_SOURCE_DIR
-                "/bench/compare_proofs.py' '" +
-                ours + "' '" + ours + "' --quick --pairs 1");
+  const ProgramResult run = run_shell(
+      "XDG_CACHE_HOME='" + test_paths::artefacts() + "/go-cache' '" + test_paths::source() +
+      "/bench/compare_proofs.py' '" + ours + "' '" + ours + "' --quick --pairs 1");
   REQUIRE_MESSAGE(run.exit_status == 0, run.err);
   CHECK(run.out.find("| new | holds | ") != std::string::npos);
   CHECK(run.out.find("\nratio: ") != std::string::npos);

@@ -5,6 +5,7 @@
 
 #include <regex>
 
+#include "tests/paths.h"
 #include "tests/run_program.h"
 #include "tests/sizes.h"
 #include "tests/skipping.h"
@@ -13,11 +14,11 @@ namespace scrutineer::test {
 namespace {
 
 const std::string counts = "2143 +8334 ";
-const std::string program = std::string(" --program '") + SCRUTINEER_PROGRAM + "' ";
+const std::string program = " --program '" + test_paths::program() + "' ";
 
 // Runs the script with these words, after these settings of its environment.
 ProgramResult compare(const std::string& words, const std::string& environment = "") {
-  return run_shell(environment + " '" + SCRUTINEER_SOURCE_DIR + "/bench/peers/compare' " + words);
+  return run_shell(environment + " '" + test_paths::source() + "/bench/peers/compare' " + words);
 }
 
 bool has_peers() {
@@ -73,8 +74,8 @@ TEST_CASE("peers: a scrutineer with other counts is refused by name") {
   if (!has_peers()) return;
   const TemporaryFolder folder;
   for (const char* change : {"s/2143/2142/", "s/8334/8335/"}) {
-    const std::string forged = write_script(
-        folder, std::string("'") + SCRUTINEER_PROGRAM + "' \"$@\" | sed '" + change + "'");
+    const std::string forged =
+        write_script(folder, "'" + test_paths::program() + "' \"$@\" | sed '" + change + "'");
     const ProgramResult run = compare("--quick --program '" + forged + "'");
     CHECK(run.exit_status == 1);
     CHECK(contains(run.err, "REFUSED: scrutineer --no-reduction (threads: 1) counts"));

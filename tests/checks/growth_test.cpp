@@ -8,6 +8,7 @@
 
 #include <doctest/doctest.h>
 
+#include "tests/paths.h"
 #include "tests/run_program.h"
 
 namespace scrutineer::test {
@@ -56,8 +57,7 @@ RecordedCheck read_check(const std::string& text) {
 }
 
 std::vector<RecordedCheck> recorded_checks() {
-  std::istringstream lines(
-      read_file(std::string(SCRUTINEER_SOURCE_DIR) + "/tests/checks/growth_sizes.txt"));
+  std::istringstream lines(read_file(test_paths::source() + "/tests/checks/growth_sizes.txt"));
   std::string text;
   for (std::string line; std::getline(lines, line);) {
     if (!line.starts_with('#')) text += line + " ";

@@ -9,6 +9,7 @@
 #include "checks/check.h"
 #include "checks/protocols/kit_subject.h"
 #include "cli/files/protocols.h"
+#include "tests/paths.h"
 #include "tests/run_program.h"
 
 namespace scrutineer::test {
@@ -66,7 +67,7 @@ struct Row {
 };
 
 std::vector<Row> rows() {
-  const std::string file = SCRUTINEER_SOURCE_DIR "/examples/protocols/raft.lua";
+  const std::string file = test_paths::source() + "/examples/protocols/raft.lua";
   const Asked later = [](const Members& m, const Members& a, ServerId) {
     return m.word("type") == "Vote" && m["term"] > a["term"];
   };
@@ -145,7 +146,7 @@ TEST_CASE("messages in flight: questions have the answers of a plain enumeration
 
 TEST_CASE("messages in flight: a constraint leaves out the states of a plain enumeration") {
   for (const std::string& protocol :
-       {std::string("raft"), SCRUTINEER_SOURCE_DIR + std::string("/examples/protocols/raft.lua")}) {
+       {std::string("raft"), test_paths::source() + std::string("/examples/protocols/raft.lua")}) {
     CAPTURE(protocol);
     const std::string constraint = R"(within: not (m.type == "Vote" and m.term > a.term))";
     const Subject& asked =

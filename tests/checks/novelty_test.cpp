@@ -9,6 +9,7 @@
 #include "checks/protocols/kit_subject.h"
 #include "cli/options/target.h"
 #include "explorer/walks/random_walk.h"
+#include "tests/paths.h"
 #include "tests/sizes.h"
 
 namespace scrutineer::test {
@@ -16,7 +17,7 @@ namespace {
 
 served::Settings settings_named(const std::string& name, const cli::TypedSettings& typed) {
   const cli::FoundVariant found = name.ends_with(".lua")
-                                      ? cli::variant_in_file(SCRUTINEER_SOURCE_DIR "/" + name)
+                                      ? cli::variant_in_file(test_paths::source() + "/" + name)
                                       : cli::find_variant(name);
   Settings values = found.variant->settings;
   for (const auto& [key, value] : typed) assign_text(values, key, value);

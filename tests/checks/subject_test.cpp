@@ -14,6 +14,7 @@
 #include "model/kit/actions.h"
 #include "tests/checks/guild.h"
 #include "tests/configurations.h"
+#include "tests/paths.h"
 #include "tests/sizes.h"
 #include "tests/traces/trace_mutations.h"
 #include "traces/json/place.h"
@@ -28,7 +29,7 @@ std::vector<const Subject*> all_protocols() {
   static const served::KitSubject ring_services(serve<ring::Ring>());
   static const served::KitSubject lease_services(serve<lease_lock::LeaseLock>());
   static const served::KitSubject guild_services(serve<Guild>());
-  const std::string files = SCRUTINEER_SOURCE_DIR "/examples/protocols/";
+  const std::string files = test_paths::source() + "/examples/protocols/";
   std::vector<const Subject*> all = cli::protocols();
   for (const char* file :
        {"ring.lua", "lease-lock.lua", "new.lua", "zookeeper-fast-election.lua"}) {

@@ -10,6 +10,7 @@
 #include "checks/protocols/raft/subject.h"
 #include "properties/lua/protocol_file.h"
 #include "tests/configurations.h"
+#include "tests/paths.h"
 #include "tests/run_program.h"
 #include "tests/sizes.h"
 #include "traces/text/amounts.h"
@@ -38,7 +39,7 @@ struct BothRules {
 
 Likeness without(const std::string& guard, const std::string& max_term,
                  std::size_t pairs_max = 20'000) {
-  const std::string file = SCRUTINEER_SOURCE_DIR "/examples/protocols/raft.lua";
+  const std::string file = test_paths::source() + "/examples/protocols/raft.lua";
   const served::KitSubject raft(read_protocol(file, read_file(file)));
   Settings values = raft.variants.front().settings;
   assign_text(values, "servers", "2");

@@ -2,17 +2,18 @@
 #include <doctest/doctest.h>
 
 #include "tests/cli/running_program.h"
+#include "tests/paths.h"
 
 namespace scrutineer::test {
 
 TEST_CASE("audit: files are written though nobody reads the report") {
   const TemporaryFolder folder;
-  const std::string logs = std::string(SCRUTINEER_SOURCE_DIR) + "/examples/logs/lost-disk/*.log";
+  const std::string logs = test_paths::source() + "/examples/logs/lost-disk/*.log";
   const std::string json = folder.path() + "/audit.json";
   const std::string page = folder.path() + "/audit.html";
   // The audit begins when the reader has closed the pipe.
   (void)run_shell("cd " + folder.path() + " && mkfifo closed && (cat closed; exec " +
-                  SCRUTINEER_PROGRAM + " audit " + logs + " --json " + json + " --html " + page +
+                  test_paths::program() + " audit " + logs + " --json " + json + " --html " + page +
                   ") | (exec <&-; : >closed)");
   CHECK(parse_json(read_file(json))["verdict"] == "illegal");
   CHECK(has(read_file(page), "</html>"));
@@ -41,9 +42,9 @@ TEST_CASE("audit: with --follow, files are written when nobody reads the answers
   const std::string log = folder.write("a.log", R"({"node":"a","election":"leader","term":1})"
                                                 "\n");
   const std::string json = folder.path() + "/audit.json";
-  (void)run_shell(std::string("timeout 20 ") + SCRUTINEER_PROGRAM + " audit --follow " + log +
-                  " --json " + json + " | (head -1; echo '" +
-                  R"({"node":"b","election":"leader","term":1})" + "' >> " + log + ")");
+  (void)run_shell("timeout 20 " + test_paths::program() + " audit --follow " + log + " --json " +
+                  json + " | (head -1; echo '" + R"({"node":"b","election":"leader","term":1})" +
+                  "' >> " + log + ")");
   CHECK(parse_json(read_file(json))["verdict"] == "illegal");
 }
 
@@ -54,7 +55,7 @@ TEST_CASE("audit: a signal ends the reading of a quiet pipe, and what came is to
   // The shell keeps the pipe open. The program sleeps only when it has read all that is there.
   const ProgramResult result =
       run_shell("cd " + folder.path() + " && mkfifo pipe && exec 3<>pipe && cat " + log + " >&3; " +
-                SCRUTINEER_PROGRAM +
+                test_paths::program() +
                 " audit - <pipe 3>&- & "
                 "until grep -qE '[(]scrutineer[)] [SZ]' /proc/$!/stat; do kill -0 $! || break; "
                 "sleep 0.01; done; "

@@ -10,13 +10,14 @@
 #include "cli/files/checkpoint_folder.h"
 #include "cli/files/protocols.h"
 #include "tests/cli/node_run.h"
+#include "tests/paths.h"
 #include "tests/sizes.h"
 
 namespace scrutineer::test {
 namespace {
 
-const std::string own = SCRUTINEER_SOURCE_DIR "/tests/cli/protocols/";
-const std::string members = SCRUTINEER_SOURCE_DIR "/examples/protocols/raft-members.lua";
+const std::string own = test_paths::source() + "/tests/cli/protocols/";
+const std::string members = test_paths::source() + "/examples/protocols/raft-members.lua";
 
 TEST_CASE("earned: no limit on states, memory or time turns another verdict into holds") {
   const std::vector<std::pair<std::string, int>> runs = {

@@ -2,6 +2,7 @@
 #include <doctest/doctest.h>
 
 #include "tests/cli/json_run.h"
+#include "tests/paths.h"
 #include "tests/sizes.h"
 
 namespace scrutineer::test {
@@ -27,7 +28,7 @@ TEST_CASE("exhaustion: wherever memory runs out, the program ends with a status 
     for (long count = 0; !is_enough && count < 10'000'000; count += 1 + count / sized(1, 10)) {
       CAPTURE(count);
       const ProgramResult result =
-          run_shell("timeout -k 5 60 '" + std::string(SCRUTINEER_EXHAUSTED_PROGRAM) + "' " +
+          run_shell("timeout -k 5 60 '" + test_paths::exhausted_program() + "' " +
                     std::to_string(count) + " " + words + " </dev/null");
       (void)run_shell("rm -rf " + at + "job " + at + "cache");
       is_enough = result.exit_status == usual && !has(result.err, "memory ran out") &&

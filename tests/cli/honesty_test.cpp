@@ -12,6 +12,7 @@
 #include "tests/configurations.h"
 #include "tests/election/checks.h"
 #include "tests/election/variants.h"
+#include "tests/paths.h"
 #include "tests/traces/explain/walks.h"
 #include "tests/traces/recorded_trace.h"
 
@@ -354,7 +355,7 @@ TEST_CASE("honesty: a leader that crashed or stepped down since is one still, fo
 }
 
 TEST_CASE("honesty: the suite of the examples has every variant over 2 to 5 servers") {
-  const std::string file = std::string(SCRUTINEER_SOURCE_DIR) + "/examples/suites/raft.toml";
+  const std::string file = test_paths::source() + "/examples/suites/raft.toml";
   const auto names = lines_of(run_line("suite " + file + " --list").out);
   for (const raft::Variant& variant : raft::variants()) {
     for (const char* servers : {"2", "3", "4", "5"}) {

@@ -9,6 +9,7 @@
 #include <fstream>
 
 #include "tests/cli/json_run.h"
+#include "tests/paths.h"
 
 namespace scrutineer::test {
 namespace {
@@ -17,8 +18,7 @@ namespace fs = std::filesystem;
 
 // The program as a process that a hang does not take the tests with: then 124.
 ProgramResult run_bounded(const std::string& words) {
-  return run_shell("timeout -k 5 20 '" + std::string(SCRUTINEER_PROGRAM) + "' " + words +
-                   " </dev/null");
+  return run_shell("timeout -k 5 20 '" + test_paths::program() + "' " + words + " </dev/null");
 }
 
 struct Unfit {
@@ -101,14 +101,14 @@ TEST_CASE("input: every file that a user names has to be a regular one that can 
 
 TEST_CASE("input: standard input without an end is refused at a size that no trace has") {
   const ProgramResult result =
-      run_shell("timeout -k 5 60 '" + std::string(SCRUTINEER_PROGRAM) + "' replay - </dev/zero");
+      run_shell("timeout -k 5 60 '" + test_paths::program() + "' replay - </dev/zero");
   CHECK(result.exit_status == 65);
   CHECK(result.err == "scrutineer: standard input: is larger than 64 MiB; accepted: a trace\n");
 }
 
 TEST_CASE("input: commands without an end end the exploration") {
-  const ProgramResult result = run_shell("timeout -k 5 60 '" + std::string(SCRUTINEER_PROGRAM) +
-                                         "' explore raft </dev/zero");
+  const ProgramResult result =
+      run_shell("timeout -k 5 60 '" + test_paths::program() + "' explore raft </dev/zero");
   CHECK(result.exit_status == 0);
   CHECK(result.out.ends_with("? the line is longer than any command\n"));
 }

@@ -4,6 +4,7 @@
 #include <filesystem>
 
 #include "tests/cli/json_run.h"
+#include "tests/paths.h"
 #include "tests/sizes.h"
 
 namespace scrutineer::test {
@@ -11,8 +12,8 @@ namespace {
 
 // The program under a limit on the address space, in KiB.
 ProgramResult run_limited_to(int kib, const std::string& words) {
-  return run_shell("ulimit -v " + std::to_string(kib) + " && timeout 120 '" + SCRUTINEER_PROGRAM +
-                   "' " + words);
+  return run_shell("ulimit -v " + std::to_string(kib) + " && timeout 120 '" +
+                   test_paths::program() + "' " + words);
 }
 
 // The address space in which the program just starts, in KiB. It depends on the system's libraries.

@@ -7,6 +7,7 @@
 
 #include "cli/files/checkpoint_folder.h"
 #include "tests/cli/running_program.h"
+#include "tests/paths.h"
 #include "tests/sizes.h"
 
 namespace scrutineer::test {
@@ -275,8 +276,8 @@ TEST_CASE("cli: a full disk does not end a search, and the report tells of it" *
   const std::string check =
       "check raft --set network=at-most-once --no-reduction --max-states 200k";
   // Files may grow to 400 KiB (units of 512 bytes in this shell's ulimit).
-  const ProgramResult full = run_shell(std::string("ulimit -f 800; '") + SCRUTINEER_PROGRAM + "' " +
-                                       check + " --checkpoint-every 1ms --checkpoint " + job);
+  const ProgramResult full = run_shell("ulimit -f 800; '" + test_paths::program() + "' " + check +
+                                       " --checkpoint-every 1ms --checkpoint " + job);
   CHECK(full.exit_status == 2);
   CHECK(has(full.err, "scrutineer: warning: no checkpoint was written to " + job +
                           ": File too large; the one before, with "));
@@ -331,7 +332,7 @@ TEST_CASE("cli: a result that finds the disk full is had from the checkpoint" *
   const std::string job = folder.path() + "/job";
   const std::string json = folder.path() + "/result.json";
   const ProgramResult full =
-      run_shell(std::string("ulimit -f 10; '") + SCRUTINEER_PROGRAM +
+      run_shell("ulimit -f 10; '" + test_paths::program() +
                 "' check write-up-fix --quiet --checkpoint " + job + " --json " + json);
   CHECK(full.exit_status == 74);
   CHECK(has(full.err, json + " was not written: File too large\n"));

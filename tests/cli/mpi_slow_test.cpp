@@ -6,10 +6,11 @@
 #include "tests/cli/node_run.h"
 #include "tests/cli/rank_runs.h"
 #include "tests/docs/markdown.h"
+#include "tests/paths.h"
 #include "tests/sizes.h"
 #include "tests/skipping.h"
 
-#ifdef SCRUTINEER_MPI_FOLDER
+#ifdef SCRUTINEER_TESTS_MPI
 namespace scrutineer::test {
 namespace {
 
@@ -20,7 +21,7 @@ ProgramResult run_with_mpi(const TemporaryFolder& folder, const std::string& scr
       "cd '{}'; export PATH=\"{}:$PATH\" OMPI_ALLOW_RUN_AS_ROOT=1 OMPI_ALLOW_RUN_AS_ROOT_CONFIRM=1 "
       "OMPI_MCA_rmaps_base_oversubscribe=1 PRTE_MCA_rmaps_default_mapping_policy=:oversubscribe "
       "OMPI_MCA_pml=ob1 OMPI_MCA_odls_base_sigkill_timeout=0 OMPI_MCA_orte_execute_quiet=1; {}",
-      folder.path(), SCRUTINEER_MPI_FOLDER, script));
+      folder.path(), test_paths::mpi_folder(), script));
 }
 
 std::string mpirun(unsigned ranks) { return fmt::format("timeout 120 mpirun -n {} ", ranks); }
@@ -139,7 +140,7 @@ TEST_CASE("mpi: a rank that does not see the folder of the checkpoint is named")
 TEST_CASE("mpi: the benchmark compares ranks with threads") {
   const TemporaryFolder folder;
   const ProgramResult result = run_with_mpi(
-      folder, "'" SCRUTINEER_SOURCE_DIR "/bench/compare_ranks' scrutineer --pairs 1 -- raft");
+      folder, "'" + test_paths::source() + "/bench/compare_ranks' scrutineer --pairs 1 -- raft");
   CHECK_MESSAGE(result.out.starts_with("161 states, 862 transitions"), result.err);
   CHECK(has(result.out, " bytes per transition\n"));
 }
@@ -148,7 +149,7 @@ TEST_CASE("mpi: the commands and scripts of the documents end as they say") {
   const TemporaryFolder folder;
   unsigned count = 0;
   for (const auto& command :
-       console_commands(read_file(SCRUTINEER_SOURCE_DIR "/docs/large-searches.md"))) {
+       console_commands(read_file(test_paths::source() + "/docs/large-searches.md"))) {
     if (!command.text.starts_with("mpirun ")) continue;
     CHECK_MESSAGE(run_with_mpi(folder, command.text).exit_status == command.exit_status,
                   command.text);
@@ -163,7 +164,7 @@ TEST_CASE("mpi: the commands and scripts of the documents end as they say") {
     for (const char* check : {"split-brain", "raft"}) {  // the second run resumes the first
       const auto result = run_with_mpi(
           folder, fmt::format("PATH=.:$PATH SLURM_CPUS_PER_TASK=1 sh '{}'/examples/cluster/{} {}",
-                              SCRUTINEER_SOURCE_DIR, script, check));
+                              test_paths::source(), script, check));
       CHECK_MESSAGE(has(result.out, "VIOLATED: election_safety in 2 steps"), result.err);
     }
   }

@@ -6,13 +6,14 @@
 #include <doctest/doctest.h>
 
 #include "tests/cli/node_run.h"
+#include "tests/paths.h"
 #include "traces/formats/text/line.h"
 
 namespace scrutineer::test {
 namespace {
 
 ProgramResult run_in(const TemporaryFolder& folder, const std::string& command) {
-  const std::string bin = std::filesystem::path(SCRUTINEER_PROGRAM).parent_path();
+  const std::string bin = std::filesystem::path(test_paths::program()).parent_path();
   return run_shell(fmt::format("cd '{}' && PATH='{}':$PATH && {}", folder.path(), bin,
                                command.substr(0, command.find_last_not_of('\n') + 1)));
 }

@@ -10,6 +10,7 @@
 
 #include "tests/cli/node_run.h"
 #include "tests/cli/running_program.h"
+#include "tests/paths.h"
 
 namespace scrutineer::test {
 namespace {
@@ -38,7 +39,7 @@ std::string settings_for(const TemporaryFolder& folder, const std::string& mode,
                          const TemporaryFolder& processes) {
   return folder.write("node.toml",
                       fmt::format(R"(node = ["python3", "{}/tests/nodes/odd.py", "{}", "{}"])",
-                                  SCRUTINEER_SOURCE_DIR, mode, processes.path()));
+                                  test_paths::source(), mode, processes.path()));
 }
 
 TEST_CASE("node commands: no process of a program outlives a check, whatever ends the check") {

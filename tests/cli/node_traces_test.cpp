@@ -4,6 +4,7 @@
 
 #include "tests/cli/node_run.h"
 #include "tests/golden.h"
+#include "tests/paths.h"
 #include "traces/formats/text/line.h"
 
 namespace scrutineer::test {
@@ -64,7 +65,7 @@ TEST_CASE("node traces: they have notes, changes of state, and short forms of lo
   CHECK(has(trace.shown("--format requests --server n2"), "sent_at"));
   CHECK(has(trace.report.out, brief.substr(brief.find("\nstep  "), 600)));
   for (const std::string& line : lines_of(trace.report.out + full)) {
-    CHECK_MESSAGE((columns_of(line) <= 100 || has(line, SCRUTINEER_SOURCE_DIR)), line);
+    CHECK_MESSAGE((columns_of(line) <= 100 || has(line, test_paths::source())), line);
   }
   CHECK(has(trace.shown("--show a.acked"), "a.acked: "));
 }

@@ -9,6 +9,7 @@
 #include "cli/run.h"
 #include "cli/terminal/progress_report.h"
 #include "tests/cli/json_run.h"
+#include "tests/paths.h"
 #include "tests/sizes.h"
 
 namespace scrutineer::test {
@@ -61,9 +62,8 @@ TEST_CASE("cli: a JSON file that cannot be written whole leaves the old one") {
   const TemporaryFolder folder;
   const std::string file = folder.write("result.json", "the old result\n");
   // Files of at most one block, which holds the verdict and not the JSON.
-  const ProgramResult result =
-      run_shell(std::string("trap '' XFSZ; ulimit -f 1; '") + SCRUTINEER_PROGRAM +
-                "' check split-brain --quiet --json '" + file + "'");
+  const ProgramResult result = run_shell("trap '' XFSZ; ulimit -f 1; '" + test_paths::program() +
+                                         "' check split-brain --quiet --json '" + file + "'");
   CHECK(result.exit_status == 74);
   CHECK(result.err == "scrutineer: " + file + " was not written: File too large\n");
   CHECK(read_file(file) == "the old result\n");
@@ -92,8 +92,8 @@ TEST_CASE("cli: a device or a pipe is written to, not replaced") {
   const std::string pipe = folder.path() + "/pipe";
   REQUIRE(mkfifo(pipe.c_str(), 0600) == 0);
   const ProgramResult result =
-      run_shell(std::string("'") + SCRUTINEER_PROGRAM + "' check split-brain --quiet --json '" +
-                pipe + "' >/dev/null & cat '" + pipe + "'; wait");
+      run_shell("'" + test_paths::program() + "' check split-brain --quiet --json '" + pipe +
+                "' >/dev/null & cat '" + pipe + "'; wait");
   CHECK(parse_json(result.out).at("verdict") == "violated");
   CHECK(fs::is_fifo(pipe));
   CHECK(entries_in(folder.path()) == 1);

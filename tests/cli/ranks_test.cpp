@@ -4,6 +4,7 @@
 #include "cli/run.h"
 #include "tests/cli/rank_runs.h"
 #include "tests/cli/running_program.h"
+#include "tests/paths.h"
 #include "tests/sizes.h"
 #include "tests/skipping.h"
 #include "tests/thread_ranks.h"
@@ -38,7 +39,7 @@ bool is_checked_alike(const std::string& line, std::size_t count, const std::str
 
 // The temporary folder may be in memory.
 const std::string spill =
-    " --spill " + std::filesystem::path(SCRUTINEER_PROGRAM).parent_path().string();
+    " --spill " + std::filesystem::path(test_paths::program()).parent_path().string();
 
 }  // namespace
 
@@ -53,7 +54,7 @@ TEST_CASE("ranks: variants have the same text, JSON and trace as in one process"
 }
 
 TEST_CASE("ranks: traps, relative terms, constraints and protocol files are as in one process") {
-  const std::string files = SCRUTINEER_SOURCE_DIR "/examples/protocols/";
+  const std::string files = test_paths::source() + "/examples/protocols/";
   for (const std::string& line : std::vector<std::string>{
            "possible raft --set max_crashes=1", "possible raft --max-states 700",
            "possible raft --set terms=relative",
@@ -103,7 +104,7 @@ TEST_CASE("ranks: the limit on memory is that of each, and the one that reaches 
 #if !SCRUTINEER_HAS_MPI
 TEST_CASE("ranks: a build without MPI says what to install, once") {
   const auto run_as = [](int rank) {
-    return run_shell(fmt::format("PMI_RANK={} PMI_SIZE=8 '{}' check", rank, SCRUTINEER_PROGRAM));
+    return run_shell(fmt::format("PMI_RANK={} PMI_SIZE=8 '{}' check", rank, test_paths::program()));
   };
   CHECK(run_as(0).exit_status == 64);
   CHECK(has(run_as(0).err, "'./bootstrap build --mpi' installs libopenmpi-dev"));
@@ -111,14 +112,14 @@ TEST_CASE("ranks: a build without MPI says what to install, once") {
   CHECK(other.exit_status == 64);
   CHECK((run_as(0).out + other.out + other.err).empty());
   const std::string by_srun =
-      "SLURM_PROCID=0 SLURM_STEP_NUM_TASKS=8 '" SCRUTINEER_PROGRAM "' check";
+      "SLURM_PROCID=0 SLURM_STEP_NUM_TASKS=8 '" + test_paths::program() + "' check";
   CHECK(run_shell(by_srun).err == run_as(0).err);
 }
 
 // Runs the program below a shell, as task 0 of four.
 ProgramResult run_in_task(const std::string& variables, const std::string& words) {
   return run_shell(fmt::format("export SLURM_PROCID=0 SLURM_STEP_NUM_TASKS=4 {}; '{}' {}; exit $?",
-                               variables, SCRUTINEER_PROGRAM, words));
+                               variables, test_paths::program(), words));
 }
 
 TEST_CASE("ranks: what is typed in the shell of srun --pty runs as one process") {
@@ -131,7 +132,7 @@ TEST_CASE("ranks: what is typed in the shell of srun --pty runs as one process")
   if (!has_tool("script")) return;
   const std::string typed = fmt::format(
       "SLURM_TASK_PID=$$ SLURM_PTY_PORT=4711 SLURM_PROCID=0 SLURM_STEP_NUM_TASKS=4 \"{}\" check",
-      SCRUTINEER_PROGRAM);
+      test_paths::program());
   CHECK(run_shell("script -qec '" + typed + "; exit $?' /dev/null </dev/null").exit_status == 0);
 }
 
@@ -145,7 +146,7 @@ TEST_CASE("ranks: a launcher that is typed in the shell of srun --pty starts ran
     const ProgramResult result =
         run_shell(fmt::format("SLURM_PTY_PORT=4711 SLURM_PROCID=0 SLURM_STEP_NUM_TASKS=4 "
                               "sh -c 'export SLURM_TASK_PID=$$; {} \"{}\" check; exit $?'",
-                              start, SCRUTINEER_PROGRAM));
+                              start, test_paths::program()));
     CHECK_MESSAGE(has(result.err, "each of the 4 ranks"), start);
   }
 }
@@ -169,7 +170,7 @@ TEST_CASE("spill: a full disk ends the search as incomplete, with a checkpoint t
   const TemporaryFolder folder;
   const ProgramResult full =
       run_shell(fmt::format("ulimit -f 4000 && '{}' check --no-reduction --checkpoint {}{}",
-                            SCRUTINEER_PROGRAM, folder.path(), spill));
+                            test_paths::program(), folder.path(), spill));
   if (has(full.err, "in memory itself")) return report_skipped("the build is not on a disk");
   CHECK(full.exit_status == 2);
   CHECK(has(full.out, "INCOMPLETE: the disk is full; nothing is proved"));

@@ -7,6 +7,7 @@
 #include <optional>
 
 #include "tests/cli/json_run.h"
+#include "tests/paths.h"
 
 namespace scrutineer::test {
 namespace {
@@ -25,7 +26,7 @@ std::size_t build_id_place(const std::string& program) {
 // A copy of the program under test: with its build ID, another one or none. Nobody may read it.
 std::string copy_of_program(const TemporaryFolder& folder, const std::string& name,
                             std::optional<char> id_begin, bool has_id = true) {
-  std::string bytes = read_file(SCRUTINEER_PROGRAM);
+  std::string bytes = read_file(test_paths::program());
   const std::size_t place = build_id_place(bytes);
   if (id_begin) bytes[place] = *id_begin;
   if (!has_id) bytes[place - 8] = '\x7f';  // a note of another type

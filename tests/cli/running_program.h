@@ -18,6 +18,7 @@
 #include <vector>
 
 #include "tests/cli/json_run.h"
+#include "tests/paths.h"
 
 namespace scrutineer::test {
 
@@ -38,7 +39,7 @@ class RunningProgram {
   /// `folder`, which must outlive it.
   RunningProgram(const TemporaryFolder& folder, const std::string& line) : folder_(folder) {
     std::vector<std::string> words = words_of(line);
-    words.insert(words.begin(), SCRUTINEER_PROGRAM);
+    words.insert(words.begin(), test_paths::program());
     std::vector<char*> argv;
     for (std::string& word : words) argv.push_back(word.data());
     argv.push_back(nullptr);

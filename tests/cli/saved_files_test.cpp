@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include "tests/cli/json_run.h"
+#include "tests/paths.h"
 #include "tests/saved_text.h"
 
 namespace scrutineer::test {
@@ -58,7 +59,7 @@ TEST_CASE("saved files: every kind, in every encoding, with an ending in capital
   expect_as_clean(folder, ".TOML", settings, "check {}", 1, "within servers 2");
   expect_as_clean(folder, ".Toml", "[[run]]\n" + settings, "suite {} --no-cache", 3, "1 failed");
 
-  const std::string here = "cd " + folder.path() + " && " SCRUTINEER_PROGRAM;
+  const std::string here = "cd " + folder.path() + " && " + test_paths::program();
   CHECK(run_shell(here + " check p.LUA --trace t; " + here + " replay t").exit_status == 0);
 
   const std::string trace = folder.path() + "/trace";

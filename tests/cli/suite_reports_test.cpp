@@ -9,6 +9,7 @@
 #include "model/raft/setting_table.h"
 #include "tests/cli/json_run.h"
 #include "tests/election/variants.h"
+#include "tests/paths.h"
 
 namespace scrutineer::test {
 namespace {
@@ -68,7 +69,7 @@ struct Checkout {
     const std::string gate = folder.write("ci/a gate.toml", "title = 'x'\n\n[[run]]\n" + run);
     const std::string sarif = folder.path() + "/s.json";
     const ProgramResult result =
-        run_shell(variables + " '" + SCRUTINEER_PROGRAM + "' suite '" + gate +
+        run_shell(variables + " '" + test_paths::program() + "' suite '" + gate +
                   "' --no-cache --quiet --github --sarif '" + sarif + "'");
     CHECK_MESSAGE(result.exit_status == 3, result.err);
     const auto results = parse_json(read_file(sarif))["runs"][0]["results"];

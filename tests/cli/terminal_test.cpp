@@ -8,6 +8,7 @@
 #include "cli/terminal/line_editor.h"
 #include "cli/terminal/progress_report.h"
 #include "tests/cli/json_run.h"
+#include "tests/paths.h"
 #include "tests/skipping.h"
 #include "traces/formats/text/line.h"
 
@@ -95,7 +96,7 @@ TEST_CASE("terminal: explore completes, goes back in history, and Ctrl-C empties
                                          "(until grep -q '^> ' shown; do sleep 0.01; done; "
                                          "printf 'nonsense\\003hist\\t\\n\\033[A\\nquit\\n' >&3) & "
                                          "TERM=xterm timeout 600 script -qec '" +
-                                         SCRUTINEER_PROGRAM +
+                                         test_paths::program() +
                                          " explore split-brain' /dev/null <&3 >shown; "
                                          "status=$?; kill $! 2>/dev/null; cat shown; exit $status");
   CHECK(result.exit_status == 0);

@@ -5,6 +5,7 @@
 
 #include "cli/files/protocols.h"
 #include "tests/cli/json_run.h"
+#include "tests/paths.h"
 #include "tests/sizes.h"
 #include "traces/text/amounts.h"
 
@@ -12,7 +13,7 @@ namespace scrutineer::test {
 
 TEST_CASE("worth: a protocol file is told of the same guards as the model that it writes again" *
           doctest::test_suite("unsanitized")) {
-  const std::string file = SCRUTINEER_SOURCE_DIR "/examples/protocols/raft.lua";
+  const std::string file = test_paths::source() + "/examples/protocols/raft.lua";
   const Settings correct = cli::find_protocol(file)->variants.front().settings;
   Sample sample(4);
   for (const std::string bounds : {"--max-term 1", "--servers 2", "--servers 1"}) {

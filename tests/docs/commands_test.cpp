@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "tests/docs/reader.h"
+#include "tests/paths.h"
 #include "tests/sizes.h"
 #include "tests/skipping.h"
 
@@ -45,9 +46,8 @@ bool is_as_shown(const ConsoleCommand& command, const ProgramResult& result) {
 
 // The slow commands use current client libraries, which need a newer Go than Debian's.
 bool takes_new_go(ReaderFolder& folder) {
-  const ProgramResult go =
-      run_shell("'" SCRUTINEER_SOURCE_DIR "/tests/go/toolchain.sh' 26 '" SCRUTINEER_ARTEFACTS
-                "/go-cache/toolchains'");
+  const ProgramResult go = run_shell("'" + test_paths::source() + "/tests/go/toolchain.sh' 26 '" +
+                                     test_paths::artefacts() + "/go-cache/toolchains'");
   if (go.exit_status != 0) {
     report_skipped("Go 1.26 cannot be had");
     return false;

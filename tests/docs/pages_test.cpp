@@ -2,6 +2,7 @@
 #include <doctest/doctest.h>
 
 #include "tests/docs/reader.h"
+#include "tests/paths.h"
 
 namespace scrutineer::test::manual {
 namespace {
@@ -34,7 +35,8 @@ TEST_CASE("docs: every relative link leads to its file and heading") {
 
 TEST_CASE("docs: messages, help and comments name pages that exist") {
   const auto lines = lines_of(
-      run_shell("cd '" SCRUTINEER_SOURCE_DIR "' && grep -rIoE 'docs/[A-Za-z/-]+[.]md(#[a-z-]+)?' "
+      run_shell("cd '" + test_paths::source() +
+                "' && grep -rIoE 'docs/[A-Za-z/-]+[.]md(#[a-z-]+)?' "
                 "--exclude='*.md' adapters audit bench checks cli examples explorer model programs "
                 "properties traces bootstrap Dockerfile")
           .out);

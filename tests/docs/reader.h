@@ -11,6 +11,7 @@
 
 #include "tests/cli/json_run.h"
 #include "tests/docs/markdown.h"
+#include "tests/paths.h"
 #include "tests/run_program.h"
 
 namespace scrutineer::test {
@@ -141,7 +142,7 @@ class CommandsSeen {
 /// rewriter and the runtime are compiled once. Results of suites must not outlast the test.
 inline std::string cache_for(const std::string& command, const std::string& fresh_folder) {
   const bool builds_go = has(command, " --go ") || has(command, " init go ");
-  return builds_go ? SCRUTINEER_ARTEFACTS "/go-cache" : fresh_folder;
+  return builds_go ? test_paths::artefacts() + "/go-cache" : fresh_folder;
 }
 
 /// The shell's line for a command of a document. A sweep's time limit includes the build of Go
@@ -160,7 +161,7 @@ class ReaderFolder : public TemporaryFolder {
  public:
   // A report names a file by its real place, so a link to the examples would not do.
   ReaderFolder() {
-    std::filesystem::copy(SCRUTINEER_SOURCE_DIR "/examples", path() + "/examples",
+    std::filesystem::copy(test_paths::source() + "/examples", path() + "/examples",
                           std::filesystem::copy_options::recursive);
   }
 
@@ -177,12 +178,12 @@ class ReaderFolder : public TemporaryFolder {
 
  private:
   std::string cache_ = path() + "/cache";
-  std::string programs_ = std::filesystem::path(SCRUTINEER_PROGRAM).parent_path().string();
+  std::string programs_ = std::filesystem::path(test_paths::program()).parent_path().string();
 };
 
 namespace manual {
 namespace fs = std::filesystem;
-inline const fs::path root = SCRUTINEER_SOURCE_DIR;
+inline const fs::path root = test_paths::source();
 }  // namespace manual
 
 }  // namespace scrutineer::test

@@ -10,6 +10,7 @@
 #include "explorer/paths/shortest_path.h"
 #include "explorer/search/search.h"
 #include "tests/explorer/toy_models.h"
+#include "tests/paths.h"
 #include "tests/run_program.h"
 #include "tests/skipping.h"
 
@@ -84,7 +85,7 @@ TEST_CASE("exhaustion: without memory for the first state there is nothing, and 
 
 TEST_CASE("level file: it leaves the room that a checkpoint on the same disk needs") {
   // The temporary folder of many systems is in memory.
-  const std::string folder = std::filesystem::path(SCRUTINEER_PROGRAM).parent_path().string();
+  const std::string folder = std::filesystem::path(test_paths::program()).parent_path().string();
   LevelFile file(folder);
   if (!file.reserve(1)) return test::report_skipped(file.failure());
   const HeldFolder elsewhere("/proc");

@@ -6,6 +6,7 @@
 #include "cli/files/protocols.h"
 #include "tests/oracle/count_rows.h"
 #include "tests/oracle/murphi.h"
+#include "tests/paths.h"
 #include "tests/sizes.h"
 
 namespace scrutineer::test {
@@ -45,7 +46,7 @@ std::string members_twin(const Settings& settings) {
 }
 
 const Subject& members_file() {
-  return *cli::find_protocol(SCRUTINEER_SOURCE_DIR "/examples/protocols/raft-members.lua");
+  return *cli::find_protocol(test_paths::source() + "/examples/protocols/raft-members.lua");
 }
 
 Settings members_settings(const std::string& row) {

@@ -12,6 +12,7 @@
 
 #include <doctest/doctest.h>
 
+#include "tests/paths.h"
 #include "tests/run_program.h"
 #include "tests/sizes.h"
 #include "tests/skipping.h"
@@ -22,7 +23,7 @@ namespace scrutineer::test {
 /// these parts.
 inline std::string murphi_source(const std::string& name,
                                  const std::vector<std::string>& parts = {}) {
-  const std::string folder = std::string(SCRUTINEER_SOURCE_DIR) + "/tests/oracle/";
+  const std::string folder = test_paths::source() + "/tests/oracle/";
   std::string text = read_file(folder + name);
   for (const std::string& part : parts) {
     const std::string place = "@" + part + "@";

@@ -12,13 +12,14 @@
 #include "model/kit/texts.h"
 #include "tests/configurations.h"
 #include "tests/election/readable_model.h"
+#include "tests/paths.h"
 #include "tests/sizes.h"
 
 namespace scrutineer::test {
 namespace {
 
 const Subject& file_called(std::string_view name) {
-  return *cli::find_protocol(SCRUTINEER_SOURCE_DIR "/examples/protocols/" + std::string(name));
+  return *cli::find_protocol(test_paths::source() + "/examples/protocols/" + std::string(name));
 }
 
 // The setting of the file that has this key, or that of a guard without `guards.`: a file has rules

@@ -6,13 +6,13 @@
 #include <vector>
 
 #include "tests/oracle/count_rows.h"
+#include "tests/paths.h"
 #include "tests/run_program.h"
 
 namespace scrutineer::test {
 
 inline std::vector<CountRow> recorded_counts() {
-  std::istringstream lines(
-      read_file(std::string(SCRUTINEER_SOURCE_DIR) + "/tests/oracle/recorded_counts.txt"));
+  std::istringstream lines(read_file(test_paths::source() + "/tests/oracle/recorded_counts.txt"));
   std::vector<CountRow> rows;
   for (std::string line; std::getline(lines, line);) {
     if (line.starts_with("#")) continue;

@@ -15,6 +15,7 @@
 #include "programs/directed/director.h"
 #include "programs/directed/script.h"
 #include "programs/subject/program_subject.h"
+#include "tests/paths.h"
 
 namespace scrutineer::test::directed {
 namespace {
@@ -136,7 +137,7 @@ class ExampleLease {
     return subject_.rulebook()->configured(check_.settings, check_.properties.names);
   }
 
-  node::Command command_{{"python3", "-B", SCRUTINEER_SOURCE_DIR "/examples/nodes/lease/node.py"},
+  node::Command command_{{"python3", "-B", test_paths::source() + "/examples/nodes/lease/node.py"},
                          "",
                          std::chrono::seconds(60)};
   std::shared_ptr<node::CheckedProgram> program_ =

@@ -12,6 +12,7 @@
 #include "programs/spot_checks/spot_plan.h"
 #include "programs/subject/program_subject.h"
 #include "tests/cli/node_run.h"
+#include "tests/paths.h"
 #include "tests/sizes.h"
 
 namespace scrutineer::test {
@@ -51,7 +52,7 @@ class Searched {
   static std::shared_ptr<node::CheckedProgram> started(const std::string& script,
                                                        const std::string& settings) {
     std::vector<std::string> words = words_of("python3 -B " + script);
-    words[2] = SCRUTINEER_SOURCE_DIR "/tests/nodes/" + words[2];
+    words[2] = test_paths::source() + "/tests/nodes/" + words[2];
     std::set<std::string> keys;
     for (const std::string& word : words_of(settings)) keys.insert(word.substr(0, word.find('=')));
     return node::CheckedProgram::started(

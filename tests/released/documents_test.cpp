@@ -6,6 +6,7 @@
 #include <regex>
 
 #include "tests/docs/reader.h"
+#include "tests/paths.h"
 #include "tests/released/released_copy.h"
 #include "tests/sizes.h"
 #include "tests/skipping.h"
@@ -94,8 +95,8 @@ class ReleasedReader {
 
   // The tests in `tests/docs` run these.
   void leave_out_todays_manual() {
-    for (const std::string& document : documents_in(SCRUTINEER_SOURCE_DIR)) {
-      seen_.take_new(reader_commands(SCRUTINEER_SOURCE_DIR, document, start_));
+    for (const std::string& document : documents_in(test_paths::source())) {
+      seen_.take_new(reader_commands(test_paths::source(), document, start_));
     }
   }
 
@@ -209,9 +210,9 @@ TEST_CASE("released: the commands of the documents end as documented" *
 
 TEST_CASE("released: the commands for several ranks end as documented" *
           doctest::test_suite("unsanitized")) {
-#ifdef SCRUTINEER_MPI_FOLDER
+#ifdef SCRUTINEER_TESTS_MPI
   ReleasedReader reader("mpirun ");
-  CHECK(follow_all_commits(reader, SCRUTINEER_MPI_FOLDER) == 15);
+  CHECK(follow_all_commits(reader, test_paths::mpi_folder()) == 15);
 #else
   report_missing("MPI");
 #endif
@@ -219,7 +220,7 @@ TEST_CASE("released: the commands for several ranks end as documented" *
 
 // To run these commands would take an hour.
 TEST_CASE("released: the presets, options and scripts that the documents build with are there") {
-  const std::string root = std::string(SCRUTINEER_SOURCE_DIR) + "/";
+  const std::string root = test_paths::source() + "/";
   const std::string presets = read_file(root + "CMakePresets.json");
   const std::string options =
       read_file(root + "CMakeLists.txt") + read_file(root + "examples/ring/CMakeLists.txt");
@@ -252,7 +253,7 @@ TEST_CASE("released: the C++ examples build against the installed package, and r
   REQUIRE_MESSAGE(installed.exit_status == 0, installed.err);
   // `installed_package.sh` builds and runs those of today.
   std::set<std::string> built;
-  if (!runs_all()) built.insert(digest_of_projects(SCRUTINEER_SOURCE_DIR));
+  if (!runs_all()) built.insert(digest_of_projects(test_paths::source()));
   for (const std::string commit : released_commits) {
     const ReleasedCopy copy(commit);
     copy.unpack_documents();

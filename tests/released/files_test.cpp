@@ -3,6 +3,7 @@
 
 #include <fstream>
 
+#include "tests/paths.h"
 #include "tests/released/released_copy.h"
 #include "tests/skipping.h"
 
@@ -22,7 +23,7 @@ std::string program_of(const std::string& trace) {
   if (trace.starts_with("node")) return " --node 'python3 node.py'";
   if (trace.starts_with("go-")) return " --go " + trace.substr(3, trace.find('.') - 3);
   if (trace == "two-torn-types.json") {
-    return " --node 'python3 " SCRUTINEER_SOURCE_DIR "/tests/nodes/corners.py two_torn_types'";
+    return " --node 'python3 " + test_paths::source() + "/tests/nodes/corners.py two_torn_types'";
   }
   return trace == "torn.json" ? " --node 'python3 torn.py'" : "";
 }

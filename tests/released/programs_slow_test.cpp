@@ -4,6 +4,7 @@
 
 #include <fstream>
 
+#include "tests/paths.h"
 #include "tests/released/stored_job.h"
 #include "tests/skipping.h"
 
@@ -50,11 +51,11 @@ TEST_CASE("released: the checkpoints of the starters in Python go on") {
 
 TEST_CASE("released: several ranks go on from a checkpoint, or search it again" *
           doctest::test_suite("unsanitized")) {
-#ifdef SCRUTINEER_MPI_FOLDER
+#ifdef SCRUTINEER_TESTS_MPI
   const std::string launcher = "timeout 300 mpirun -n 2 ";
   const StoredJob plain = {"job", "check raft --no-reduction", 524'589};
   const StoredJob reduced = {"job-reduced", "check raft --servers 5", 4081};
-  const ReleasedCopy copy("a373ca1", SCRUTINEER_MPI_FOLDER);
+  const ReleasedCopy copy("a373ca1", test_paths::mpi_folder());
   CHECK(goes_on(copy, plain) == has_released_tables);
   for (const StoredJob& job : {reduced,
                                {"job-ranks", "check raft --servers 4", 654},
@@ -62,7 +63,7 @@ TEST_CASE("released: several ranks go on from a checkpoint, or search it again" 
     CHECK(goes_on(copy, job, launcher) == has_released_tables);
   }
   CHECK_FALSE(goes_on(copy, {"job-shuffled", "check raft --servers 4", 654}, launcher));
-  CHECK_FALSE(goes_on(ReleasedCopy("007122b", SCRUTINEER_MPI_FOLDER), reduced, launcher));
+  CHECK_FALSE(goes_on(ReleasedCopy("007122b", test_paths::mpi_folder()), reduced, launcher));
 #else
   report_missing("MPI");
 #endif
@@ -79,7 +80,8 @@ TEST_CASE("released: a gate for Go passes, and a kept finding fails until its fi
   if (!has_tool("go")) return;
   const ReleasedCopy copy("2210e3a5");
   const auto status_of = [&](const std::string& command) {
-    return copy.run("XDG_CACHE_HOME='" SCRUTINEER_ARTEFACTS "/go-cache' " + command).exit_status;
+    return copy.run("XDG_CACHE_HOME='" + test_paths::artefacts() + "/go-cache' " + command)
+        .exit_status;
   };
   CHECK(status_of("scrutineer suite swept.toml --strict") == 0);
   CHECK(status_of("scrutineer suite kept/gate.toml --strict") == 3);
@@ -116,7 +118,7 @@ TEST_CASE("released: the adapter of redis-py finds its bug again, with either pa
   const ReleasedCopy copy("0840cc01");
   copy.unpack_documents();
   const std::string node = " --node \"${PYTHON:-/usr/bin/python3} -B redis/adapter.py\"";
-  for (const std::string& tree : {std::string(SCRUTINEER_SOURCE_DIR), copy.path(".")}) {
+  for (const std::string& tree : {test_paths::source(), copy.path(".")}) {
     INFO(tree);
     const std::string program = "PYTHONPATH='" + tree + "/model/adapters/python' scrutineer ";
     const ProgramResult replayed = copy.run(program + "replay redis.json" + node);
@@ -132,7 +134,7 @@ TEST_CASE("released: the libraries for adapters are where the documents offer th
   CHECK(copy.run("find -L examples -type l").out.empty());  // a link that leads nowhere
   for (const char* path : {"c/wire.h", "go/wire.go", "js/wire.mjs", "python/wire.py",
                            "python/pyproject.toml", "python/sim/__init__.py"}) {
-    for (const std::string& tree : {std::string(SCRUTINEER_SOURCE_DIR), copy.path(".")}) {
+    for (const std::string& tree : {test_paths::source(), copy.path(".")}) {
       const std::string file = tree + "/model/adapters/" + path;
       CHECK_MESSAGE(std::filesystem::exists(file), file);
     }

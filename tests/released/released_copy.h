@@ -9,6 +9,7 @@
 
 #include "tests/cli/json_run.h"
 #include "tests/docs/reader.h"
+#include "tests/paths.h"
 #include "tests/run_program.h"
 
 namespace scrutineer::test {
@@ -19,7 +20,7 @@ inline constexpr std::array released_commits = {"2210e3a5", "0840cc01", "de478f2
 
 /// The folder of the program under test.
 inline std::string program_folder() {
-  return std::filesystem::path(SCRUTINEER_PROGRAM).parent_path().string();
+  return std::filesystem::path(test_paths::program()).parent_path().string();
 }
 
 class ReleasedCopy {
@@ -27,8 +28,8 @@ class ReleasedCopy {
   /// `programs`: the folder in which commands find `scrutineer`.
   explicit ReleasedCopy(const std::string& commit, std::string programs = program_folder())
       : programs_(std::move(programs)) {
-    std::filesystem::copy(std::string(SCRUTINEER_SOURCE_DIR) + "/tests/released/" + commit,
-                          folder_.path(), std::filesystem::copy_options::recursive);
+    std::filesystem::copy(test_paths::source() + "/tests/released/" + commit, folder_.path(),
+                          std::filesystem::copy_options::recursive);
   }
 
   /// Adds `README.md`, `docs/` and `examples/` of the commit, and its libraries for adapters.
@@ -42,7 +43,7 @@ class ReleasedCopy {
   [[nodiscard]] ProgramResult run(const std::string& command) const {
     return run_shell("cd '" + folder_.path() + "' && export PATH=\"" + programs_ +
                      ":$PATH\" XDG_CACHE_HOME='" + cache_for(command, path("cache")) +
-                     "' GOCACHE=\"${GOCACHE:-" SCRUTINEER_ARTEFACTS
+                     "' GOCACHE=\"${GOCACHE:-" + test_paths::artefacts() +
                      "/go-cache/go-build}\" OMPI_ALLOW_RUN_AS_ROOT=1 "
                      "OMPI_ALLOW_RUN_AS_ROOT_CONFIRM=1 OMPI_MCA_rmaps_base_oversubscribe=1 "
                      "PRTE_MCA_rmaps_default_mapping_policy=:oversubscribe OMPI_MCA_pml=ob1 "

@@ -2,6 +2,7 @@
 #include <doctest/doctest.h>
 #include <fmt/format.h>
 
+#include "tests/paths.h"
 #include "tests/run_program.h"
 
 namespace scrutineer::test {
@@ -25,7 +26,7 @@ class BareSystem {
   [[nodiscard]] ProgramResult bootstrap(const std::string& variables,
                                         const std::string& words) const {
     return run_shell(fmt::format("env -i PATH='{}':\"$PATH\" {} '{}/bootstrap' {}", folder_.path(),
-                                 variables, SCRUTINEER_SOURCE_DIR, words));
+                                 variables, test_paths::source(), words));
   }
 
  private:

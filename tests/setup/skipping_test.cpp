@@ -4,6 +4,8 @@
 #include <doctest/doctest.h>
 #include <fmt/format.h>
 
+#include "tests/paths.h"
+
 namespace scrutineer::test {
 
 // The next case runs this one, in a process of its own.
@@ -16,9 +18,8 @@ TEST_CASE("skipping: a missing tool is listed, and fails the case or the script 
   const std::string of_case =
       fmt::format("'{}' --no-skip '--test-case=skipping: a case without its tool'",
                   std::filesystem::read_symlink("/proc/self/exe").string());
-  const std::string of_script =
-      "sh -c '. \"$1\"; need_tools sh no-such-tool' script '" SCRUTINEER_SOURCE_DIR
-      "/tests/skipping.sh'";
+  const std::string of_script = "sh -c '. \"$1\"; need_tools sh no-such-tool' script '" +
+                                test_paths::source() + "/tests/skipping.sh'";
   const TemporaryFolder folder;
   const std::string list = folder.write("list", "");
   const auto run = [&](const char* ci, const std::string& command) {

@@ -3,13 +3,14 @@
 #include <fmt/format.h>
 
 #include "model/version.h"
+#include "tests/paths.h"
 #include "tests/run_program.h"
 
 namespace scrutineer::test {
 
 TEST_CASE("version: the program, the changelog and the adapters' packages have the same one") {
   const auto text_of = [](const char* name) {
-    return read_file(fmt::format("{}/{}", SCRUTINEER_SOURCE_DIR, name));
+    return read_file(fmt::format("{}/{}", test_paths::source(), name));
   };
   CHECK(run_scrutineer("--version").out == fmt::format("scrutineer {}\n", version));
   const std::string changelog = text_of("CHANGELOG.md");

@@ -10,6 +10,7 @@
 #include "explorer/checkpoint/checkpoint.h"
 #include "model/kit/bounds.h"
 #include "tests/checks/learned/forms.h"
+#include "tests/paths.h"
 #include "tests/run_program.h"
 #include "tests/sizes.h"
 #include "tests/thread_ranks.h"
@@ -17,7 +18,7 @@
 namespace scrutineer::test {
 namespace {
 
-const std::string examples_folder = SCRUTINEER_SOURCE_DIR "/examples/";
+const std::string examples_folder = test_paths::source() + "/examples/";
 
 CheckOutcome planned_outcome(Check check, const CheckOptions& options) {
   plan_reductions(check);

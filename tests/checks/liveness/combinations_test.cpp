@@ -9,6 +9,7 @@
 #include "model/kit/bounds.h"
 #include "model/reduction/relative_terms.h"
 #include "tests/checks/liveness/plain_graph.h"
+#include "tests/paths.h"
 #include "tests/run_program.h"
 
 namespace scrutineer::test {
@@ -143,7 +144,7 @@ TEST_CASE("combinations: they keep the verdict of the search, with each guard of
   }
   for (const std::string name : {"pre-vote", "known-leader", "etcd-8243"}) {
     const Subject& file =
-        *cli::find_protocol(SCRUTINEER_SOURCE_DIR "/examples/protocols/" + name + ".lua");
+        *cli::find_protocol(test_paths::source() + "/examples/protocols/" + name + ".lua");
     for (const Setting& row : file.settings) {
       if (!row.key.starts_with("guards.")) continue;
       if (row.key == "guards.refuse_old_terms") continue;  // then terms cannot be relative

@@ -12,6 +12,7 @@
 #include "checks/protocols/raft/subject.h"
 #include "cli/files/protocols.h"
 #include "tests/checks/liveness/plain_graph.h"
+#include "tests/paths.h"
 #include "tests/run_program.h"
 #include "tests/sizes.h"
 
@@ -391,7 +392,7 @@ TEST_CASE("any order: what has no meaning is refused, with the row that shows it
 
 TEST_CASE("any order: a rule that treats one term unlike the others is refused") {
   const TemporaryFolder folder;
-  std::string text = read_file(SCRUTINEER_SOURCE_DIR "/examples/protocols/etcd-8243.lua");
+  std::string text = read_file(test_paths::source() + "/examples/protocols/etcd-8243.lua");
   const auto status = [&](const char* name) {
     return run_inside({"settle", folder.write(name, text), "--servers", "2", "--again",
                        "--fairness", "delivery,timers"});

@@ -9,6 +9,7 @@
 #include "checks/protocols/kit_subject.h"
 #include "cli/files/protocols.h"
 #include "tests/checks/liveness/plain_graph.h"
+#include "tests/paths.h"
 #include "tests/sizes.h"
 
 namespace scrutineer::test {
@@ -16,7 +17,7 @@ namespace scrutineer::test {
 TEST_CASE("possible (slow): no two halves refuse each other where the term is told, nor of 3 or 5" *
           doctest::test_suite("unsanitized")) {
   const Subject& file =
-      *cli::find_protocol(SCRUTINEER_SOURCE_DIR "/examples/protocols/openraft-1796.lua");
+      *cli::find_protocol(test_paths::source() + "/examples/protocols/openraft-1796.lua");
   for (const auto& [servers, tells_term] :
        {std::pair("4", "true"), {"3", "false"}, {"5", "false"}}) {
     if (std::string_view(servers) != "3" && !runs_all()) continue;
@@ -34,7 +35,7 @@ TEST_CASE(
     "possible (slow): in all of Raft two halves refuse each other where denials tell no term" *
     doctest::test_suite("unsanitized")) {
   StartPoint start{"the end of the story", {}};
-  std::ifstream story(SCRUTINEER_SOURCE_DIR "/examples/two-halves.txt");
+  std::ifstream story(test_paths::source() + "/examples/two-halves.txt");
   for (std::string line; std::getline(story, line) && !line.starts_with("save");) {
     start.actions.push_back(line);
   }

@@ -9,6 +9,7 @@
 #include "checks/protocols/kit_subject.h"
 #include "cli/files/protocols.h"
 #include "tests/checks/liveness/plain_graph.h"
+#include "tests/paths.h"
 #include "tests/run_program.h"
 
 namespace scrutineer::test {
@@ -76,7 +77,7 @@ Nearest traps_in(const Machine& machine, const Property<kit::Cluster>& goal,
   return found;
 }
 
-const std::string protocol_files = SCRUTINEER_SOURCE_DIR "/examples/protocols/";
+const std::string protocol_files = test_paths::source() + "/examples/protocols/";
 
 // The file's own settings, with those of "servers=2 max_cuts=1" on top.
 Settings settings_in(const Subject& file, const std::string& text) {

@@ -7,6 +7,7 @@
 #include "checks/protocols/kit_subject.h"
 #include "checks/protocols/raft/subject.h"
 #include "tests/checks/liveness/plain_graph.h"
+#include "tests/paths.h"
 #include "tests/run_program.h"
 
 namespace scrutineer::test {
@@ -15,7 +16,7 @@ namespace {
 bool says(const std::string& text, std::string_view part) { return text.find(part) != text.npos; }
 
 const Texts duel = {"settle", "raft", "--again", "--fairness", "delivery,timers"};
-const Texts lost_questions = {"possible", SCRUTINEER_SOURCE_DIR "/examples/protocols/pre-vote.lua",
+const Texts lost_questions = {"possible", test_paths::source() + "/examples/protocols/pre-vote.lua",
                               "--set", "guards.ask_again=false"};
 
 // Why two servers that take these steps, and the last of them for ever, are no counterexample.

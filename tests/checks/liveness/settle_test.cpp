@@ -16,6 +16,7 @@
 #include "model/kit/orderly.h"
 #include "model/kit/renaming.h"
 #include "tests/checks/liveness/plain_graph.h"
+#include "tests/paths.h"
 #include "tests/run_program.h"
 #include "tests/sizes.h"
 
@@ -165,7 +166,7 @@ TEST_CASE("settle: n1 stands for every server that may be a stale leader") {
 }
 
 TEST_CASE("settle: what is left out of a state does not matter for what follows") {
-  const std::string files = SCRUTINEER_SOURCE_DIR "/examples/protocols/";
+  const std::string files = test_paths::source() + "/examples/protocols/";
   const Subject& raft = raft::subject();
   const Subject& raft_file = *cli::find_protocol(files + "raft.lua");
   const Subject& bully = *cli::find_protocol(files + "bully.lua");
@@ -271,7 +272,7 @@ TEST_CASE("settle: the command tells the loop or the standstill, and what it res
   CHECK(unbroken(deaf.out).find(
             "while no server or message is more than max_lag behind until failures stop") !=
         std::string::npos);
-  const std::string file = SCRUTINEER_SOURCE_DIR "/examples/protocols/ring.lua";
+  const std::string file = test_paths::source() + "/examples/protocols/ring.lua";
   CHECK(run_inside({"settle", file}).exit_status == 65);
 }
 

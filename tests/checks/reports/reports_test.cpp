@@ -7,6 +7,7 @@
 #include "tests/checks/reports/sarif_rules.h"
 #include "tests/checks/suite_results.h"
 #include "tests/cli/json_run.h"
+#include "tests/paths.h"
 #include "tests/skipping.h"
 #include "traces/text/escaping.h"
 
@@ -17,7 +18,7 @@ namespace {
 std::string schema_fault(const std::string& xml) {
   const TemporaryFolder folder;
   const std::string file = folder.write("junit.xml", xml);
-  const std::string schema = std::string(SCRUTINEER_SOURCE_DIR) + "/tests/checks/reports/junit.xsd";
+  const std::string schema = test_paths::source() + "/tests/checks/reports/junit.xsd";
   const auto result = run_shell("xmllint --noout --schema '" + schema + "' '" + file + "'");
   return result.exit_status == 0 ? "" : result.err;
 }

@@ -10,12 +10,13 @@
 #include "model/kit/condition.h"
 #include "model/kit/texts.h"
 #include "model/packed/tables.h"
+#include "tests/paths.h"
 #include "tests/run_program.h"
 
 namespace scrutineer::script {
 namespace {
 
-const std::string examples = SCRUTINEER_SOURCE_DIR "/examples/protocols/";
+const std::string examples = test_paths::source() + "/examples/protocols/";
 
 struct Asked {
   ServerId node;

@@ -6,6 +6,7 @@
 #include <fstream>
 
 #include "tests/chromium.h"
+#include "tests/paths.h"
 #include "tests/sizes.h"
 #include "tests/traces/variant_stories.h"
 #include "traces/formats/format_list.h"
@@ -67,7 +68,7 @@ struct OpenPage {
 
 // Where a person, or CI, looks at what the page looked like.
 std::filesystem::path artefact(const std::string& name) {
-  const std::filesystem::path folder = std::filesystem::path(SCRUTINEER_ARTEFACTS);
+  const std::filesystem::path folder = std::filesystem::path(test_paths::artefacts());
   std::filesystem::create_directories(folder);
   return folder / name;
 }
