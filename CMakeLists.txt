@@ -7,6 +7,7 @@ option(SCRUTINEER_BENCH "Build the benchmarks" OFF)
 option(SCRUTINEER_MPI "Let mpirun spread a search over several processes" OFF)
 option(SCRUTINEER_WERROR "Treat warnings as errors" OFF)
 option(SCRUTINEER_NATIVE "Tune for the processor of this machine" ${PROJECT_IS_TOP_LEVEL})
+option(SCRUTINEER_DEV "Rebuild quickly after an edit, at the cost of slower searches" OFF)
 option(SCRUTINEER_SHUFFLE_NUMBERS "For tests: number local states in an order of this build" OFF)
 set(SCRUTINEER_SANITIZE "" CACHE STRING "Sanitizers, as in -fsanitize=...; empty for none")
 
@@ -205,6 +206,28 @@ if(SCRUTINEER_SANITIZE)
   set(optimised 1)
 endif()
 
+if(SCRUTINEER_DEV)
+  # A precompiled header serves only files with the same flags, so no part has a level of its own.
+  set(optimised 0)
+  set(CMAKE_POSITION_INDEPENDENT_CODE ON)
+  file(CONFIGURE OUTPUT headers.cpp CONTENT "")
+  add_library(scrutineer_headers OBJECT ${PROJECT_BINARY_DIR}/headers.cpp)
+  target_link_libraries(scrutineer_headers PRIVATE scrutineer_needs)
+  target_precompile_headers(scrutineer_headers PRIVATE
+    <algorithm> <atomic> <chrono> <deque> <filesystem> <functional> <map> <memory> <mutex>
+    <optional> <set> <span> <sstream> <unordered_map> <boost/container/small_vector.hpp>
+    <boost/container_hash/hash.hpp> <fmt/format.h> <fmt/ranges.h> <nlohmann/json.hpp>)
+  find_program(MOLD mold)
+  if(MOLD)
+    add_link_options(-fuse-ld=mold)
+  endif()
+endif()
+function(use_precompiled_headers target)
+  if(SCRUTINEER_DEV)
+    target_precompile_headers(${target} REUSE_FROM scrutineer_headers)
+  endif()
+endfunction()
+
 # A part takes up to 2 GB to compile, and a machine may have more processors than room for that.
 if(CMAKE_UNITY_BUILD)
   cmake_host_system_information(RESULT mebibytes QUERY TOTAL_PHYSICAL_MEMORY)
@@ -219,6 +242,7 @@ function(add_part name how_often)
     POSITION_INDEPENDENT_CODE ON UNITY_BUILD_BATCH_SIZE 0)
   target_compile_options(scrutineer_${name} PRIVATE "$<${optimised}:${${how_often}}>")
   target_link_libraries(scrutineer_${name} PRIVATE scrutineer_needs)
+  use_precompiled_headers(scrutineer_${name})
   set(parts ${parts} $<TARGET_OBJECTS:scrutineer_${name}> PARENT_SCOPE)
 endfunction()
 
@@ -329,6 +353,7 @@ set_source_files_properties(${PROJECT_BINARY_DIR}/templates.cpp PROPERTIES
 target_compile_options(scrutineer_cli PRIVATE $<${optimised}:${each_run}>)
 target_link_libraries(scrutineer_cli PUBLIC scrutineer_library
   PRIVATE $<BUILD_INTERFACE:scrutineer_needs> ${EDIT_LIBRARIES})
+use_precompiled_headers(scrutineer_cli)
 add_library(scrutineer::program ALIAS scrutineer_cli)
 set_target_properties(scrutineer_cli PROPERTIES
   OUTPUT_NAME scrutineer_program EXPORT_NAME program UNITY_BUILD_BATCH_SIZE 0)
