@@ -160,7 +160,15 @@ foreach(folder "$ENV{XDG_CACHE_HOME}" "$ENV{HOME}/.cache")
     set(ENV{SCRUTINEER_TEST_TOOLS} "${folder}/scrutineer-tests")
   endif()
 endforeach()
-set(ENV{TSAN_OPTIONS} "suppressions=@CMAKE_CURRENT_SOURCE_DIR@/tsan.supp")
+# Some tests compile C++ examples.
+execute_process(COMMAND ccache --get-config cache_dir
+                OUTPUT_VARIABLE objects OUTPUT_STRIP_TRAILING_WHITESPACE)
+if(IS_ABSOLUTE "${objects}")
+  set(ENV{CCACHE_DIR} "${objects}")
+  set(ENV{CMAKE_CXX_COMPILER_LAUNCHER} ccache)
+endif()
+# The sanitizer would wait a second at each exit, but the workers need only a moment to leave.
+set(ENV{TSAN_OPTIONS} "suppressions=@CMAKE_CURRENT_SOURCE_DIR@/tsan.supp atexit_sleep_ms=100")
 set(ENV{SCRUTINEER_SKIPPED_LIST} "@CMAKE_CURRENT_BINARY_DIR@/skipped.txt")
 set(CTEST_CUSTOM_PRE_TEST "cp /dev/null \"$ENV{SCRUTINEER_SKIPPED_LIST}\"")
 set(CTEST_CUSTOM_POST_TEST "sort -u \"$ENV{SCRUTINEER_SKIPPED_LIST}\"")

@@ -24,6 +24,7 @@ scratch=$(mktemp -d)
 scratch=$(cd "$scratch" && pwd -P)
 prefix=$scratch/prefix
 output=$scratch/output
+export CCACHE_BASEDIR="$scratch"
 
 # fail TEXT: shows the last output, and ends.
 fail() {

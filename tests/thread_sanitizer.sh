@@ -3,9 +3,6 @@
 set -eu
 program=$1
 
-# The sanitizer waits a second at each exit, and the workers need only a moment to leave.
-export TSAN_OPTIONS="${TSAN_OPTIONS:-} atexit_sleep_ms=100"
-
 # It depends on the scheduler which thread shuts oneTBB down, so one run proves little.
 for _ in $(seq 30); do "$program" none; done
 "$program" reused-stack

@@ -10,7 +10,7 @@ set(first_tier
   explorer/checkpoint explorer/store
   traces/formats/golden traces/judge traces/trace_file
   checks/counts checks/recovery/examiner checks/recovery/sampling
-  checks/sweep/scheduler oracle/specification_slow
+  checks/sweep/scheduler programs/directed programs/margins oracle/specification_slow
   audit/formats audit/runs
   cli/audit cli/bad_input cli/completion cli/explore cli/grow cli/hunt cli/json cli/list cli/replay
   cli/show cli/simulate cli/suite cli/verdicts
@@ -27,8 +27,8 @@ set(go_versions 1.19 1.20 1.21 1.22 1.23 1.24 1.25 1.26 1.27)
 list(TRANSFORM go_versions PREPEND go/ OUTPUT_VARIABLE only_with_all)
 list(APPEND only_with_all nodes/hashicorp)
 # These do not fit into CI's 65 minutes. Each tries a further library, package or example on code
-# that the long tier tests too, except for etcd's store: run clients/etcd if you change that.
-list(APPEND only_with_all clients/etcd go/hashicorp nodes/etcd nodes/pysyncobj green/mutants
+# that the long tier tests too.
+list(APPEND only_with_all go/hashicorp nodes/etcd nodes/pysyncobj green/mutants
   portable_build packages fetched_package)
 
 # The thread sanitizer runs the engine, and all else that has threads: node programs, the cover, the

@@ -55,7 +55,6 @@ const std::vector<Correction> corrections = {
 
 // Each takes seconds or minutes, and runs only at full size. So do those that read what it writes.
 const std::set<std::string> long_commands = {
-    "scrutineer check commit-old-term",
     "scrutineer check commit-old-term --output figure-8.html",
     "scrutineer check --start two-halves.json --property leader_possible",
     "scrutineer check count-stale-votes --set network=rpc --set close_calls=true --allow "
@@ -180,7 +179,11 @@ void expect_installed_headers(const ReleasedCopy& copy, const std::string& prefi
 
 // Builds each example whose name begins with `start` as its own project, and puts its programs
 // where the documents have them. Without optimisation they compile in a fraction of the time.
-void build_examples(const ReleasedCopy& copy, const std::string& prefix, const std::string& start) {
+void build_examples(const ReleasedCopy& copy, const std::string& installed,
+                    const std::string& start) {
+  // With the package beside the examples, ccache sees the same relative paths in each run.
+  const std::string prefix = copy.path("package");
+  std::filesystem::create_directory_symlink(installed, prefix);
   const std::string cmake = configured_word("CMAKE_COMMAND");
   for (const std::string& name : names_in(copy.path("examples"))) {
     if (!std::filesystem::exists(copy.path("examples/" + name + "/CMakeLists.txt"))) continue;
@@ -189,8 +192,8 @@ void build_examples(const ReleasedCopy& copy, const std::string& prefix, const s
         cmake + " -S examples/" + name + " -B build/" + name + " -G " +
         configured_word("CMAKE_GENERATOR") + " -DCMAKE_BUILD_TYPE=None -DCMAKE_CXX_COMPILER=" +
         configured_word("CMAKE_CXX_COMPILER") + " -DCMAKE_PREFIX_PATH='" + prefix +
-        "' -DCMAKE_RUNTIME_OUTPUT_DIRECTORY=\"$PWD/build/example\" && " + cmake +
-        " --build build/" + name + " --parallel 1");
+        "' -DCMAKE_RUNTIME_OUTPUT_DIRECTORY=\"$PWD/build/example\" && CCACHE_BASEDIR=$PWD " +
+        cmake + " --build build/" + name + " --parallel 1");
     REQUIRE_MESSAGE(built.exit_status == 0, name << "\n" << built.out << built.err);
     CHECK(has(read_file(copy.path("build/" + name + "/CMakeCache.txt")),
               "scrutineer_DIR:PATH=" + prefix + "/"));
