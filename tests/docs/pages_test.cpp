@@ -19,7 +19,8 @@ bool leads_somewhere(const fs::path& page, const std::string& link) {
 
 TEST_CASE("docs: every relative link leads to its file and heading") {
   std::vector<std::string> pages = documents_in(root);
-  pages.insert(pages.end(), {"CHANGELOG.md", "bench/README.md"});
+  pages.insert(pages.end(),
+               {"CHANGELOG.md", "CONTRIBUTING.md", "bench/README.md", "tests/scripts/README.md"});
   std::size_t count = 0;
   for (const std::string& page : pages) {
     for (const std::string& link : relative_links(read_file((root / page).string()))) {
