@@ -13,6 +13,7 @@
 #include "tests/docs/markdown.h"
 #include "tests/paths.h"
 #include "tests/run_program.h"
+#include "tests/sizes.h"
 
 namespace scrutineer::test {
 
@@ -145,11 +146,13 @@ inline std::string cache_for(const std::string& command, const std::string& fres
   return builds_go ? test_paths::artefacts() + "/go-cache" : fresh_folder;
 }
 
-/// The shell's line for a command of a document. A sweep's time limit includes the build of Go
-/// code, which a cold cache can make longer than the limit, so a dry run builds that code first.
+/// The shell's line for a command of a document. A sweep gets a budget in calls. At full size it
+/// keeps its time limit, which a first build of Go code could use up, so a dry run builds that
+/// code.
 inline std::string reader_line(const std::string& command, const std::string& fresh_folder) {
   static const std::regex swept(R"(^scrutineer sweep .*(--go \S+))");
   std::string line = "export XDG_CACHE_HOME='" + cache_for(command, fresh_folder) + "' && ";
+  if (!runs_all()) return line + "SCRUTINEER_SWEEP_CALLS=150k timeout 1200 " + command;
   for (const std::string& package : matches_in(command, swept)) {
     line += "scrutineer check --dry-run " + package + " >/dev/null && ";
   }

@@ -57,9 +57,14 @@ finds() {
   sed -i -f "$work/service/bugs/$2.sed" "$work"/service/internal/*/*.go
   package=$work/service/$1 text=$3
   shift 3
-  [ -n "${SCRUTINEER_TEST_ALL:-}" ] || set -- "$@" --servers 3 --max-term 1 --no-recovery
+  calls=3M
+  if [ -z "${SCRUTINEER_TEST_ALL:-}" ]; then
+    calls=200k
+    set -- "$@" --servers 3 --max-term 1 --no-recovery
+  fi
   status=0
-  "$scrutineer" sweep --time-limit 10m --go "$package" "$@" >"$work/report" || status=$?
+  SCRUTINEER_SWEEP_CALLS=$calls "$scrutineer" sweep --go "$package" "$@" >"$work/report" ||
+    status=$?
   cat "$work/report"
   [ "$status" -eq 1 ]
   grep -q '^needs  *a crash' "$work/report"

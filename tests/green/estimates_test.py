@@ -11,8 +11,8 @@ SHORT = python(ROOT / "examples/nodes/lease/node.py")
 LONG = python(HERE / "estimates/long_lease.py")
 BLIND = python(HERE / "estimates/blind_renewal.py")
 PUNCTUAL = {"servers": 2, "max_delay": 0, "max_pause": 0, "max_drift": 0}
-# With `hoards`, memory ends each exhaustive search. So no result depends on the clock.
-NO_PROOFS = ["--no-recovery", "--time-limit", "30m", "--max-memory", "24M", "--threads", 1]
+# With `hoards`, memory ends each exhaustive search.
+NO_PROOFS = ["--no-recovery", "--max-memory", "24M"]
 
 
 def search(command, program, *more, **settings):
@@ -27,11 +27,10 @@ def sweep(**settings):
 
 
 def violated_margin(key, *words):
-    for seconds in 8, 24, 72, 216:  # a slow machine gets more time
-        result = result_of("sweep", *words, "--no-recovery", "--time-limit", f"{seconds}s")
-        for one in result.get("margins", ()):
-            if one["setting"] == key and one["command"]:
-                return one
+    result = result_of("sweep", *words, "--no-recovery")
+    for one in result.get("margins", ()):
+        if one["setting"] == key and one["command"]:
+            return one
     raise AssertionError(result)
 
 

@@ -4,7 +4,7 @@ import unittest
 
 from running import HERE, expect, folder_of, python, quirky, result_of, run, sets
 
-SWEEP = ["sweep", "--no-recovery", "--time-limit", "30m"]
+SWEEP = ["sweep", "--no-recovery"]
 DISK = ["--go", HERE / "faults/disk"]
 LEASE = [*python(HERE / "faults/lease.py"),
          *sets(max_delay=0, max_orphans=0, max_crashes=0, lease=2, deadline=2)]

@@ -10,7 +10,7 @@ import unittest
 from projects import INCIDENT, NODES, ProjectCase
 from running import HERE, ROOT, expect, run, sets
 
-QUICK = ["--no-recovery", "--time-limit", "30s", *sets(max_crashes=0)]
+QUICK = ["--no-recovery", *sets(max_crashes=0)]
 AT_ONCE = "the steps of its trace"
 
 

@@ -26,17 +26,23 @@ def folder_of(case):
     return pathlib.Path(folder.name)
 
 
+def environment(words, calls="200k", **variables):
+    """Gives a sweep a budget in calls, unless the test is about its time limit."""
+    budget = "" if "--time-limit" in words else calls
+    return {**os.environ, "SCRUTINEER_SWEEP_CALLS": budget, **variables}
+
+
 def run(*words, cwd=ROOT, **variables):
     """Returns the finished process, with both of its streams in `stdout`."""
     return subprocess.run([os.environ["SCRUTINEER"], *map(str, words)], cwd=cwd, text=True,
-                          env={**os.environ, **variables}, stdout=subprocess.PIPE,
+                          env=environment(words, **variables), stdout=subprocess.PIPE,
                           stderr=subprocess.STDOUT, check=False)
 
 
 def result_of(*words, cwd=ROOT, **variables):
     """Returns what `--json` writes."""
     done = subprocess.run([os.environ["SCRUTINEER"], *map(str, words), "--json", "-"], cwd=cwd,
-                          text=True, env={**os.environ, **variables}, capture_output=True,
+                          text=True, env=environment(words, **variables), capture_output=True,
                           check=False)
     assert done.stdout, done.stderr
     return json.loads(done.stdout)

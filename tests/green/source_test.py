@@ -77,7 +77,7 @@ class Source(ProjectCase):
     def test_the_incident_is_short_and_has_one_place_in_all_reports(self):
         program = self.take(INCIDENT / "split-brain")
         (self.root / ".git").mkdir()
-        done = run("sweep", "--go", ".", "--time-limit", "30s", "--columns", 80, "--sarif", "s",
+        done = run("sweep", "--go", ".", "--columns", 80, "--sarif", "s",
                    "--junit", "j", "--markdown", "m", "--html", "h", "--github",
                    cwd=self.root / "election")
         report, annotation = done.stdout.split("::error ")
@@ -116,7 +116,7 @@ class Source(ProjectCase):
                                 ({"file": "gone.txt", "line": 2}, False),
                                 ({"file": ".", "line": 1, "callers": 7, "changes": [1]}, False),
                                 ({"file": 5, "line": "2"}, False)]:
-            done = self.scrutineer("sweep", *program, "--no-recovery", "--time-limit", "10s",
+            done = self.scrutineer("sweep", *program, "--no-recovery",
                                    "--sarif", "s", PLACE=json.dumps(place))
             expect(done, 1, "leads at once", "VIOLATED: election_safety")
             self.assertEqual("2 >     two" in done.stdout, is_shown, done.stdout)
@@ -125,7 +125,7 @@ class Source(ProjectCase):
             self.assertEqual(uris, {"node.txt" if is_shown else "placed.py"})
 
     def test_sarif_names_no_file_for_a_built_in_model(self):
-        done = self.scrutineer("sweep", "split-brain", "--time-limit", "10s", "--sarif", "s",
+        done = self.scrutineer("sweep", "split-brain", "--sarif", "s",
                                "--github")
         expect(done, 1, "::error title=")
         self.assertNotIn("physicalLocation", (self.root / "s").read_text())
@@ -133,7 +133,7 @@ class Source(ProjectCase):
     def test_the_page_of_a_lease_has_its_finding_and_its_margins(self):
         program = self.take(INCIDENT / "lease-without-token")
         done = self.scrutineer("sweep", *program, "--no-recovery", "--servers", 2, "--html", "h",
-                               *sets(max_crashes=0, max_preemptions=0), "--time-limit", "40s")
+                               *sets(max_crashes=0, max_preemptions=0))
         expect(done, 1)
         self.assertRegex(done.stdout, r"(?s)\nmargin .*\nWhy\n")
         pages = [(self.root / "h" / "index.html").read_text(),

@@ -146,7 +146,7 @@ class Run:
                 stream.seek(0)
                 self.streams[name] = os.fsdecode(stream.read())
         if str(status) not in self.expand(step.status).split():
-            self.fail(step, f"expected status {self.expand(step.status)}, got {status}")
+            raise Failure(f"expected status {self.expand(step.status)}, got {status}")
 
     def expect(self, step: Step, source: str, verb: str, argument: str) -> None:
         if source.startswith("./"):
@@ -237,7 +237,7 @@ def run_file(options: argparse.Namespace, work: Path) -> list[str]:
         (work / name).mkdir()
     (work / "bin/scrutineer").symlink_to(program)
     environment = dict(os.environ, PATH=f"{work}/bin:{HERE}/bin:{os.environ['PATH']}",
-                       XDG_CACHE_HOME=f"{work}/cache")
+                       XDG_CACHE_HOME=f"{work}/cache", SCRUTINEER_SWEEP_CALLS="300k")
     # By default a sanitizer exits with 1, which a case could take for an expected violation.
     for name in "ASAN_OPTIONS", "UBSAN_OPTIONS":
         environment[name] = environment.get(name, "") + ":exitcode=66"
