@@ -80,7 +80,9 @@ target_compile_options(scrutineer_warnings INTERFACE
   -Wall -Wextra -Wpedantic -Wshadow -Wconversion -Wsign-conversion -Wnon-virtual-dtor
   $<$<BOOL:${SCRUTINEER_WERROR}>:-Werror>
   # GCC 12 sees overlapping copies in std::string's operator+ (its bug 105651).
-  $<$<CXX_COMPILER_ID:GNU>:-Wno-restrict>)
+  $<$<CXX_COMPILER_ID:GNU>:-Wno-restrict>
+  # Clang also reports the deprecated names that Boost and libstdc++ use themselves.
+  $<$<CXX_COMPILER_ID:Clang>:-Wno-deprecated-declarations>)
 if(CMAKE_CXX_COMPILER_ID STREQUAL GNU AND CMAKE_CXX_COMPILER_VERSION VERSION_GREATER_EQUAL 13)
   # It suspects every reference that a function returns if an argument was a temporary.
   target_compile_options(scrutineer_warnings INTERFACE -Wno-error=dangling-reference)
