@@ -93,6 +93,14 @@ class Patches(unittest.TestCase):
             self.assertEqual(done.returncode, 1)
             self.assertIn(f"{target} cannot be replaced", done.stderr)
 
+    def test_a_users_small_substitute_for_structlog_is_accepted(self):
+        folder = Path(self.enterContext(tempfile.TemporaryDirectory()))
+        (folder / "structlog.py").write_text("from logging import getLogger as get_logger\n")
+        code = "import sim, structlog; print(structlog.get_logger().name)"
+        done = subprocess.run([sys.executable, "-Bc", code], capture_output=True, text=True,
+                              cwd=folder, timeout=120)
+        self.assertEqual((done.returncode, done.stdout), (0, "root\n"), done.stderr)
+
 
 class Pins(unittest.TestCase):
     def states(self):

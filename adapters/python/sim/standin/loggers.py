@@ -76,9 +76,10 @@ def patch_loguru(loguru: Any) -> None:
 
 
 def patch_structlog(structlog: Any) -> None:
+    """Keeps loggers out of the state. It replaces nothing, so a missing class is not an error."""
     names = ("BoundLoggerBase", "PrintLogger", "WriteLogger", "BytesLogger")
     make_opaque(type(structlog.get_logger()),
-                *(getattr(structlog, name) for name in patching.any_of(structlog, *names)))
+                *(getattr(structlog, name) for name in names if hasattr(structlog, name)))
 
 
 def install() -> None:
