@@ -10,7 +10,7 @@ from typing import Any
 from wire import Json, WireStep
 
 from . import store
-from .clock.interface import Time
+from .clock.interface import Time, tick_ms
 from .compat.editions import Quirks
 from .stores import calls
 from .stores.redis import lua_scripts
@@ -47,12 +47,11 @@ class Store(store.Store):
         return entry and with_sorted_fields(entry)[2]
 
     def tick(self) -> None:
-        tick_ms = round(Time.tick_s * 1000)
         if "watches" in self.data:
-            expired = {key[0] for key in self.data["keys"] if 0 <= key[3] <= tick_ms}
+            expired = {key[0] for key in self.data["keys"] if 0 <= key[3] <= tick_ms()}
             Watches(self.data).invalidate(expired.__contains__)
-        self.data["keys"] = tuple((*key[:3], key[3] - tick_ms, key[4]) if key[3] > 0 else key
-                                  for key in self.data["keys"] if not 0 <= key[3] <= tick_ms)
+        self.data["keys"] = tuple((*key[:3], key[3] - tick_ms(), key[4]) if key[3] > 0 else key
+                                  for key in self.data["keys"] if not 0 <= key[3] <= tick_ms())
         self.data["holder"] = self.grant() and self.data["holder"]
 
     def serve(self, src: str, body: Json) -> Json:
@@ -80,7 +79,7 @@ class Store(store.Store):
         rounds, shift_ms = 0 if Quirks.has_exact_store_clock else picked, None
         # The shift is less than a tick, and at most enough to change the rounded second.
         if rounds is not None:
-            shift_ms = rounds * min(round(Time.tick_s * 1000) - 1, 500 + (rounds < 0))
+            shift_ms = rounds * min(tick_ms() - 1, 500 + (rounds < 0))
         grant, entry, holder = self.grant(), self.entry(), self.data["holder"]
         result = execute(self.data["keys"], commands, self.protects, shift_ms)
         for key in result.keys:
@@ -123,7 +122,7 @@ class Store(store.Store):
     def view(self) -> Json:
         entry = self.entry()
         return {"holder": self.data["holder"],
-                "ttl": -(-entry[3] // round(Time.tick_s * 1000)) if entry else 0}
+                "ttl": -(-entry[3] // tick_ms()) if entry else 0}
 
 
 connect_clients(Store)

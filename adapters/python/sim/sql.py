@@ -12,13 +12,13 @@ from wire import Json, WireStep
 
 from .base import patching
 from .base.failures import refuse
-from .clock.interface import Time, duration_text
+from .clock.interface import Time, duration_text, tick_ms
 from .compat.editions import Quirks
 from .store import Unsupported
 from .stores.sql import driver, times
 from .stores.sql.database import Database, Result, Rows
 from .stores.sql.driver import AsyncConnection, Connection, Cursor, connect, each, packed, unpacked
-from .stores.sql.times import TimeNumber, from_database, tick_ms, to_database
+from .stores.sql.times import TimeNumber, from_database, to_database
 
 __all__ = ["AsyncConnection", "Connection", "Cursor", "Store", "connect"]
 

@@ -122,5 +122,9 @@ def alarms_after(seconds: float | None, handle: Any = None) -> list[Alarm]:
     return Time.clock.set_timer(seconds, handle)
 
 
+def tick_ms() -> int:
+    return round(Time.tick_s * 1000)
+
+
 def duration_text(seconds: float) -> str:
     return f"{seconds:.0f}s" if seconds % 1 == 0 else f"{seconds * 1000:g}ms"

@@ -31,7 +31,7 @@ def users_lines(stack: Iterable[tuple[FrameType, int]]) -> list[Json]:
         code = frame.f_code
         if code is wire.serve.__code__:  # Only the adapter's call of sim.main lies further out.
             break
-        file, name = code.co_filename, getattr(code, "co_qualname", code.co_name)
+        file, name = code.co_filename, code.co_qualname
         lines[part_of(file)].append({"file": file, "line": line, "function": name})
     return lines["user"] or lines["adapter"] or lines["library"]
 

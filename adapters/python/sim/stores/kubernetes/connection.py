@@ -23,7 +23,7 @@ from ... import store, versions
 from ...base import patching
 from ...base.failures import refuse
 from ...base.places import outward
-from ...clock.interface import Time
+from ...clock.interface import tick_ms
 from ...compat.editions import Quirks
 from ...sched.scheduler import Scheduler
 from ...state.registry import PARTS, ClientFrames, make_opaque
@@ -70,7 +70,7 @@ def status(reason: str, message: str = "") -> Any:
 
 def too_many_requests() -> Any:
     """A server may choose any Retry-After, so we take the fewest seconds that are whole ticks."""
-    seconds = fractions.Fraction(round(Time.tick_s * 1000), 1000).numerator
+    seconds = fractions.Fraction(tick_ms(), 1000).numerator
     return response(429, "Too many requests, please try again later.\n",
                     {"Content-Type": "text/plain; charset=utf-8", "Retry-After": str(seconds)})
 

@@ -14,7 +14,7 @@ import sqlite3
 from typing import Any
 
 from ...clock import timestamps
-from ...clock.interface import Time
+from ...clock.interface import Time, tick_ms
 from ...clock.readings import WALL_EPOCH, Datetime, RealDatetime
 from ...clock.timestamps import UNITS, WINDOW_S
 
@@ -50,10 +50,6 @@ def counts_milliseconds(sql: str) -> bool:
     """Says whether a reading is too coarse for MOMENT_S, and must advance by 1 ms instead."""
     rest, count = FINE.subn("", sql)
     return bool(count and CUTS.search(rest) or FINE_TEXT.search(sql))
-
-
-def tick_ms() -> int:
-    return round(Time.tick_s * 1000)
 
 
 def now_ms() -> int:
