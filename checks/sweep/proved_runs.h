@@ -21,7 +21,7 @@ struct ProvedRun {
 /// Returns `proved_runs`, plus runs that repeat the clean hunts and the start of the recovery
 /// sample.
 [[nodiscard]] std::vector<ProvedRun> gate_runs(const SweepResult& result);
-/// Returns the report's lines that list the bounds of a gate with these runs.
+/// Returns the report's lines that list the bounds which the suite in `file` will check.
 [[nodiscard]] std::string gate_text(const std::vector<ProvedRun>& runs, const std::string& file);
 /// Reports each proof and each finding as one run. If the sweep neither holds nor is violated, one
 /// more run gives the reason.

@@ -21,7 +21,7 @@ namespace scrutineer::sweep {
 bool take_violation(Scheduler& scheduler, ResultTable& table, const Bounds& bounds,
                     Attempt attempt);
 
-/// Returns false if the bounds were refused, or if they allow the fault of a postponed violation.
+/// Returns false if the bounds were refused, or allow a fault that is set aside (`Postponed`).
 [[nodiscard]] bool is_open_to_search(const ResultTable& table, const BoundsResult& result);
 
 /// Makes findings of the postponed violations, unless the sweep has ended with another finding.

@@ -36,7 +36,7 @@ std::string request_of(const Stimulus& one) {
 }
 
 std::optional<Time> time_in(const nlohmann::json& answer, const char* name) {
-  // this cap keeps sums from overflowing
+  // This cap keeps sums of times from overflowing.
   constexpr std::uint64_t time_max = std::uint64_t{1} << 52U;
   const auto found = answer.find(name);
   if (found == answer.end() || found->is_null()) return std::nullopt;

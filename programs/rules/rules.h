@@ -40,7 +40,7 @@ struct StepBounds {
   bool keeps_leaders = false;  // States remember who has ever led (kit::Protocol::sights).
   /// A new token differs only from the tokens that its own node holds.
   bool has_local_tokens = false;
-  bool has_any_term = false;  // max_term then shapes the fields, but disables no step.
+  bool has_any_term = false;  // Terms may exceed max_term, which then only sizes the fields.
 };
 
 /// Says what one of the kit's inputs means for the node program.

@@ -106,7 +106,7 @@ void Estimates::narrow(const sweep::Bounds& base, const sweep::Axis& axis, int r
     if (result == Result::out_of_time) low = high;
     if (result == Result::clean || result == Result::out_of_time) return;
     high = first_obstacle(base, axis);
-    // the violation lies below a value that seemed clean
+    // If the violation lies below a value that seemed clean, start again from the base.
     if (low >= high) low = base.position_on(axis);
   };
   if (high > low + 1 && tried_.contains(base.with(axis, high - 1))) {

@@ -10,8 +10,8 @@
 
 namespace scrutineer::node {
 
-/// Sets the site of each moment, and the site that the explanation blames. Call it once the
-/// explanation is final. `has_finding` says that the trace decides a property or has a sequel.
+/// Gives each step of the story its source line. With `has_finding`, it also sets the line that the
+/// explanation blames, so the explanation must be final.
 void add_sites(Story& story, const Run& run, bool has_finding);
 
 }  // namespace scrutineer::node

@@ -51,7 +51,10 @@ class Store:
         """The clock has advanced."""
 
     def extra_span_ticks(self) -> int:
-        """Returns how far the store's clock may lag. Its timestamps age for that much longer."""
+        """Returns how many ticks beyond the setting `memory` the store's timestamps keep ageing.
+
+        A store that rounds its clock down needs this, because it sees a deadline pass late.
+        """
         return 0
 
     def end_step(self) -> None:

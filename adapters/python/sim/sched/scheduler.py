@@ -79,7 +79,8 @@ class Scheduler:
     ran: list[Any] = []  # These strands and tasks have run in this step.
     created: list[Any] = []  # This step has created these strands, tasks and asyncio timers.
     woken: list[Strand] = []  # The current time slice has started or woken these strands.
-    served: Strand | None = None  # The current time slice has handed work back to this client.
+    # The running worker has just finished its work for this strand; see workers.py.
+    served: Strand | None = None
     has_held = False  # Until a strand is first held, nobody needs to look for one.
     main_strand: Strand | None = None  # This becomes None when the main thread ends.
     interrupted: Strand | None = None  # This strand pauses while a signal handler runs.

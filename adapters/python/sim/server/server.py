@@ -128,7 +128,10 @@ class Server(wire.WireServer):
         return duration_text(self.memory * Time.tick_s)
 
     def span_ticks(self) -> int:
-        """Returns the widest gap. A store's is wider, since a call's timestamps age in transit."""
+        """Returns the widest gap between two timestamps that a state keeps.
+
+        The store needs a wider gap than a node, because a call's timestamps age in transit.
+        """
         store = self.adapter.store
         if not (store and isinstance(self.party, StoreParty)):
             return self.memory

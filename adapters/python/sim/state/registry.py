@@ -28,7 +28,8 @@ wrapper_codes: set[int] = set()
 # This maps the address of a user's code object to its version without the probes of set_order.py.
 # States have the checksum of that version.
 UNWATCHED: dict[int, CodeType] = {}
-# For a key of PARTS, this may have a function that returns a simpler, equal value.
+# The dump first passes an object to the function for its class, which must also be in PARTS. For
+# example, a random number whose value is decided becomes a plain number.
 SIMPLIFIERS: dict[Any, Callable[[Any], Any]] = {}
 
 

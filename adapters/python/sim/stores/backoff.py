@@ -31,7 +31,8 @@ class End:
 
 @pinned("waits_at:30")
 def waits_at(side: int, module: ModuleType, waits: Callable[[], list[float]]) -> list[float]:
-    setattr(module, "random", End(side))  # Each client's connection.py declares this patch.
+    # Only some versions of urllib3 have this member, so each connection.py checks for it.
+    setattr(module, "random", End(side))
     try:
         # A user's own backoff draws from the usual stand-in, whose numbers carry their range.
         return [max(one.ends()[side] if isinstance(one, jitter.Drawn) else one, 0)

@@ -75,7 +75,7 @@ def holders_in_function(value: Any, running: tuple[types.CodeType, ...]) -> Iter
 
 def holders_in_module(module: dict[str, Any],
                       running: tuple[types.CodeType, ...]) -> Iterator[tuple[str, Any]]:
-    """module_globals.py takes care of the plain data in the user's modules."""
+    """Skips the plain data in the user's modules, which server/module_globals.py resets."""
     is_library = owner_of(module.get("__file__") or "<") == "library"
     used = {name for code in running for name in (*code.co_names, *code.co_qualname.split("."))}
     classes = [one for one in module.values()

@@ -186,7 +186,7 @@ def simulated_class(ours: type, real: Any) -> Any:
 
 
 def at_restart(cleanup: Callable[[], object]) -> None:
-    """Registers a cleanup once. All incarnations share a global client, and need it unused."""
+    """Registers a cleanup once. A client in a global outlives its node, so it must be reset."""
     if cleanup not in Scheduler.cleanups:
         Scheduler.cleanups.append(cleanup)
 

@@ -136,7 +136,10 @@ def parse_text(value: Any) -> Any:
 
 
 def from_database(value: Any, offset_ms: int) -> Any:
-    """Turns a time of the database into a timestamp on the store's clock, which counts strides."""
+    """Converts a time in a row into a timestamp, and returns any other value unchanged.
+
+    A tick advances the database's clock by exactly `Time.tick_s`, but ours by `Time.stride_s`.
+    """
     def timestamp_of(seconds: float) -> float:
         ms = round(seconds * 1000) - now_ms()
         if (ms - offset_ms) % tick_ms() == 0:  # The stored time omits this call's offset.
