@@ -68,8 +68,8 @@ bool shows_elections(const Check& check) {
 std::vector<std::string> faults_left_out(std::span<const Check* const> checks) {
   std::vector<std::string> all;
   if (checks.empty()) return all;
-  const auto any = [&](const auto& is_so) {
-    return std::ranges::any_of(checks, [&](const Check* one) { return is_so(*one); });
+  const auto any = [&](const auto& predicate) {
+    return std::ranges::any_of(checks, [&](const Check* one) { return predicate(*one); });
   };
   for (const Fault* fault : offer_of(*checks.front()).faults()) {
     if (any([&](const Check& one) { return offer_of(one).can_happen(*fault, one); }) &&

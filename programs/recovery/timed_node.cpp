@@ -110,11 +110,11 @@ std::string TimedNode::ask(const std::string& request) {
   const std::string text = std::exchange(replays_, {}) + request + '\n';
   const auto count = static_cast<std::size_t>(std::ranges::count(text, '\n'));
   std::unique_ptr<Process> process = std::move(process_);
-  Process::Response heard = pool_.ask_steps(*process, text, count, ProcessPool::Purpose::search);
+  Process::Response response = pool_.ask_steps(*process, text, count, ProcessPool::Purpose::search);
   // A process that ends or hangs makes the run inconclusive, since a slow machine may be the cause.
-  if (!heard.end.empty()) return text_of_json({{"bound", "the program " + heard.end}});
+  if (!response.end.empty()) return text_of_json({{"bound", "the program " + response.end}});
   process_ = std::move(process);
-  return std::move(heard.lines[count - 1]);
+  return std::move(response.lines[count - 1]);
 }
 
 Reaction TimedNode::take(const Stimulus& stimulus) {

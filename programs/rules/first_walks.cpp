@@ -229,7 +229,7 @@ std::optional<std::pair<kit::Action, kit::World>> step_from(const kit::Machine& 
 Growth run_first_walks(const std::shared_ptr<const Rules>& its_rules, const kit::Bounds& bounds,
                        bool is_log_bounded, const Deadline& end) {
   constexpr int walks = 12;
-  constexpr int patience = 24;  // A walk ends after this many steps without a new local state.
+  constexpr int idle_max = 24;  // A walk ends after this many steps without a new local state.
   const Rules& rules = *its_rules;
   const kit::Machine machine(its_rules, bounds);
   // We use the engine directly, because distributions differ between standard libraries.
@@ -246,7 +246,7 @@ Growth run_first_walks(const std::shared_ptr<const Rules>& its_rules, const kit:
     kit::World world = machine.initial();
     std::array<Seen, servers_max + 1> seen;
     std::vector<std::pair<kit::Action, kit::World>> steps;
-    for (int idle = 0; idle < patience && goes_on(); ++idle) {
+    for (int idle = 0; idle < idle_max && goes_on(); ++idle) {
       const auto step = step_from(machine, rules.program(), world, random);
       if (!step) break;
       world = steps.emplace_back(*step).second;

@@ -17,7 +17,7 @@ namespace {
 using std::chrono::milliseconds;
 
 // `hello` gets a long timeout, because the program may compile itself first.
-constexpr milliseconds patience{30'000};
+constexpr milliseconds hello_timeout{30'000};
 
 // Formats the tail of a log for an error message.
 std::string log_note(std::string log) {
@@ -90,14 +90,15 @@ Process::Response ProcessPool::ask_steps(Process& process, std::string_view text
   const milliseconds first_timeout =
       std::exchange(process.has_stepped, true)
           ? command.timeout
-          : std::max(command.timeout, std::min(command.timeout, patience / timeouts_of_first_step) *
-                                          timeouts_of_first_step);
+          : std::max(command.timeout,
+                     std::min(command.timeout, hello_timeout / timeouts_of_first_step) *
+                         timeouts_of_first_step);
   return ask(process, text, count, first_timeout, purpose);
 }
 
 Process::Response ProcessPool::ask_patiently(Process& process, const std::string& request,
                                              Purpose purpose) {
-  return ask(process, request + '\n', 1, std::max(patience, command.timeout), purpose);
+  return ask(process, request + '\n', 1, std::max(hello_timeout, command.timeout), purpose);
 }
 
 std::string ProcessPool::greet(Process& process, const std::string& hello, Purpose purpose) {
