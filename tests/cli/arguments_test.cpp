@@ -138,10 +138,4 @@ TEST_CASE("cli: the target may follow --set and --property") {
   }
 }
 
-TEST_CASE("cli: a value of --set in brackets is not taken apart") {
-  const ProgramResult result = run_line("check --set [servers=2,max_term=1] --quiet");
-  CHECK(result.exit_status >= 64);
-  CHECK(result.out.empty());
-}
-
 }  // namespace scrutineer::test

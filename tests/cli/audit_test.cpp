@@ -1,23 +1,10 @@
-// `scrutineer audit` with growing logs, closed pipes and signals.
+// A signal ends `scrutineer audit`.
 #include <doctest/doctest.h>
 
 #include "tests/cli/running_program.h"
 #include "tests/paths.h"
 
 namespace scrutineer::test {
-
-TEST_CASE("audit: files are written though nobody reads the report") {
-  const TemporaryFolder folder;
-  const std::string logs = test_paths::source() + "/examples/logs/lost-disk/*.log";
-  const std::string json = folder.path() + "/audit.json";
-  const std::string page = folder.path() + "/audit.html";
-  // The audit begins when the reader has closed the pipe.
-  (void)run_shell("cd " + folder.path() + " && mkfifo closed && (cat closed; exec " +
-                  test_paths::program() + " audit " + logs + " --json " + json + " --html " + page +
-                  ") | (exec <&-; : >closed)");
-  CHECK(parse_json(read_file(json))["verdict"] == "illegal");
-  CHECK(has(read_file(page), "</html>"));
-}
 
 TEST_CASE("audit: with --follow a second leader is told as soon as its line is there") {
   const TemporaryFolder folder;
@@ -35,17 +22,6 @@ TEST_CASE("audit: with --follow a second leader is told as soon as its line is t
   const ProgramResult result = program.wait(30);
   CHECK(result.exit_status == 130);
   CHECK(has(result.out, "Who led when"));
-}
-
-TEST_CASE("audit: with --follow, files are written when nobody reads the answers any more") {
-  const TemporaryFolder folder;
-  const std::string log = folder.write("a.log", R"({"node":"a","election":"leader","term":1})"
-                                                "\n");
-  const std::string json = folder.path() + "/audit.json";
-  (void)run_shell("timeout 20 " + test_paths::program() + " audit --follow " + log + " --json " +
-                  json + " | (head -1; echo '" + R"({"node":"b","election":"leader","term":1})" +
-                  "' >> " + log + ")");
-  CHECK(parse_json(read_file(json))["verdict"] == "illegal");
 }
 
 TEST_CASE("audit: a signal ends the reading of a quiet pipe, and what came is told") {

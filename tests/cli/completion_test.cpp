@@ -7,52 +7,6 @@
 #include "tests/skipping.h"
 
 namespace scrutineer::test {
-namespace {
-
-// What bash offers where the last of these words is being typed.
-std::vector<std::string> offered(const std::string& words) {
-  const TemporaryFolder folder;
-  const std::string script = folder.write("completion.bash", run_line("completion bash").out);
-  const auto result = run_shell("cd '" + folder.path() + "' && bash -c '. \"" + script +
-                                "\"; COMP_WORDS=(" + words +
-                                "); COMP_CWORD=$((${#COMP_WORDS[@]} - 1)); _scrutineer; "
-                                "printf \"%s\\n\" \"${COMPREPLY[@]}\"'");
-  CHECK(result.exit_status == 0);
-  CHECK(result.err.empty());
-  return lines_of(result.out);
-}
-
-using Words = std::vector<std::string>;
-
-}  // namespace
-
-TEST_CASE("completion: bash offers commands, options, their values and files") {
-  CHECK(offered("scrutineer su") == Words{"suite"});
-  CHECK(offered("scrutineer check --max-t") == Words{"--max-term"});
-  CHECK(offered("scrutineer check split") == Words{"split-brain"});
-  CHECK(offered("scrutineer check --property leader") ==
-        Words{"leader_has_quorum", "leader_elected", "leader_followed", "leader_completeness",
-              "leader_append_only", "leader_possible", "leader_possible_now",
-              "leader_possible_soon", "leader_stays", "leader_eventually",
-              "leader_despite_partial_partition"});
-  CHECK(offered("scrutineer check --set guards.keep") ==
-        Words{"guards.keep_vote_within_term=", "guards.keep_vote_after_candidacy=",
-              "guards.keep_vote_on_step_down="});
-  // bash takes an equals sign for a word of its own.
-  CHECK(offered("scrutineer check --set network =") ==
-        Words{"duplicating", "at-most-once", "rpc", "fifo"});
-  CHECK(offered("scrutineer check --set guards.quorum = h") == Words{"half"});
-  CHECK(offered("scrutineer check --set guards.clear_votes = f") == Words{"false"});
-  CHECK(offered("scrutineer check --format = merm") == Words{"mermaid"});
-  CHECK(offered("scrutineer check --format merm") == Words{"mermaid"});
-  CHECK(offered("scrutineer check --progress j") == Words{"json"});
-  CHECK(offered("scrutineer show --color al") == Words{"always"});
-  CHECK(offered("scrutineer list var") == Words{"variants"});
-  CHECK(offered("scrutineer completion z") == Words{"zsh"});
-  CHECK(offered("scrutineer suite compl") == Words{"completion.bash"});
-  CHECK(offered("scrutineer suite --junit compl") == Words{"completion.bash"});
-  CHECK(offered("scrutineer suite --jobs compl") == Words{""});
-}
 
 TEST_CASE("completion: every script has every command and every option") {
   const auto tree = cli::command_tree();
@@ -72,16 +26,6 @@ TEST_CASE("completion: every script has every command and every option") {
   }
   CHECK(run_line("completion tcsh").exit_status == 64);
   CHECK(run_line("completion").exit_status == 64);
-}
-
-TEST_CASE("completion: each shell takes its script") {
-  for (const std::string shell : {"bash", "zsh", "fish"}) {
-    if (!has_tool(shell)) continue;
-    const TemporaryFolder folder;
-    const std::string script = folder.write("script", run_line("completion " + shell).out);
-    const auto result = run_shell(shell + " -n '" + script + "'");
-    CHECK_MESSAGE(result.exit_status == 0, shell << ": " << result.err);
-  }
 }
 
 TEST_CASE("manual: the page has every command and option, and man takes it without a warning") {

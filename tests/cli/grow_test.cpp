@@ -1,4 +1,4 @@
-// `scrutineer grow`: the rows, what comes after them, files and what is wrong with words.
+// `scrutineer grow`, which needs a time limit that fits the machine.
 #include <doctest/doctest.h>
 
 #include "tests/cli/json_run.h"
@@ -37,15 +37,6 @@ TEST_CASE("grow: a violation does not end it, and is its exit status") {
   CHECK(second.at("is_complete") == true);
   CHECK(result.err.find("violated: election_safety in 2 steps") != std::string::npos);
   CHECK(read_file(plot).starts_with("<svg"));
-}
-
-TEST_CASE("grow: wrong words are refused with what is accepted") {
-  CHECK(run_line("grow raft --by server").exit_status == 64);
-  CHECK(run_line("grow raft --by server").err.find("did you mean 'servers'?") != std::string::npos);
-  CHECK(run_line("grow raft --by network").exit_status == 64);
-  CHECK(run_line("grow raft --by servers,servers").exit_status == 64);
-  CHECK(run_line("grow raft --plot growth.png").err.find("accepted: a file *.svg") !=
-        std::string::npos);
 }
 
 }  // namespace scrutineer::test

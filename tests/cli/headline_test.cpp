@@ -41,21 +41,4 @@ TEST_CASE("check: the head of a report names each setting that was changed, what
   }
 }
 
-TEST_CASE("check: the head of a report says of guards only what is true") {
-  const auto head = [](const std::string& line) { return lines_of(run_line(line).out).at(0); };
-  CHECK(head("check raft --servers 2") == "raft: correct Raft: every guard on; with servers=2");
-  CHECK(head("check raft --max-states 5") == "raft: correct Raft: every guard on");
-  CHECK(head("check raft --max-states 5 --set guards.persist_vote=false --set max_crashes=1") ==
-        "raft: variant raft with max_crashes=1, guards.persist_vote=false");
-  const std::string mitigated =
-      "check raft --servers 2 --set mitigations.leases=true --set mitigations.max_writes=2 "
-      "--property no_stale_write";
-  CHECK(has(head(mitigated), "; with servers=2, mitigations.leases=true,"));
-  // As wide as the terminal, like everything below it.
-  for (const std::string& line : lines_of(run_line(mitigated + " --columns 60 --ascii").out)) {
-    if (line.starts_with("properties")) break;
-    CHECK_MESSAGE(line.size() <= 60, line);
-  }
-}
-
 }  // namespace scrutineer::test

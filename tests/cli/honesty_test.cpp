@@ -1,10 +1,8 @@
-// What checkers were seen to do wrong, one case each, and that this program does not. (Failures in
-// the search itself are in tests/checks/honesty_test.cpp, those of gates in green_test.cpp, those
-// of checkpoints with the checkpoints.)
+// Mistakes that other checkers have made, one case each. These cases need the product's tables or
+// compute their input. The rest are in tests/scripts/honesty.txt and tests/checks/honesty_test.cpp.
 #include <doctest/doctest.h>
 
 #include <regex>
-#include <set>
 
 #include "checks/protocols/kit_subject.h"
 #include "checks/protocols/raft/subject.h"
@@ -24,11 +22,6 @@ std::vector<nlohmann::json> states_of(const nlohmann::json& trace) {
   std::vector<nlohmann::json> states = {trace.at("initial")};
   for (const auto& step : trace.at("steps")) states.push_back(step.at("state"));
   return states;
-}
-
-std::string counts_in(const nlohmann::json& json) {
-  return json.at("distinct").dump() + " " + json.at("generated").dump() + " " +
-         json.at("depth").dump();
 }
 
 // A behaviour of 2,000 steps as a trace file that claims nothing of a property.
@@ -75,73 +68,6 @@ TEST_CASE(
   CHECK(companion.out.starts_with("VIOLATED: leader_has_quorum in 4 steps"));
 }
 
-TEST_CASE("honesty: no limit passes for a proof (Stateright's states and time, Spin's depth)") {
-  for (const char* limit : {"--max-states 1000", "--max-memory 1M", "--time-limit 1ms"}) {
-    CAPTURE(limit);
-    const auto result = run_line(big + " " + limit + " --json -");
-    CHECK(result.exit_status == 2);
-    CHECK(has(result.err, "INCOMPLETE: the "));
-    CHECK(!has(result.err, "HOLDS"));
-    const auto json = parse_json(result.out);
-    CHECK(json.at("verdict") == "incomplete");
-    for (const auto& property : json.at("properties")) {
-      const bool is_witness = property.at("kind") == "reachable";
-      if (!is_witness) CHECK(property.at("verdict") == "undecided");
-    }
-  }
-  // One state less than there are is a limit; exactly as many is none.
-  const std::string whole = "check raft --servers 2 --quiet --no-reduction --max-states ";
-  CHECK(run_line(whole + "266").exit_status == 2);
-  CHECK(run_line(whole + "267").exit_status == 0);
-  // The depth is a limit of walks, which never prove anything.
-  CHECK(run_line("simulate raft --servers 2 --depth 1000 --seed 1 --quiet").exit_status == 2);
-  CHECK(run_line("simulate split-brain --depth 1 --seed 1 --quiet").exit_status == 1);
-  CHECK(run_line("simulate write-up-fix --depth 5 --seed 1 --quiet --property single_leader")
-            .exit_status == 2);
-}
-
-TEST_CASE("honesty: a bug beyond the bounds is acquitted within bounds that are named (Rumur)") {
-  const auto blind = run_line("check keep-old-votes --max-term 2 --quiet");
-  CHECK(blind.exit_status == 0);
-  CHECK(has(blind.out, "\n  within servers 3, max_term 2, max_crashes 0, max_cuts 0; network "));
-  CHECK(run_line("check keep-old-votes --max-term 3 --quiet").exit_status == 1);
-  const TemporaryFolder folder;
-  const std::string gate =
-      folder.write("gate.toml", "[[run]]\nvariant = 'keep-old-votes'\nmax_term = 2\n");
-  const auto strict = run_line("suite " + gate + " --strict --no-cache");
-  CHECK(strict.exit_status == 3);
-  CHECK(has(strict.out, "max_term 2 leaves out some runs"));
-}
-
-TEST_CASE("honesty: no bound hides a violating state that was reached (TLC's constraint)") {
-  // The violating state is the last that the bounds allow: reached by the last timeout of the last
-  // term, and by the last crash.
-  CHECK(run_line("check split-brain --max-term 1 --quiet").exit_status == 1);
-  CHECK(run_line("check vote-twice --max-term 1 --quiet").exit_status == 1);
-  CHECK(run_line("check forget-vote --max-term 1 --set max_crashes=1 --quiet").exit_status == 1);
-  // As many states as it takes to reach it, and not one more.
-  const auto json = check_json("split-brain --no-reduction");
-  const std::string states = json.at("distinct").dump();
-  CHECK(run_line("check split-brain --no-reduction --quiet --max-states " + states).exit_status ==
-        1);
-}
-
-TEST_CASE("honesty: length, depth, counts and trace are the same in every run (Rumur, TLC)") {
-  for (const char* words :
-       {"obey-stale-heartbeats", "keep-old-votes", "write-up-fix --continue --max-term 1",
-        "raft --set max_crashes=1", "raft --servers 2 --max-term 3 --no-reduction",
-        "raft --servers 4 --max-states 3000 --no-reduction"}) {
-    CAPTURE(words);
-    const std::string line = "check " + std::string(words) + " --quiet --json - --threads ";
-    const auto first = run_line(line + "1");
-    for (const char* threads : {"1", "2", "2", "2", "4", "4"}) {
-      const auto again = run_line(line + threads);
-      CHECK(again.exit_status == first.exit_status);
-      CHECK(without_costs(again.out) == without_costs(first.out));
-    }
-  }
-}
-
 TEST_CASE("honesty: any flipped bit of a trace file is refused in a few lines (etcd under TLC)") {
   const TemporaryFolder folder;
   const std::string file = folder.path() + "/fix.json";
@@ -166,37 +92,6 @@ TEST_CASE("honesty: any flipped bit of a trace file is refused in a few lines (e
   CHECK(flips > 500);
 }
 
-TEST_CASE("honesty: a changed field of a trace file is named, with its step (etcd under TLC)") {
-  const TemporaryFolder folder;
-  const std::string file = folder.path() + "/fix.json";
-  CHECK(run_line("check write-up-fix --quiet --trace " + file).exit_status == 1);
-  const std::string text = read_file(file);
-  struct Row {
-    const char* pointer;
-    nlohmann::json value;
-    const char* said;
-  };
-  const std::vector<Row> rows = {
-      {"/steps/2/state/servers/1/term", 1, "the term of n2"},
-      {"/steps/3/state/servers/0/voted_for", 3, "the vote of n1"},
-      {"/steps/0/state/servers/0/role", "leader", "the role of n1"},
-      {"/steps/4/action/name", "Heartbeat", "/steps/4/action/name"},
-      {"/steps/1/state/servers/0/term", "1", "/steps/1/state/servers/0/term"},
-      {"/settings/guards/clear_votes", true, "step "},
-      {"/settings/servers", 9, "/settings/servers"},
-      {"/property", "fairness", "/property"},
-  };
-  for (const Row& row : rows) {
-    CAPTURE(row.pointer);
-    auto json = nlohmann::ordered_json::parse(text);
-    json.at(nlohmann::ordered_json::json_pointer(row.pointer)) = row.value;
-    const auto result = run_line("replay " + folder.write("changed.json", json.dump(2)));
-    CHECK(result.exit_status != 0);
-    CHECK_MESSAGE(has(result.out + result.err, row.said), result.out << result.err);
-    CHECK(lines_of(result.out + result.err).size() <= 8);
-  }
-}
-
 TEST_CASE("honesty: a trace of 2,000 steps is validated step by step (etcd under TLC: 426 s)") {
   const TemporaryFolder folder;
   const std::string trace = long_trace();
@@ -212,25 +107,6 @@ TEST_CASE("honesty: a trace of 2,000 steps is validated step by step (etcd under
   CHECK(has(broken.out, "step 1900: "));
   CHECK(has(broken.out, "the vote of n2"));
   CHECK(lines_of(broken.out).size() <= 8);
-}
-
-TEST_CASE("honesty: 64 configurations are checked by one process, each with a verdict (TLC: 61)") {
-  const TemporaryFolder folder;
-  const std::string gate = folder.write(
-      "gate.toml",
-      "[[run]]\nservers = [2, 3]\nmax_term = [1, 2]\nmax_crashes = [0, 1]\nmax_cuts = [0, 1]\n"
-      "network = ['duplicating', 'at-most-once']\ntimeouts = ['any', 'suspect']\n"
-      "reductions = 'all'\n");
-  const auto result = run_line("suite " + gate + " --no-cache --json " + folder.path() + "/r.json");
-  CHECK(result.exit_status == 0);
-  CHECK(has(result.out, "64 runs: 64 passed"));
-  const auto json = parse_json(read_file(folder.path() + "/r.json"));
-  std::set<std::string> names;
-  for (const auto& run : json.at("runs")) {
-    names.insert(run.at("name"));
-    CHECK(run.at("result").at("verdict") == "holds");
-  }
-  CHECK(names.size() == 64);
 }
 
 TEST_CASE("honesty: the action of each step is the one that was taken (Stateright, earlier)") {
@@ -308,50 +184,6 @@ TEST_CASE("honesty: reductions change neither a verdict nor a length, together o
     }
   }
   CHECK(violated >= 19);
-}
-
-TEST_CASE("honesty: symmetry reduces where it says so, and says where it does not (Stateright)") {
-  const auto plain = check_json("raft --no-reduction --max-term 1");
-  const auto symmetric = check_json("raft --reduction symmetry --max-term 1");
-  // Of 3 servers six namings: a sixth of the states, and a few more that are their own images.
-  const std::uint64_t states = plain.at("distinct");
-  CHECK(states == 305);
-  const std::uint64_t classes = symmetric.at("distinct");
-  CHECK(classes * 6 >= states);
-  CHECK(classes * 4 <= states);
-  CHECK(counts_in(symmetric) == counts_in(check_json("raft --reduction symmetry --max-term 1 "
-                                                     "--threads 4")));
-  CHECK(has(run_line("check raft --reduction symmetry --max-term 1 --quiet").out,
-            "; reductions symmetry; storage exact"));
-  CHECK(has(run_line("check raft --no-reduction --max-term 1 --quiet").out,
-            "; reductions none; storage exact"));
-  // A reduction that would not be sound here is switched off, with its reason.
-  CHECK(has(run_line("check obey-stale-heartbeats --quiet").out,
-            "; reductions symmetry (dead-parts, facts off: terms may fall without "
-            "check_heartbeat_term); storage exact"));
-}
-
-TEST_CASE(
-    "honesty: correct Raft keeps its votes through crashes, and holds (Stateright's example)") {
-  for (const char* more : {"--set max_crashes=1", "--set max_crashes=2 --max-term 1",
-                           "--set max_crashes=1 --max-term 1 --set network=at-most-once",
-                           "--set max_crashes=1 --max-term 1 --set max_cuts=1"}) {
-    CAPTURE(more);
-    const auto result = run_line("check raft --quiet " + std::string(more));
-    CHECK(result.exit_status == 0);
-    CHECK(result.out.starts_with("HOLDS: election_safety, "));
-  }
-  // What that example forgets is a variant of its own, and convicted.
-  CHECK(run_line("check forget-vote --quiet").exit_status == 1);
-}
-
-TEST_CASE("honesty: a leader that crashed or stepped down since is one still, for the election") {
-  // Two leaders of a term need not lead at one time: the first crashes before the second wins.
-  const auto json = check_json("forget-vote --set max_crashes=2 --property election_safety");
-  CHECK(json.at("verdict") == "violated");
-  const auto result = run_line("check raft --property single_leader --quiet");
-  CHECK(result.exit_status == 1);  // and several at one time, of different terms, are no violation
-  CHECK(run_line("check raft --property election_safety --quiet").exit_status == 0);
 }
 
 TEST_CASE("honesty: the suite of the examples has every variant over 2 to 5 servers") {

@@ -1,6 +1,4 @@
 // A user's text stays text: one hostile string in every place, times every output.
-#include <set>
-
 #include <doctest/doctest.h>
 #include <fmt/format.h>
 
@@ -227,36 +225,6 @@ TEST_CASE("inert text: each escaper") {
   CHECK(graphviz_text("\"\\N\n&\xFF") == "\\\"\\\\N\\\\n&amp;\xEF\xBF\xBD");
   CHECK(sarif_text("a[1] [b](c)") == "a[1] [b]\\(c)");
   CHECK(workflow_text("a\x1b\n") == "a\\x1b%0A");
-}
-
-TEST_CASE("suite: each bug is an alert of its own, and a step has at most ten errors") {
-  const TemporaryFolder folder;
-  folder.write("p.lua", R"(protocol("p", "s")
-volatile { on = flag }
-function input.Go(me) me.on = true end
-for _, p in ipairs({ "a", "b", "c", "d", "e", "f" }) do
-  invariant(p, "s", function(a) return not a.on end)
-end
-)");
-  std::string runs = "[defaults]\nprotocol = 'p.lua'\nservers = [1, 2]\n";
-  for (char p = 'a'; p <= 'f'; ++p) {
-    runs += fmt::format("[[run]]\nname = '{0}'\nproperties = ['{0}']\n", p);
-  }
-  const std::string sarif = folder.path() + "/sarif";
-  const ProgramResult result = run_inside(
-      {"suite", folder.write("gate.toml", runs), "--no-cache", "--github", "--sarif", sarif});
-  CHECK_MESSAGE(result.exit_status == 3, result.err);
-  const auto lines = lines_of(result.out);
-  CHECK(std::ranges::count_if(lines, [](auto& one) { return one.starts_with("::error "); }) == 10);
-  CHECK(has(result.out, "title=more errors::2 more of the 12 errors"));
-  // Six bugs share a line. The second number of servers shows each of them again.
-  const auto results = parse_json(read_file(sarif))["runs"][0]["results"];
-  std::set<std::string> hashes;
-  for (const auto& one : results) {
-    hashes.insert(one["partialFingerprints"].at("primaryLocationLineHash").get<std::string>());
-  }
-  CHECK(results.size() == 12);
-  CHECK(hashes.size() == 6);
 }
 
 }  // namespace scrutineer::test

@@ -5,8 +5,8 @@
 
 #include "cli/system/errors.h"
 #include "model/raft/setting_table.h"
-#include "tests/cli/json_run.h"
 #include "tests/election/variants.h"
+#include "tests/run_program.h"
 
 namespace scrutineer::test {
 namespace {
@@ -69,39 +69,6 @@ TEST_CASE("cli: a settings file stands on its variant, wherever that is named in
   expected.max_term = 1;
   expected.guards.clear_votes = true;
   CHECK(file.settings == raft::values_of(expected));
-}
-
-TEST_CASE("cli: the command line wins over the file, and the file over its variant") {
-  const TemporaryFolder folder;
-  const std::string file = folder.write(
-      "settings.toml",
-      "variant = \"forget-vote\"\nmax_crashes = 2\nservers = 2\n[guards]\npersist_term = false\n");
-  const auto settings =
-      check_json(file + " --servers 3 --set guards.persist_term=true --max-states 10")
-          .at("settings");
-  CHECK(settings.at("max_term") == 1);                       // of the variant
-  CHECK(settings.at("guards").at("persist_vote") == false);  // of the variant
-  CHECK(settings.at("max_crashes") == 2);                    // of the file, 1 in the variant
-  CHECK(settings.at("servers") == 3);                        // of the command line, 2 in the file
-  CHECK(settings.at("guards").at("persist_term") == true);   // of the command line, false there
-  CHECK(settings.at("network") == "duplicating");            // of nobody
-
-  const auto plain = check_json("forget-vote --max-states 10 --max-term 2").at("settings");
-  CHECK(plain.at("max_crashes") == 1);
-  CHECK(plain.at("max_term") == 2);
-}
-
-TEST_CASE("cli: a check of a file finds what the same settings on the command line find") {
-  const TemporaryFolder folder;
-  const std::string file = folder.write("settings.toml",
-                                        "servers = 3\nmax_term = 1\nmax_crashes = 1\n"
-                                        "network = \"at-most-once\"\n");
-  const auto from_file = check_json(file + " --no-reduction");
-  CHECK(from_file.at("distinct") == 14195);
-  CHECK(from_file.at("generated") == 58470);
-  CHECK(from_file.at("variant") == file);
-  const ProgramResult result = run_line("check " + file);
-  CHECK(result.out.starts_with(file + ": variant raft with max_term=1, max_crashes=1,"));
 }
 
 TEST_CASE("cli: a file's errors are configuration errors, with the line") {

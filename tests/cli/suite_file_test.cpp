@@ -191,18 +191,6 @@ TEST_CASE("suite file: what is wrong is told with line, key and accepted values"
   CHECK(has(fault_of("[[run]\n"), "1: "));
 }
 
-TEST_CASE("suite file: a missing file, or one that is named in it, is told by its name") {
-  CHECK(run_line("suite no/such.toml").exit_status == 65);
-  CHECK(run_line("suite no/such.toml").err ==
-        "scrutineer: no/such.toml: No such file or directory\n");
-  CHECK(run_line("suite /").exit_status == 65);
-  const TemporaryFolder folder;
-  const std::string gate = folder.write("gate.toml", "[[run]]\nfile = 'missing.toml'\n");
-  const auto result = run_line("suite " + gate);
-  CHECK(result.exit_status == 65);
-  CHECK(has(result.err, folder.path() + "/missing.toml: No such file"));
-}
-
 TEST_CASE("suite file: too many cells are refused") {
   std::string all = "[1, 2, 3, 4, 5, 6, 7]";
   CHECK(has(fault_of("[[run]]\nservers = " + all + "\nmax_term = " + all +

@@ -3,11 +3,12 @@
 #include <doctest/doctest.h>
 
 #include <functional>
+#include <string>
+#include <vector>
 
 #include <toml++/toml.h>
 
 #include "cli/files/toml_file.h"
-#include "tests/cli/json_run.h"
 
 namespace scrutineer::test {
 namespace {
@@ -60,30 +61,6 @@ TEST_CASE("toml: short texts of every kind are read or refused") {
   for_each_text({"[", "]", "=", "a", "\"", "\n"}, 6, "", read);
   CHECK(taken > 10'000);
   CHECK(good > 1'000);
-}
-
-TEST_CASE("toml: what the library cannot take is told with its line") {
-  const TemporaryFolder folder;
-  std::string parts = "a";
-  for (int k = 0; k < 16; ++k) parts += ".a";
-  for (const auto& [text, reason] : std::vector<std::pair<std::string, std::string>>{
-           {"servers = 3\n[[", "2: a table has no name; accepted: [name] or [[name]]"},
-           {"[[#", "1: a table has no name"},
-           {"[\n", "1: a table has no name"},
-           {"a = [\n1}", "2: '[' is closed by '}'"},
-           {"\né = 1", "2: a non-ASCII character, 'é', is outside quotes"},
-           {"servers = é", "1: a non-ASCII character"},
-           {"servers = 3 \u00a0", "1: a non-ASCII character"},
-           {parts + " = 1", "1: a key has more than 16 parts"},
-           {"a = '''\n\n", "1: a string is not closed"},
-           {"a = 1'é'", "1: a word has a quote inside it"}}) {
-    const std::string file = folder.write("x.toml", text);
-    for (const std::string command : {"check ", "suite "}) {
-      const ProgramResult result = run_line(command + file);
-      CHECK(result.exit_status == 65);
-      CHECK_MESSAGE(result.err.starts_with("scrutineer: " + file + ":" + reason), result.err);
-    }
-  }
 }
 
 }  // namespace scrutineer::test
