@@ -17,7 +17,7 @@ set(first_tier
   scripts/audit scripts/bad_input scripts/cover scripts/explore scripts/green scripts/hunt
   scripts/init scripts/leases scripts/node_programs scripts/protocol_errors scripts/protocol_file
   scripts/protocol_progress scripts/recovery scripts/replay scripts/show scripts/simulate
-  scripts/suite scripts/threads scripts/verdicts scripts/json scripts/why_not
+  scripts/suite scripts/threads scripts/verdicts scripts/json scripts/why_not scripts/completion
   released/checkpoints released/files
   setup/bootstrap setup/skipping setup/version tidy
   go/first go/unit nodes/peers nodes/sql)
