@@ -21,7 +21,7 @@ import (
 var layers = [][]string{
 	// The rewriter builds a node program.
 	{"rewriter"},
-	{"draft", "rewriter/build"},
+	{"draft", "rewriter/pipeline"},
 	{"rewriter/rewrite"},
 	{"rewriter/analyse"},
 	{"rewriter/load"},

@@ -9,8 +9,8 @@
 // SOURCES is a GOPATH that contains the runtime. The rewriter prints its answer as one JSON string,
 // or an error on standard error. The script `run` builds and starts it.
 //
-// The work passes through the packages load (which calls patch), analyse and rewrite. Package build
-// drives those steps, and package workspace runs Go.
+// The work passes through the packages load (which calls patch), analyse and rewrite. Package
+// pipeline drives those steps, and package workspace runs Go.
 //
 // Package testing/synctest is no alternative, since it hangs on a mutex that is held across a call,
 // and cannot show a goroutine's variables. A patched Go runtime would be tied to one release of Go.
@@ -24,8 +24,8 @@ import (
 	"strings"
 
 	"scrutineer/draft"
-	"scrutineer/rewriter/build"
 	"scrutineer/rewriter/load"
+	"scrutineer/rewriter/pipeline"
 	"scrutineer/rewriter/try"
 	"scrutineer/rewriter/workspace"
 )
@@ -47,10 +47,10 @@ func run() {
 	err := try.Catch(func() {
 		p.ReadPackages(p.ListPackages())
 		if verb == "draft" {
-			build.Prepare(p)
+			pipeline.Prepare(p)
 			answer = draft.Adapter(p)
 		} else {
-			answer = build.Program(p, verb == "program")
+			answer = pipeline.Program(p, verb == "program")
 		}
 	})
 	if err != nil && p.Untested != nil {

@@ -1,6 +1,6 @@
-// Package build turns a loaded project into a program. It reuses an earlier program if that was
+// Package pipeline turns a loaded project into a program. It reuses an earlier program if that was
 // built from exactly the same inputs.
-package build
+package pipeline
 
 import (
 	"fmt"
