@@ -116,7 +116,10 @@ func (w *Workspace) ExportFiles(importPaths []string) map[string]string {
 
 // compile runs a command of Go on the packages in the workspace. Its errors show real paths.
 func (w *Workspace) compile(verb string, words ...string) ([]byte, error) {
-	command := w.command(w.Dir, InGopath(w.gopath()),
+	// Go refuses to overlay a file in the module cache, where a downloaded toolchain has its standard
+	// library. A GOPATH needs no module cache, so we name a folder that stays unused.
+	environment := append(InGopath(w.gopath()), "GOMODCACHE="+filepath.Join(w.TempDir, "modules"))
+	command := w.command(w.Dir, environment,
 		append(append([]string{verb}, w.buildFlags()...), words...))
 	for _, folder := range []string{w.Dir, w.RuntimeGopath} {
 		open := try.Must(os.Open(folder))
