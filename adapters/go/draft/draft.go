@@ -17,9 +17,9 @@ import (
 	"regexp"
 	"strings"
 
+	"scrutineer/lists"
 	"scrutineer/rewriter/importpath"
 	"scrutineer/rewriter/load"
-	"scrutineer/rewriter/query"
 	"scrutineer/rewriter/try"
 	"scrutineer/rewriter/workspace"
 )
@@ -143,7 +143,7 @@ func (d *drafter) withFinalNames(text string) string {
 func (d *drafter) importClause(body string) string {
 	code := commentOrString.ReplaceAllString(body, "")
 	var lines []string
-	for _, importPath := range query.SortedKeys(d.imports) {
+	for _, importPath := range lists.SortedKeys(d.imports) {
 		name := d.imports[importPath]
 		if !regexp.MustCompile(`([^\w.]|\.\.\.)` + name + `\.`).MatchString(code) {
 			continue
@@ -171,8 +171,8 @@ func (d *drafter) startPeer() (before, members string) {
 	return d.wholeMessages(), members
 }
 
-func draftText(o *outline, isModest bool) string {
-	d := &drafter{outline: o, skipsArguments: isModest,
+func draftText(o *outline, skipsArguments bool) string {
+	d := &drafter{outline: o, skipsArguments: skipsArguments,
 		imports: map[string]string{importpath.Sim: "sim"},
 		taken:   map[string]bool{}, making: map[string]bool{}}
 	for _, name := range strings.Fields("sim h i t in to node inbox request reply err answer " +

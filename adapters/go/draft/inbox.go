@@ -9,6 +9,7 @@ import (
 	"regexp"
 	"strings"
 
+	"scrutineer/lists"
 	"scrutineer/rewriter/query"
 )
 
@@ -318,7 +319,7 @@ func (d *drafter) notePrivateFields(t types.Type, seen map[types.Type]bool) (mar
 }
 
 func (d *drafter) wholeMessages() (text string) {
-	for _, kind := range query.SortedKeys(d.inbox.whole) {
+	for _, kind := range lists.SortedKeys(d.inbox.whole) {
 		text += fmt.Sprintf("sim.SendWhole[%s]() %s\n", kind, guess("its private fields travel too"))
 	}
 	return text

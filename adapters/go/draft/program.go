@@ -9,6 +9,7 @@ import (
 	"go/types"
 	"strings"
 
+	"scrutineer/lists"
 	"scrutineer/rewriter/importpath"
 	"scrutineer/rewriter/query"
 )
@@ -110,7 +111,7 @@ func (d *drafter) runMain() {
 	system, words, isSet := d.standard("os"), "", false
 	var others []string
 	variables := d.settingsReadBy(readersOfEnvironment)
-	for _, name := range query.SortedKeys(variables) {
+	for _, name := range lists.SortedKeys(variables) {
 		if value := d.setting(name, variables[name]); value != "" {
 			d.addLine("%s.Setenv(%q, %s) %s", system, name, value, guess("by its name"))
 			isSet = true
@@ -119,7 +120,7 @@ func (d *drafter) runMain() {
 		}
 	}
 	flags := d.settingsReadBy(`p?flag\.(string|u?int(64)?)(var)?p?`)
-	for _, name := range query.SortedKeys(flags) {
+	for _, name := range lists.SortedKeys(flags) {
 		if value := d.setting(name, flags[name]); value != "" {
 			words += fmt.Sprintf("%q, %s, %s\n", "--"+name, value, guess("by its name"))
 		} else {

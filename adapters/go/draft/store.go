@@ -3,12 +3,12 @@
 
 package draft
 
-import "scrutineer/rewriter/query"
+import "scrutineer/lists"
 
 // startClient returns the statements that come before sim.Main, and the members of sim.Node.
 func (d *drafter) startClient() (before, members string) {
 	d.guess("each node has an identity of its own; os.Hostname returns n1, n2 and so on")
-	for _, name := range query.SortedKeys(d.settingsReadBy(readersOfEnvironment)) {
+	for _, name := range lists.SortedKeys(d.settingsReadBy(readersOfEnvironment)) {
 		value := `"default"`
 		if matches(`(.*_)?((pod|node|host)_?name|identity)|((pod|node|instance)_)?id`, name) {
 			value = d.standard("fmt") + `.Sprint("n", h.Me+1)`

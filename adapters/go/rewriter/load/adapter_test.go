@@ -5,8 +5,8 @@ import (
 	"strings"
 	"testing"
 
+	"scrutineer/lists"
 	"scrutineer/rewriter/patch"
-	"scrutineer/rewriter/query"
 )
 
 func TestTheStoreIsFoundUnderAnyImportName(t *testing.T) {
@@ -23,7 +23,7 @@ func TestTheStoreIsFoundUnderAnyImportName(t *testing.T) {
 		`import "scrutineer/sim"; func (`:                            "",
 	} {
 		requests := readAdapter([]patch.File{{Text: "package p; " + code}})
-		if got := strings.Join(query.SortedKeys(requests.stores), " "); got != want {
+		if got := strings.Join(lists.SortedKeys(requests.stores), " "); got != want {
 			t.Errorf("%s: got %q, want %q", code, got, want)
 		}
 	}

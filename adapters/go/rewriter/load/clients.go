@@ -6,8 +6,8 @@ import (
 	"fmt"
 	"strings"
 
+	"scrutineer/lists"
 	"scrutineer/rewriter/patch"
-	"scrutineer/rewriter/query"
 	"scrutineer/rewriter/try"
 )
 
@@ -28,7 +28,7 @@ func (p *Project) chooseClient(stores map[string]bool) {
 				p.TypedDir, p.Client.Name, c.Name)
 		} else if !isImported {
 			try.Fail("%s: the adapter calls sim.Use%s, but the code imports none of %s", p.TypedDir,
-				c.Name, strings.Join(query.SortedKeys(c.Patches), ", "))
+				c.Name, strings.Join(lists.SortedKeys(c.Patches), ", "))
 		}
 		p.Client = *c
 	}
@@ -48,7 +48,7 @@ func (p *Project) chooseClient(stores map[string]bool) {
 // noteVersions finds the client's modules that are newer than the tested ones.
 func (p *Project) noteVersions(c *patch.Client) {
 	for _, t := range c.Tested {
-		for _, importPath := range query.SortedKeys(p.Listed) {
+		for _, importPath := range lists.SortedKeys(p.Listed) {
 			if m := p.Listed[importPath].Module; t.Newer(m) != "" {
 				p.Untested = append(p.Untested, fmt.Sprintf(
 					"%s %s is newer than the tested versions, %s to %s.x", m.Path, t.Newer(m), t.Oldest,

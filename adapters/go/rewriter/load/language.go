@@ -14,6 +14,7 @@ import (
 	"strconv"
 	"strings"
 
+	"scrutineer/lists"
 	"scrutineer/rewriter/query"
 	"scrutineer/rewriter/try"
 	"scrutineer/rewriter/workspace"
@@ -187,7 +188,7 @@ func (p *Project) DebugDirectives() (text string, hasNewTimers bool) {
 			}
 		}
 	}
-	for _, key := range query.SortedKeys(settings) {
+	for _, key := range lists.SortedKeys(settings) {
 		if !inRoot[key] {
 			text += fmt.Sprintf("//go:debug %s=%s\n", key, settings[key])
 		}

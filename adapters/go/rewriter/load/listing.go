@@ -12,9 +12,9 @@ import (
 	"regexp"
 	"strings"
 
+	"scrutineer/lists"
 	"scrutineer/rewriter/importpath"
 	"scrutineer/rewriter/patch"
-	"scrutineer/rewriter/query"
 	"scrutineer/rewriter/try"
 	"scrutineer/rewriter/workspace"
 )
@@ -157,7 +157,7 @@ func (p *Project) linkModule(goMod string) (name, gopath string) {
 	gopath = filepath.Join(p.Dir, "links")
 	try.Check(os.RemoveAll(gopath))
 	var linked []string
-	for _, importPath := range query.SortedKeys(folders) {
+	for _, importPath := range lists.SortedKeys(folders) {
 		// A link below another link would be written into the user's tree.
 		if link := filepath.Join(gopath, "src", importPath); !importpath.IsBelowAny(importPath,
 			linked) {

@@ -12,17 +12,17 @@ import (
 	"strconv"
 	"strings"
 
+	"scrutineer/lists"
 	"scrutineer/rewriter/importpath"
 	"scrutineer/rewriter/patch"
-	"scrutineer/rewriter/query"
 	"scrutineer/rewriter/try"
 	"scrutineer/rewriter/workspace"
 )
 
 var goStatement = regexp.MustCompile(`(^|[{;])\s*go [\w.]+\(`)
 
-func readFiles(folder string, lists ...[]string) (all []patch.File) {
-	for _, names := range lists {
+func readFiles(folder string, groups ...[]string) (all []patch.File) {
+	for _, names := range groups {
 		for _, name := range names {
 			origin := filepath.Join(folder, name)
 			text := string(try.Must(os.ReadFile(origin)))
@@ -53,7 +53,7 @@ func (p *Project) read(one *ListedPackage, staysWhole bool) {
 				imports[p.Resolve(one, try.Must(strconv.Unquote(spec.Path.Value)))] = true
 			}
 		}
-		one.Imports = query.SortedKeys(imports)
+		one.Imports = lists.SortedKeys(imports)
 	}
 }
 

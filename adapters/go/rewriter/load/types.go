@@ -11,8 +11,8 @@ import (
 	"os"
 	"strings"
 
+	"scrutineer/lists"
 	"scrutineer/rewriter/importpath"
-	"scrutineer/rewriter/query"
 	"scrutineer/rewriter/try"
 )
 
@@ -37,7 +37,7 @@ func (p *Project) compiledPackages() types.Importer {
 			}
 		}
 	}
-	exports := p.ExportFiles(query.SortedKeys(wanted))
+	exports := p.ExportFiles(lists.SortedKeys(wanted))
 	return importer.ForCompiler(p.Fset, "gc", func(importPath string) (io.ReadCloser, error) {
 		return os.Open(exports[importPath])
 	})

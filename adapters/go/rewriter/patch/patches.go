@@ -7,6 +7,7 @@ import (
 	"path"
 	"strings"
 
+	"scrutineer/lists"
 	"scrutineer/rewriter/query"
 	"scrutineer/rewriter/try"
 )
@@ -128,7 +129,7 @@ func (p Patch) checkTargets(library Package, inLibrary, inPatch Declarations) ma
 			p.fail(library, "the library has no function "+name+" to replace")
 		}
 	}
-	for _, name := range query.SortedKeys(inPatch) {
+	for _, name := range lists.SortedKeys(inPatch) {
 		if inLibrary[name] != nil && !isTarget[name] {
 			p.fail(library, "the library already declares "+name+", which the patch means to add")
 		}

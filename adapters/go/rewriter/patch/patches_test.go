@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"scrutineer/rewriter/query"
+	"scrutineer/lists"
 	"scrutineer/rewriter/try"
 )
 
@@ -87,6 +87,6 @@ func TestEveryFileInAFolderOfPatchesIsListed(t *testing.T) {
 		}
 	}
 	if len(found) == 0 || !reflect.DeepEqual(listed, found) {
-		t.Errorf("listed: %v\nfound: %v", query.SortedKeys(listed), query.SortedKeys(found))
+		t.Errorf("listed: %v\nfound: %v", lists.SortedKeys(listed), lists.SortedKeys(found))
 	}
 }

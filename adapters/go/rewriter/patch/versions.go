@@ -8,7 +8,7 @@ import (
 	"strconv"
 	"strings"
 
-	"scrutineer/rewriter/query"
+	"scrutineer/lists"
 	"scrutineer/rewriter/try"
 )
 
@@ -78,10 +78,10 @@ func (c *Client) Move(from, to string) {
 			patterns[i] = c.Moved(patterns[i])
 		}
 	}
-	for _, key := range query.SortedKeys(c.Patches) {
+	for _, key := range lists.SortedKeys(c.Patches) {
 		c.Patches[c.Moved(key)] = c.Patches[key]
 	}
-	for _, key := range query.SortedKeys(c.Refused) {
+	for _, key := range lists.SortedKeys(c.Refused) {
 		c.Refused[c.Moved(key)] = c.Refused[key]
 	}
 }

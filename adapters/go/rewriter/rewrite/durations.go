@@ -8,7 +8,7 @@ import (
 	"go/token"
 	"strings"
 
-	"scrutineer/rewriter/query"
+	"scrutineer/lists"
 )
 
 // durations returns all constant durations in nanoseconds, separated by commas.
@@ -23,7 +23,7 @@ func (r *rewriter) durations() string {
 			found[known.Value.ExactString()] = true
 		}
 	}
-	return strings.Join(query.SortedKeys(found), ", ")
+	return strings.Join(lists.SortedKeys(found), ", ")
 }
 
 // comparedDurations lets the runtime see both sides when the code compares two durations. It

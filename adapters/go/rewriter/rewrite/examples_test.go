@@ -20,7 +20,7 @@ import (
 	"strings"
 	"testing"
 
-	"scrutineer/rewriter/query"
+	"scrutineer/lists"
 	"scrutineer/rewriter/try"
 )
 
@@ -121,7 +121,7 @@ func TestTheExamplesAreTrue(t *testing.T) {
 }
 
 var runtimeName = regexp.MustCompile(
-	`__(s|` + strings.Join(query.SortedKeys(runtimePackages), "|") + `)\.\w+`)
+	`__(s|` + strings.Join(lists.SortedKeys(runtimePackages), "|") + `)\.\w+`)
 
 // ownNamesIn reports whether a function is a rule, which means that it writes a generated name or
 // the name of a stand-in. It also returns the runtime's names that the function writes.

@@ -10,6 +10,7 @@ import (
 	"sort"
 	"strings"
 
+	"scrutineer/lists"
 	"scrutineer/rewriter/query"
 )
 
@@ -113,7 +114,7 @@ func (r *rewriter) forwarders() string {
 		}
 	}
 	all := r.file.runtimeImports()
-	for _, path := range query.SortedKeys(imports) {
+	for _, path := range lists.SortedKeys(imports) {
 		all = append(all, fmt.Sprintf("import %s %q", imports[path], path))
 	}
 	return fmt.Sprintf("package %s\n%s\n%s%s", r.packageName(), strings.Join(all, "\n"), text,

@@ -13,6 +13,7 @@ import (
 	"strconv"
 	"strings"
 
+	"scrutineer/lists"
 	"scrutineer/loggers"
 	"scrutineer/rewriter/importpath"
 	"scrutineer/rewriter/load"
@@ -62,11 +63,11 @@ var runtimePackages = map[string]string{"compat": "Newest", "coverage": "Ran", "
 func (f *file) runtimeImports() []string {
 	all := []string{`import __s "scrutineer/sched"`}
 	f.extra += "var _ = __s.Me\n"
-	for _, name := range query.SortedKeys(runtimePackages) {
+	for _, name := range lists.SortedKeys(runtimePackages) {
 		all = append(all, fmt.Sprintf(`import __%s "scrutineer/%[1]s"`, name))
 		f.extra += fmt.Sprintf("var _ = __%s.%s\n", name, runtimePackages[name])
 	}
-	for _, path := range query.SortedKeys(f.standIns) {
+	for _, path := range lists.SortedKeys(f.standIns) {
 		all = append(all, fmt.Sprintf("import %s %q", standInName(path), importpath.StandIns+path))
 	}
 	return all
@@ -249,7 +250,7 @@ import __program "scrutineer/program"
 		mainPath = filepath.Join(r.Root.Path, "zz_scrutineer_main")
 		text, entry = fmt.Sprintf("%simport root %q\n", text, r.Root.Path), "root."+entry
 	}
-	for _, path := range query.SortedKeys(r.Listed) {
+	for _, path := range lists.SortedKeys(r.Listed) {
 		if r.StandIns(path)["init"] != "" {
 			text += fmt.Sprintf("import _ %q\n", importpath.StandIns+path)
 		}
@@ -258,7 +259,7 @@ import __program "scrutineer/program"
 	facts := fmt.Sprintf("Language: %d, Toolchain: %d, Foreign: %q, HasOtherVersions: %s, "+
 		"HasNewTimers: %s, HasFiles: %s, HasServers: %s, TriesLocks: %s, "+
 		"Durations: __program.Durations{%s}",
-		r.Root.Version, workspace.Toolchain, strings.Join(query.SortedKeys(r.Foreign), ", "),
+		r.Root.Version, workspace.Toolchain, strings.Join(lists.SortedKeys(r.Foreign), ", "),
 		boolText(r.HasOtherVersions), boolText(hasNewTimers), boolText(r.writesFiles),
 		boolText(r.usedStandIns["net/http"] || r.usedStandIns[importpath.GRPC]), boolText(r.TriesLocks),
 		r.durations())
