@@ -31,7 +31,7 @@ type Outlook struct {
 }
 
 // real takes over from another clock in the middle of an incarnation. Nobody stores the states of
-// the rest of that run, so it leaves all about states to the previous clock.
+// the rest of that run, so the previous clock still serves the methods that write states.
 type real struct {
 	Clock
 	begin  time.Duration

@@ -16,7 +16,7 @@ import (
 
 const (
 	roundsMax = 512 // code may count hundreds of its own ticks until one timeout
-	stopsMax  = 4   // a preemption may end the step before each of this many timers
+	stopsMax  = 4   // a round offers a preemption before at most this many timers
 )
 
 // A Node is what the clock needs of the node while time passes.
@@ -86,7 +86,8 @@ func firstNew(timers []*Timer, known map[*program.Site]bool) (first *Timer) {
 	return first
 }
 
-// isLate offers a preemption that ends the step before this timer.
+// isLate lets the search end the step before this timer fires, at the cost of one preemption. It
+// reports whether the search has chosen to do so.
 func isLate(t *Timer, kind choice.Kind) bool {
 	if step.ChooseAt(t.site, kind, 2) == 0 {
 		return false

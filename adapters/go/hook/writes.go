@@ -14,7 +14,7 @@ import (
 
 var rootsBeforeWrite string
 
-// WillWrite is called before each assignment that Wrote or WroteCaptured follows.
+// WillWrite records the node before an assignment, so that Wrote can see whether it has changed.
 func WillWrite() { rootsBeforeWrite = state.TextOfRoots() }
 
 // Values lists what an assignment has written.

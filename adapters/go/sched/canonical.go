@@ -9,8 +9,9 @@ import (
 	"scrutineer/step"
 )
 
-// canonical is the policy of a search. Each order follows from the state, unless a preemption
-// changes it. Goroutines that would make the states endless are frozen, and the report says so.
+// canonical is the policy of a search. The node's state alone decides which goroutine runs next,
+// unless a preemption picks another. If goroutines pile up without limit, the policy stops the
+// oldest for good, so that the search can end. The report says so.
 type canonical struct{}
 
 // first serves a queue in its order, and goroutines outside the queue afterwards. The state lacks

@@ -17,7 +17,7 @@ import (
 	"scrutineer/step"
 )
 
-// A cluster has all that a first start depends on.
+// A cluster is the key under which the server remembers the result of a probe.
 type cluster struct {
 	size     int
 	settings string

@@ -4,7 +4,8 @@
 // electing a leader, so only a run in real time may claim that no leader comes. If the runtime has
 // to cut any behaviour there, the run is void.
 //
-// Only a start ends real time, so these requests need no history, no dumps and no undo.
+// A node stays in real time until it restarts, and never returns to an earlier state. So the server
+// keeps no history of these requests, and dumps no states.
 
 package server
 

@@ -41,8 +41,8 @@ type Node struct {
 type server struct {
 	adapter Adapter
 	session
-	// respond answers the events of what the process simulates since the last start: a node, a node
-	// in real time, or the store.
+	// respond answers events. It depends on what the process simulates now: a node, a node in real
+	// time, or the store.
 	respond func(*request) []byte
 
 	history history

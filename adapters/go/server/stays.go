@@ -81,8 +81,9 @@ func (s *server) stateWithout(r *request, woken []state.Task) []byte {
 	return last.text
 }
 
-// takeLikelyKeptStep saves the dump of stateWithout, which would have the roots of the base and
-// fewer tasks. If that is not enough to distinguish it from the new state, it repeats the step.
+// takeLikelyKeptStep is a faster takeStep that avoids the dump in stateWithout. A step is surely
+// kept if it has sent a message, changed the roots, or left more tasks than the base has without
+// the woken ones. In any other case, this function goes back and calls takeStep.
 func (s *server) takeLikelyKeptStep(r *request, woken int) effects {
 	s.apply(r, s.detailOf(r))
 	isKept := node.IsOver() || len(network.Sent()) > 0

@@ -23,8 +23,9 @@ import (
 
 // takeStep applies the request. If the step is not kept, the live node is ahead of the history.
 func (s *server) takeStep(r *request) effects {
-	// A replay passes through the same few replies again and again, and two dumps for each would
-	// take most of its time. Nobody reads its answers, so remembering the result hides nothing.
+	// To decide on an undo, we dump the state before and after the step, which is slow. So a replay
+	// skips both dumps if keptHistories says that this step was kept before. Other requests never
+	// use that cache, because Scrutineer checks their answers for nondeterminism.
 	next := r.after(s.history.hash)
 	var rest []byte
 	if s.options.Undo && !(r.Replay && s.keptHistories[next]) {

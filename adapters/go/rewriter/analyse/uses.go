@@ -120,6 +120,7 @@ func (x *index) isWritten(e ast.Expr) bool {
 	return false
 }
 
+// IsWrittenBetween reports whether the code between two positions may write the variable.
 func (x *index) IsWrittenBetween(v types.Object, from, to token.Pos) bool {
 	for _, read := range x.reads[v] {
 		if from < read.Pos() && x.parent[read].End() < to && x.isWritten(read) {

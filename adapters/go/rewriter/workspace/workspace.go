@@ -79,7 +79,7 @@ func (w *Workspace) Write(importPath, name, text string) {
 }
 
 // Overlay makes Go compile this text instead of a file of the standard library or of the runtime.
-// The file itself does not change.
+// The file itself does not change, and need not exist.
 func (w *Workspace) Overlay(file, text string) {
 	w.written.Add(file, text)
 	replacement := filepath.Join(w.TempDir, Digest(file)+".go")
