@@ -1,5 +1,5 @@
 cmake_minimum_required(VERSION 3.22)
-project(scrutineer VERSION 0.10.0 LANGUAGES CXX
+project(scrutineer VERSION 0.10.1 LANGUAGES CXX
         DESCRIPTION "An exhaustive checker of leader elections")
 
 option(SCRUTINEER_TESTS "Build the tests" ${PROJECT_IS_TOP_LEVEL})
@@ -446,7 +446,7 @@ install(FILES model/adapters DESTINATION ${CMAKE_INSTALL_DOCDIR}/model)
 install(FILES adapters/go/wire.go adapters/python/wire.py adapters/c/wire.h
         DESTINATION ${CMAKE_INSTALL_DOCDIR}/examples/nodes/wire)
 install(FILES bench/README.md DESTINATION ${CMAKE_INSTALL_DOCDIR}/bench)
-install(FILES CHANGELOG.md LICENSE README.md DESTINATION ${CMAKE_INSTALL_DOCDIR})
+install(FILES CHANGELOG.md CONTRIBUTING.md LICENSE README.md DESTINATION ${CMAKE_INSTALL_DOCDIR})
 
 if(PROJECT_IS_TOP_LEVEL)
   include(cli/packages.cmake)

@@ -29,6 +29,9 @@ target_compile_definitions(scrutineer_test_needs INTERFACE
   SCRUTINEER_SANITIZED=${is_sanitized}
   SCRUTINEER_HAS_MPI=$<BOOL:${SCRUTINEER_MPI}>
   $<$<BOOL:${SCRUTINEER_SHUFFLE_NUMBERS}>:SCRUTINEER_SHUFFLED=1>)
+# doctest names its cases by __COUNTER__, which a pedantic Clang reports.
+target_compile_options(scrutineer_test_needs INTERFACE
+  "$<$<CXX_COMPILER_ID:Clang>:-Wno-unknown-warning-option;-Wno-c2y-extensions>")
 # A CHECK without a try block of its own compiles faster. An exception in it fails the whole case.
 target_compile_definitions(scrutineer_test_needs INTERFACE DOCTEST_CONFIG_SUPER_FAST_ASSERTS)
 
@@ -103,7 +106,11 @@ function(add_test_program program)
   list(INSERT cases 1 ${shared_cases})
   add_executable(${program} ${parts} $<TARGET_OBJECTS:scrutineer_cli> ${cases})
   target_link_libraries(${program} PRIVATE scrutineer_cli scrutineer_test_needs)
-  add_dependencies(${program} scrutineer_shared scrutineer_exhausted)
+  add_dependencies(${program} scrutineer_shared)
+  # That program replaces operator new, and so does Clang's thread sanitizer.
+  if(cli/exhaustion IN_LIST ARGN)
+    add_dependencies(${program} scrutineer_exhausted)
+  endif()
 endfunction()
 
 add_test_program(scrutineer_tests ${quick_names})
@@ -111,7 +118,7 @@ if(long_names)
   add_test_program(scrutineer_long_tests ${long_names})
 endif()
 
-add_executable(scrutineer_exhausted exhausted_program.cpp)
+add_executable(scrutineer_exhausted EXCLUDE_FROM_ALL exhausted_program.cpp)
 target_link_libraries(scrutineer_exhausted PRIVATE scrutineer_cli scrutineer_warnings)
 target_compile_options(scrutineer_exhausted PRIVATE -O0)
 

@@ -105,7 +105,7 @@ lint_js() {
 lint_python_types() {
   export MYPY_CACHE_DIR="${SCRUTINEER_TEST_TOOLS:-$work}/mypy"
   mypy --config-file examples/nodes/setup.cfg examples/nodes/pysyncobj examples/nodes/starter \
-    examples/nodes/wire "$1/tests/nodes/wire_test.py" "$1"/bench/*.py "$1/tests/scripts"
+    examples/nodes/wire "$1/tests/nodes/wire_test.py" "$1"/bench/*.py "$1/tests/scripts" "$1/.ci/tidy.py"
   for example in redis-lock kubernetes sql peers heartbeats; do
     mypy --config-file examples/nodes/setup.cfg adapters/python "examples/nodes/$example"
   done
@@ -119,7 +119,7 @@ case $3 in
     lint_js "$1"
     flake8 --config examples/nodes/setup.cfg examples/nodes adapters "$1/tests/nodes" \
       "$1"/bench/*.py "$1"/tests/go/*.py "$1/tests/green" "$1/tests/clients" "$1/tests/newest" \
-      "$1/tests/scripts"
+      "$1/tests/scripts" "$1/.ci/tidy.py"
     lint_python_types "$1"
     "$SCRUTINEER" init node --language go >node.go
     if gofmt -l node.go examples/nodes adapters "$1/tests/nodes" | grep .; then exit 1; fi

@@ -102,6 +102,15 @@ TEST_CASE("bootstrap: the packages come from the tree of the program, without it
   CHECK(mentions(result.out, "--build build/release --target scrutineer_dist"));
 }
 
+TEST_CASE("bootstrap: the build for editing has its own folder, ccache and no unity build") {
+  const ProgramResult result = BareSystem().bootstrap("", "build --dev");
+  CHECK(result.exit_status == 0);
+  for (const char* part :
+       {" ccache ", "--preset dev -DCMAKE_UNITY_BUILD=OFF", "--build build/dev"}) {
+    CHECK_MESSAGE(mentions(result.out, part), part);
+  }
+}
+
 TEST_CASE("bootstrap: after a failed configuration nothing is built or tested") {
   for (const char* words : {"test", "test --long", "dist", "sanitize thread"}) {
     const ProgramResult result = BareSystem().bootstrap("BROKEN=yes", words);

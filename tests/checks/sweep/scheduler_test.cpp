@@ -157,7 +157,7 @@ TEST_CASE("scheduler: three servers with two elections and a crash come before f
   CHECK(first(4, 1, 0) < first(5, 1, 0));
 }
 
-TEST_CASE("scheduler: hunts on costly rules go in rounds, until a round meets nothing new") {
+TEST_CASE("scheduler: hunts on a node program go in rounds, until a round meets nothing new") {
   const sweep::Target target = fake_target();
   FakeSearches fake(target, 100);
   int with_news = 0;
