@@ -13,6 +13,8 @@ import (
 	"scrutineer/rewriter/query"
 )
 
+// waitingNames lists the functions and methods of the runtime that wait or create a timer. A method
+// of an interface, or a function that takes a function, needs no entry: callWaits covers both.
 var waitingNames = map[string]string{
 	"sync":    " Lock RLock Wait ",
 	"time":    " Sleep After NewTimer NewTicker Tick ",
@@ -20,8 +22,8 @@ var waitingNames = map[string]string{
 	"net/rpc": " Call Accept ",
 	"net/http": " Serve ServeTLS ListenAndServe ListenAndServeTLS Shutdown ServeHTTP " +
 		"Do Get Head Post PostForm RoundTrip ",
-	importpath.Sim: " Call Get Set Delete Expire CompareAndSet SetIfAbsent DeleteIfEqual Acquire " +
-		"SetFenced Pick WaitFor ",
+	importpath.Sim: " Call CallContext Get Set Delete Expire CompareAndSet SetIfAbsent " +
+		"DeleteIfEqual Acquire SetFenced Pick WaitFor ",
 	importpath.Datastore: " AnyTicks Ask ",
 }
 

@@ -94,6 +94,9 @@ func (r *rewriter) site(at token.Pos, variables []types.Object, more string,
 //	work(x); v := <-c; work(v + n.term)
 //	=> work(x); __f.At(&__sites[0], &c, &n); v := __s.Receive(c).Value()
 //
+//	sim.CallContext(nil, 1, "Node.Vote", 2, nil); work(x)
+//	=> __f.At(&__sites[0], &x); sim.CallContext(
+//
 //	work(ask() + ask())
 //	=> __f.At(&__sites[0], &*__range0.Cleared()); work(__s.Keep(&__range0, ask()) + ask())
 func (r *rewriter) frameUpdate(place token.Pos, code ast.Node) string {
