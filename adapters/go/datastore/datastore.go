@@ -136,6 +136,9 @@ func Require(name string) {
 // Tick returns the unit in which the store counts time.
 func Tick() time.Duration { return grid.Tick }
 
+// RoundUp rounds a duration up to whole ticks.
+func RoundUp(length time.Duration) time.Duration { return grid.RoundUp(length) }
+
 // AnyTicks replaces a client's random wait. The search tries each whole tick of the range.
 func AnyTicks(least, most time.Duration) time.Duration { return random.AnyTicks(grid, least, most) }
 

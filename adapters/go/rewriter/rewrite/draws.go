@@ -71,14 +71,7 @@ func (r *rewriter) random(n ast.Node) string {
 //	func roll(dice struct{ *rand.Rand }) int { return dice.Intn(6) }
 //	=> return __math_rand.On(dice.Rand, __random.Use{...}).Intn(6)
 func (r *rewriter) generator(method *ast.SelectorExpr) string {
-	s := r.Info.Selections[method]
-	t, path := s.Recv(), ""
-	for _, place := range s.Index()[:len(s.Index())-1] { // the embedded fields on the way
-		field := query.Pointee(t.Underlying()).Underlying().(*types.Struct).Field(place)
-		if t = field.Type(); field.Exported() || field.Pkg() == r.source.Types {
-			path += "." + field.Name()
-		}
-	}
+	path, t := r.embeddedPath(r.Info.Selections[method])
 	if query.Is[*types.Struct](t) {
 		return "&" + r.text(method.X) + path
 	}

@@ -64,17 +64,24 @@ func (r *rewriter) wrappedReceiver(n *ast.SelectorExpr) string {
 //	func serve(api struct{ http.Server }) { api.ListenAndServe() }
 //	=> __net_http.OfServer(&api.Server).ListenAndServe()
 func (r *rewriter) wrapped(text string, s *types.Selection) string {
-	t := s.Recv()
-	for _, index := range s.Index()[:len(s.Index())-1] { // the embedded fields on the way
-		field := query.Pointee(t.Underlying()).Underlying().(*types.Struct).Field(index)
-		if t = field.Type(); field.Exported() || field.Pkg() == r.source.Types {
-			text += "." + field.Name()
-		}
-	}
+	path, t := r.embeddedPath(s)
 	if !query.Is[*types.Pointer](t) {
 		text = "&" + text
 	}
-	return r.wrapperOf(s.Obj()) + "(" + text + ")"
+	return r.wrapperOf(s.Obj()) + "(" + text + path + ")"
+}
+
+// embeddedPath returns the embedded fields that lead to a method's receiver, such as ".Server", and
+// the receiver's type. The path omits fields that are private to another package.
+func (r *rewriter) embeddedPath(s *types.Selection) (path string, t types.Type) {
+	t = s.Recv()
+	for _, index := range s.Index()[:len(s.Index())-1] {
+		field := query.Pointee(t.Underlying()).Underlying().(*types.Struct).Field(index)
+		if t = field.Type(); field.Exported() || field.Pkg() == r.source.Types {
+			path += "." + field.Name()
+		}
+	}
+	return path, t
 }
 
 // forwarders returns a file that overrides each wrapped method which the package's structs inherit

@@ -39,7 +39,7 @@ func refuseFencing(options datastore.Options) {
 // RoundedUp rounds one of the library's durations up to whole ticks. If that changes it, the report
 // says so.
 func RoundedUp(what string, length time.Duration) time.Duration {
-	rounded := (length + datastore.Tick() - 1).Truncate(datastore.Tick())
+	rounded := datastore.RoundUp(length)
 	if rounded != length {
 		sched.Remark(what + " of " + length.String() + " counts as " + rounded.String())
 	}
@@ -49,6 +49,5 @@ func RoundedUp(what string, length time.Duration) time.Duration {
 // AnyWait returns a number of ticks that may pass during a wait of this range. The search tries
 // each.
 func AnyWait(least, most time.Duration) time.Duration {
-	tick := datastore.Tick()
-	return datastore.AnyTicks(least.Truncate(tick), (most + tick - 1).Truncate(tick))
+	return datastore.AnyTicks(least.Truncate(datastore.Tick()), datastore.RoundUp(most))
 }
