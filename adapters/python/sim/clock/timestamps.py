@@ -23,6 +23,13 @@ IN_TEXT = re.compile(r"(?<![0-9a-f])177[67]\d{6}(\d{3}){0,3}(?![0-9a-f])|2026-0[
 Timestamp = tuple[float, Any, str]
 
 
+class TrackedNumber:
+    """Marks a number that carries extra data of the runtime. The wire gets only its plain value."""
+
+    def plain(self) -> Any:
+        raise NotImplementedError
+
+
 def scale_of(number: float, elapsed_s: float | None = None) -> tuple[int, str] | None:
     """Returns the epoch and the unit of a number that is a timestamp.
 
@@ -92,8 +99,7 @@ def copy_of(value: Any, allows_timestamps: bool, where: str) -> Any:
         if not issubclass(type(value), (int, float)):
             refuse(f"{where} has an object of the class {type(value).__name__}",
                    "give it only what JSON has: dicts, lists, texts, numbers and truth values")
-        # A random number of standin/jitter.py travels as its plain value.
-        return getattr(value, "plain")() if hasattr(value, "draw") else value
+        return value.plain() if isinstance(value, TrackedNumber) else value
     if not allows_timestamps:
         refuse(f"{where} has a timestamp",
                "only the calls and replies of a store that is made with stamps=True can have one")

@@ -41,7 +41,7 @@ class Draw:
         self.low, self.high, self.value = low, high, value
 
 
-class Drawn:
+class Drawn(timestamps.TrackedNumber):
     """Represents `offset + scale * draw`. C code still sees the initial value."""
 
     draw: Draw
