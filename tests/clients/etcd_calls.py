@@ -6,8 +6,8 @@ import signal
 import subprocess
 import tempfile
 
+from driver import Driver
 from kubernetes_calls import free_port
-from player import Player
 
 
 def real(program, seed):
@@ -30,7 +30,7 @@ def real(program, seed):
 def played(program, seed):
     """Calls are served at once. Events come by chance, and time passes while the node waits."""
     dice, calls = random.Random(seed), []
-    with contextlib.closing(Player(program)) as node, contextlib.closing(Player(program)) as store:
+    with contextlib.closing(Driver(program)) as node, contextlib.closing(Driver(program)) as store:
         store.hello()
         store.start("store")
         node.begin("compare", calls=seed)
@@ -82,7 +82,7 @@ def real_errors(program) -> set[str]:
 
 
 def played_errors(program) -> set[str]:
-    with contextlib.closing(Player(program)) as node:
+    with contextlib.closing(Driver(program)) as node:
         def fail(kind: str) -> list[str]:
             [sent] = node.begin(kind, store_errors=True)["send"]
             return node.reply(None, sent["call"])["due"]

@@ -38,7 +38,7 @@ def answers(outcomes_of):
 
 
 def played(store, nodes, seed):
-    """Takes players that have had their hello."""
+    """Takes drivers that have had their hello."""
     store.start("store")
     for name, node in nodes.items():
         node.start(name)

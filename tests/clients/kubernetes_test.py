@@ -8,7 +8,7 @@ import unittest
 
 import kubernetes_calls
 from client_project import CACHE, Project
-from player import Player
+from driver import Driver
 from running import ROOT, expect, only_with_all, run, sets
 
 PROJECT = Project("kubernetes")
@@ -97,7 +97,7 @@ class Cases(unittest.TestCase):
     def test_calls_may_take_any_time_unless_the_client_has_a_timeout(self):
         expect(self.check("plain", max_delay="any", max_failures=0), 1, "VIOLATED: single_leader")
         for case, due in ("plain", []), ("timeout", ["wake"]):
-            node = self.player(self.program, case=case)
+            node = self.driver(self.program, case=case)
             node.begin(case)
             self.assertEqual(node.tick()["due"], due)
 
@@ -114,20 +114,20 @@ class Cases(unittest.TestCase):
             with self.subTest(case):
                 expect(self.check(case), 65, "scrutineer.go:", text)
 
-    def player(self, program, **settings):
-        one = Player(program)
+    def driver(self, program, **settings):
+        one = Driver(program)
         self.addCleanup(one.close)
         one.hello(**settings)
         return one
 
     def expect_real_answers(self, program, **settings):
-        store, *both = (self.player(program, **settings) for _ in range(3))
+        store, *both = (self.driver(program, **settings) for _ in range(3))
         nodes = dict(zip(("n1", "n2"), both))
         self.assertEqual(ANSWERS, kubernetes_calls.answers(
             lambda seed: kubernetes_calls.played(store, nodes, seed)))
 
     def expect_real_errors(self, program):
-        node = self.player(program)
+        node = self.driver(program)
         node.begin("calls", store_errors=True)
         for verb, error in zip(("create", "update"), TOO_MANY):
             for word in verb, "a", "none", "x", "s4":

@@ -7,7 +7,7 @@ import unittest
 import redis_cases as shared
 import redis_rounds
 from client_project import Project
-from player import Player
+from driver import Driver
 from running import RUNS_ALL, expect, only_with_all, run, sample, sets
 
 PROJECT = Project("redis")
@@ -114,7 +114,7 @@ class Current(unittest.TestCase):
     def test_a_real_server_gives_the_same_results(self):
         lines = PROJECT.go("run", "-gcflags=github.com/...=-N -l -dwarf=false", "./probe/real",
                            f"127.0.0.1:{shared.port_of_new_server(self)}").splitlines()
-        node, store = Player(self.program), Player(self.program)
+        node, store = Driver(self.program), Driver(self.program)
         self.addCleanup(node.close)
         self.addCleanup(store.close)
         store.hello()

@@ -10,7 +10,7 @@ from running import HERE, ROOT, expect, python, run, sets
 
 os.environ.setdefault("PYTHONPATH", str(ROOT / "adapters/python"))
 sys.path.append(str(ROOT / "tests/nodes/sim"))
-Player = importlib.import_module("player").Player
+Driver = importlib.import_module("driver").Driver
 
 FOLDER = HERE / "stores"
 # A short pause is enough here. Slow and failed calls would cost far more.
@@ -81,7 +81,7 @@ class Fencing(unittest.TestCase):
     def test_python(self):
         """A check would cost ten times as much, so this plays the one run that Go's checks find."""
         for fake in "sql", "redis":
-            node, store = (Player(FOLDER / "writers.py", fake) for _ in range(2))
+            node, store = (Driver(FOLDER / "writers.py", fake) for _ in range(2))
             self.addCleanup(node.close)
             self.addCleanup(store.close)
             for about, scripts, bounds, terms in FENCING:

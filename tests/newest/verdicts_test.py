@@ -2,7 +2,7 @@
 import pathlib
 import unittest
 
-from player import Player
+from driver import Driver
 from running import ROOT, expect, folder_of, only_with_all, run, sets
 
 HERE = pathlib.Path(__file__).resolve().parent
@@ -23,7 +23,7 @@ class Case(unittest.TestCase):
     def expect_untested(self, module, arguments, tested):
         path = folder_of(self) / "future.py"
         path.write_text(FUTURE.format(module, arguments))
-        node = Player(path)
+        node = Driver(path)
         self.addCleanup(node.close)
         node.hello()
         self.assertRegex(node.start()["unsupported"], f"99.0.1 .* {tested}.*untested_versions")

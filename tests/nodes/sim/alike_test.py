@@ -4,7 +4,7 @@ import subprocess
 import sys
 import unittest
 
-from player import FOLDER, Player
+from driver import FOLDER, Driver
 
 
 class Alike(unittest.TestCase):
@@ -13,7 +13,7 @@ class Alike(unittest.TestCase):
     def test_the_stand_ins_have_the_real_names_and_give_the_real_answers(self):
         real = json.loads(subprocess.check_output([sys.executable, "-BWignore",
                                                    FOLDER / "alike.py"]))
-        node = Player("alike.py", "sim")
+        node = Driver("alike.py", "sim")
         self.addCleanup(node.close)
         node.hello(), node.start(), node.finish_work()
         self.assertIn("view", node.last)

@@ -169,7 +169,7 @@ def changes_globals(seen):
 
 
 def imports_late(seen):
-    import player  # noqa: F401
+    import driver  # noqa: F401
 
 
 def synchronises(seen):

@@ -3,8 +3,8 @@ import json
 import re
 import unittest
 
+from driver import FOLDER, Driver, line_of
 from events_test import Case
-from player import FOLDER, Player, line_of
 
 
 def kinds(table):
@@ -77,7 +77,7 @@ class Jitter(Case):
 class Imports(unittest.TestCase):
     @classmethod
     def setUpClass(cls):
-        cls.node = Player("imported.py")
+        cls.node = Driver("imported.py")
         cls.addClassCleanup(cls.node.close)
         cls.node.hello()
 

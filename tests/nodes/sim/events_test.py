@@ -1,7 +1,7 @@
 """Tests workers, signals, exits, failed writes and failed tasks of the package sim."""
 import unittest
 
-from player import Player, line_of
+from driver import Driver, line_of
 
 
 def at(text):
@@ -13,7 +13,7 @@ class Case(unittest.TestCase):
 
     @classmethod
     def setUpClass(cls):
-        cls.node = Player("events.py", *cls.arguments)
+        cls.node = Driver("events.py", *cls.arguments)
         cls.addClassCleanup(cls.node.close)
 
     def seen(self):
@@ -116,7 +116,7 @@ class Exits(Case):
 
     def test_another_exit_is_a_panic_unless_the_adapter_means_it(self):
         self.assertRegex(self.node.begin("gives_up")["panic"], at("# gives up") + ";.* may_exit=")
-        node = Player("events.py", "1s", "lease lost")
+        node = Driver("events.py", "1s", "lease lost")
         self.addCleanup(node.close)
         self.assertIn("sys.exit('lease lost')", node.begin("gives_up")["exit"])
         self.assertRegex(node.begin("dies")["panic"], r"os._exit\(3\) at .* may_exit=")

@@ -10,7 +10,7 @@ import unittest
 import redis
 from redis.lock import Lock
 
-from player import Player
+from driver import Driver
 from redis_cases import port_of_new_server
 
 TICK_MS = 250
@@ -77,7 +77,7 @@ def start_server(case):
 
 class Expiry(unittest.TestCase):
     def test_the_fake_answers_as_redis_does(self):
-        store, client = Player("clients.py", "redis", f"{TICK_MS}ms"), start_server(self)
+        store, client = Driver("clients.py", "redis", f"{TICK_MS}ms"), start_server(self)
         self.addCleanup(store.close)
         store.hello()
         plans = [rounds_for(f"key{number}") for number in range(KEYS)]

@@ -6,7 +6,7 @@ import threading
 import types
 import unittest
 
-from player import import_alone
+from driver import import_alone
 
 frames = import_alone("state.frames")
 

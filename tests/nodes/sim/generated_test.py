@@ -8,7 +8,7 @@ import unittest
 from pathlib import Path
 
 import generated
-from player import FOLDER, Player
+from driver import FOLDER, Driver
 
 SEEDS, RUNS = (range(60), 100) if os.environ.get("SCRUTINEER_TEST_ALL") else (range(10), 40)
 ADAPTER = """import sim
@@ -50,7 +50,7 @@ class Generated(unittest.TestCase):
         real = json.loads(subprocess.check_output(
             [sys.executable, "-B", FOLDER / "generated.py", folder / "programs.py", str(RUNS)],
             env={**os.environ, "PYTHONHASHSEED": "1"}))
-        node = Player(folder / "adapter.py")
+        node = Driver(folder / "adapter.py")
         self.addCleanup(node.close)
         excused = preempted = 0
         for seed in SEEDS:

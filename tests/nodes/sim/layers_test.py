@@ -11,7 +11,7 @@ import unittest
 from pathlib import Path
 from unittest import mock
 
-from player import Player, import_alone
+from driver import Driver, import_alone
 
 SIM = Path(importlib.util.find_spec("sim").origin).parent
 # A module may import from its own part, and from the parts in earlier rows.
@@ -104,7 +104,7 @@ class Patches(unittest.TestCase):
 
 class Pins(unittest.TestCase):
     def states(self):
-        node = Player("cases.py", "1s")
+        node = Driver("cases.py", "1s")
         self.addCleanup(node.close)
         return [node.begin(case)["state"] for case in ("sleeps", "gives_up")]
 

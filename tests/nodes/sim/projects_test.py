@@ -7,7 +7,7 @@ import tempfile
 import unittest
 from pathlib import Path
 
-from player import Player
+from driver import Driver
 
 HEAD = "import asyncio, datetime, functools, itertools, json, os, sys, threading, time, uuid\n"
 IDS = """
@@ -94,7 +94,7 @@ def start(host):
     return sim.Node(run=run, view=lambda: view)
 sim.main("tiny", start, settings={{"run": "0", "case": ""}}, {more})
 """)
-        self.node = Player(folder / "adapter.py")
+        self.node = Driver(folder / "adapter.py")
         self.addCleanup(self.node.close)
 
     def first(self, run, node="n1", disk=None, **settings):

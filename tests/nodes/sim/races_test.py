@@ -1,13 +1,13 @@
 """Tests the table of choices: the exact outcomes of small races, and the names of fixed choices."""
 import unittest
 
-from player import Player, line_of
+from driver import Driver, line_of
 
 
 class Races(unittest.TestCase):
     @classmethod
     def setUpClass(cls):
-        cls.node = Player("races.py")
+        cls.node = Driver("races.py")
         cls.addClassCleanup(cls.node.close)
 
     def outcomes(self, case, most, **settings):

@@ -6,8 +6,8 @@ import unittest
 
 import redis
 
+from driver import Driver
 from expiry_test import start_server
-from player import Player
 from redis_cases import ENDS, FIRST, FORMS, ROUNDS, SCRIPTS, commands_around, commands_for, essence
 
 # Redis has these from 8.4 on.
@@ -21,7 +21,7 @@ COMPARISONS = [
 
 class RealRedis(unittest.TestCase):
     def setUp(self):
-        self.store, self.client = Player("clients.py", "redis"), start_server(self)
+        self.store, self.client = Driver("clients.py", "redis"), start_server(self)
         self.addCleanup(self.store.close)
         self.store.hello()
 

@@ -3,7 +3,7 @@ import subprocess
 import sys
 import unittest
 
-from player import FOLDER, Player, line_of
+from driver import FOLDER, Driver, line_of
 
 
 def at(text):
@@ -15,7 +15,7 @@ class Case(unittest.TestCase):
 
     @classmethod
     def setUpClass(cls):
-        cls.node = Player("cases.py", cls.tick)
+        cls.node = Driver("cases.py", cls.tick)
         cls.addClassCleanup(cls.node.close)
 
     def seen(self):
@@ -96,7 +96,7 @@ class Time(Case):
     def test_a_wait_between_ticks_is_refused_unless_it_may_be_rounded(self):
         self.assertIn(f"300ms is no whole number of ticks of 1s at {at('# naps')}",
                       self.node.begin("naps")["unsupported"])
-        node = Player("cases.py", "1s", "round_up")
+        node = Driver("cases.py", "1s", "round_up")
         self.addCleanup(node.close)
         self.assertIn(f"a wait at {at('# naps')} is rounded up", node.begin("naps")["bound"])
 
@@ -154,9 +154,9 @@ class State(Case):
         self.assertIn("sums.<locals>.<genexpr>", self.node.begin("sums")["bound"])
 
     def test_a_late_import_is_refused(self):
-        node = Player("cases.py", "1s")
+        node = Driver("cases.py", "1s")
         self.addCleanup(node.close)
-        self.assertIn("player is imported while", node.begin("imports_late")["unsupported"])
+        self.assertIn("driver is imported while", node.begin("imports_late")["unsupported"])
 
 
 class Threads(Case):
@@ -247,7 +247,7 @@ class Errors(Case):
                          f"task gives_up waits at {at('# gives up')}")
 
     def test_a_wrong_adapter_is_named(self):
-        for code, text in (("import player, sim", "import sim before player"),
+        for code, text in (("import driver, sim", "import sim before driver"),
                            ("import sim; sim.main('x', id, tick='1s')", "a tick needs a store"),
                            ("import sim; sim.main('x', id, store=sim.Store(), tick=2)", "500ms")):
             result = subprocess.run([sys.executable, "-B", "-c", code], cwd=FOLDER, text=True,

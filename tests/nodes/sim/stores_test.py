@@ -1,7 +1,7 @@
 """Tests the fakes of Redis, Kubernetes and SQL through their real clients."""
 import unittest
 
-from player import Player
+from driver import Driver
 
 
 class Case(unittest.TestCase):
@@ -10,7 +10,7 @@ class Case(unittest.TestCase):
 
     @classmethod
     def setUpClass(cls):
-        cls.node, cls.store = Player("clients.py", cls.fake), Player("clients.py", cls.fake)
+        cls.node, cls.store = Driver("clients.py", cls.fake), Driver("clients.py", cls.fake)
         cls.addClassCleanup(cls.node.close)
         cls.addClassCleanup(cls.store.close)
 
@@ -57,7 +57,7 @@ class Case(unittest.TestCase):
 
     def expect_exits(self, code, kinds):
         """With may_exit, each kind of failure that nobody catches ends the process."""
-        node = Player("clients.py", self.fake, "1s", "may_exit")
+        node = Driver("clients.py", self.fake, "1s", "may_exit")
         self.addCleanup(node.close)
         for kind in kinds:
             answer = node.begin(code, store_errors=True)

@@ -1,4 +1,4 @@
-"""Plays Scrutineer's side of the wire, for tests that look at single answers."""
+"""Drives a node from Scrutineer's side of the wire, for tests that look at single answers."""
 import importlib.util
 import json
 import subprocess
@@ -6,11 +6,11 @@ import sys
 from pathlib import Path
 
 FOLDER = Path(__file__).resolve().parent
-CHOICES_MAX = 32  # Scrutineer tries no more in a step
+CHOICES_MAX = 32  # Scrutineer tries at most this many choices in a step.
 
 
-class Player:
-    """One process of a built program, or of a script here. It plays one party at a time."""
+class Driver:
+    """One process of a built program, or of a script here. It simulates one party at a time."""
 
     def __init__(self, script, *arguments):
         python = [sys.executable, "-B"] if str(script).endswith(".py") else []
