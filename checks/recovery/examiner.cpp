@@ -12,7 +12,7 @@ namespace scrutineer::recovery {
 namespace {
 
 constexpr int short_rounds = 7;
-constexpr int long_rounds = 40;  // a node that lags behind may catch up by one term per round
+constexpr int long_rounds = 40;  // A node that lags behind may catch up by one term per round.
 constexpr int random_runs = 8;
 constexpr int real_runs = 5;
 // Every eighth walk also gets a run with real timers, which finds bugs that rounds cannot show.

@@ -18,7 +18,7 @@ struct Failure {
   /// Describes the last run. If it has an inconclusive reason, the failure is not a violation.
   RunOutcome outcome;
   int runs = 0;
-  bool is_real = false;  // the runs used real timers
+  bool is_real = false;  // The runs used real timers.
 };
 
 // All situations below are states of `Nodes::with_faults`. The functions throw kit::Refusal and

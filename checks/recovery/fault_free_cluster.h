@@ -30,9 +30,9 @@ class FaultFreeCluster {
   const Scenario scenario;
   std::vector<ServerId> live;
   std::optional<RandomSource> rng;
-  ServerSet heard;  // the nodes that have got a message from the leader of their term
+  ServerSet heard;  // These nodes have got a message from the leader of their term.
   RunOutcome outcome;
-  std::string bound;  // names the first bound that has forbidden a step; usually empty
+  std::string bound;  // If bounds have forbidden a step, this names the first one.
 
   [[nodiscard]] const World& world() const { return world_; }
   [[nodiscard]] NodeStatus status(ServerId i) const { return status_in(world_, i); }
@@ -73,9 +73,9 @@ class FaultFreeCluster {
 
   const kit::Machine& machine_;
   const bool explains_;
-  World world_;  // its messages are kept in `in_flight_` instead
+  World world_;  // The world's messages are kept in `in_flight_` instead.
   std::deque<kit::Value> in_flight_;
-  std::vector<kit::Value> deferred_;  // messages that their receivers could not take yet
+  std::vector<kit::Value> deferred_;  // The receivers could not take these messages yet.
 };
 
 }  // namespace scrutineer::recovery

@@ -17,7 +17,7 @@ namespace scrutineer::recovery {
 namespace {
 
 constexpr int steady_rounds = 2;
-constexpr int ticks_max = 64;  // some code times out only after many ticks of one timer
+constexpr int ticks_max = 64;  // Some code times out only after many ticks of one timer.
 constexpr int writes_max = 3;
 // On average, a random run takes an arbitrary input once in this many rounds.
 constexpr std::uint64_t rounds_per_random_input = 4;
@@ -201,7 +201,7 @@ class RoundRun {
   int streak_ = 0;
   int elections_ = 0;
   int writes_ = 0;
-  std::vector<Goal> goals_;  // the goal that the cluster met at each measurement, in order
+  std::vector<Goal> goals_;  // Each measurement appends the goal that the cluster has met.
 };
 
 }  // namespace

@@ -15,9 +15,10 @@ struct FaultFreePlan {
   /// Numbers below the count of servers give deterministic runs, each with another node going
   /// first. Higher numbers are seeds of random runs.
   int number = 0;
-  int rounds = 0;       // the limit on rounds; a run by ticks ignores it
-  bool writes = false;  // a client writes to the first leader, so that there is something to commit
-  bool explains = false;  // fills in the explanation of the RunOutcome
+  int rounds = 0;  // A run takes at most this many rounds. A run by ticks ignores the limit.
+  // A client writes to the first leader, so that there is something to commit.
+  bool writes = false;
+  bool explains = false;  // The run fills in the explanation of its RunOutcome.
 };
 
 /// Runs until the cluster meets the demand or the plan ends. `begin` must come from `after_faults`.

@@ -53,7 +53,7 @@ class Shrinker {
 
   Steps steps;
   Failure failure;
-  bool is_last_fatal = false;  // the cluster recovers without the last step
+  bool is_last_fatal = false;  // The cluster recovers without the last step.
 
   // Shrinks with the cheap fault-free runs first. Real timers may recover from the resulting walk;
   // then it shrinks with real timers instead.

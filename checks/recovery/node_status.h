@@ -11,9 +11,9 @@
 namespace scrutineer::recovery {
 
 enum class Role : std::uint8_t {
-  absent,     // the node is down, or has panicked
-  exited,     // the node has ended on purpose, and expects a restart
-  candidate,  // the node follows no leader
+  absent,     // The node is down, or has panicked.
+  exited,     // The node has ended on purpose, and expects a restart.
+  candidate,  // The node follows no leader.
   follower,
   leader,
 };
@@ -24,7 +24,7 @@ struct NodeStatus {
   Role role = Role::absent;
   std::uint64_t term = 0;
   std::uint64_t entries = 0;
-  std::uint64_t last_term = 0;  // the term of the last entry in the log
+  std::uint64_t last_term = 0;  // The last entry in the log has this term.
   std::uint64_t commit = 0;
   bool has_open_calls = false;
 

@@ -21,11 +21,11 @@ using kit::World;
 /// What an input is for. For `other`, a run has to try the input to learn what it does.
 enum class Purpose : std::uint8_t {
   other,
-  due,      // a timer has run out, and its node has to act before time passes
-  reply,    // a service handles a call, or its reply arrives
-  resume,   // a preempted thread goes on
-  expiry,   // the deadlines of open calls pass
-  failure,  // open calls fail
+  due,      // A timer has run out, and its node has to act before time passes.
+  reply,    // A service handles a call, or its reply arrives.
+  resume,   // A preempted thread goes on.
+  expiry,   // The deadlines of open calls pass.
+  failure,  // Open calls fail.
 };
 
 /// The state machine for one half of a sample: the walk with faults, or the fault-free run after

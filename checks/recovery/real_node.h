@@ -17,12 +17,12 @@ using Time = std::chrono::microseconds;
 /// An event for the node. The node first advances its clock to `now`.
 struct Stimulus {
   enum class Kind : std::uint8_t {
-    begin,  // the first event, which carries the seed
+    begin,  // This event comes first, and carries the seed.
     wait,
     deliver,
-    refuse,  // its open calls to the peer fail
+    refuse,  // The node's open calls to the peer fail.
     write,
-    long_timers,  // the timers that last over an hour fire
+    long_timers,  // The timers that last over an hour fire.
   };
   Kind kind = Kind::wait;
   ServerId peer = no_server;
@@ -37,14 +37,15 @@ struct Reaction {
     std::string body;
   };
   NodeStatus status = {};
-  std::string view = {};  // "candidate t7"
+  std::string view = {};  // The view is a summary such as "candidate t7".
   std::vector<Message> sent = {};
   bool takes_write = false;
-  std::optional<Time> next = {};  // when its next timer fires
-  Time longest{};          // the length of its longest pending timer, ignoring timers over an hour
-  std::string fired = {};  // the source locations of the timers that `long_timers` has fired
+  std::optional<Time> next = {};  // The node's next timer fires at this time.
+  Time longest{};  // The longest pending timer has this length. Timers over an hour do not count.
+  std::string fired = {};  // The timers that `long_timers` has fired have these source locations.
   std::string panic = {};
-  std::string inconclusive_reason = {};  // set if the runtime could not simulate this step
+  // A reason is set if the runtime could not simulate this step.
+  std::string inconclusive_reason = {};
 };
 
 /// Not thread-safe.

@@ -15,7 +15,7 @@ namespace {
 using Kind = Stimulus::Kind;
 
 // Both spans are multiples of the time that one election takes.
-constexpr int quiet_span = 5;  // a leader that stays this long is steady
+constexpr int quiet_span = 5;  // A leader that stays this long is steady.
 constexpr int whole_span = 50;
 // A run also lasts at least this many times its longest timer, unless `steps_max` ends it.
 constexpr int longest_timers = 3;
@@ -23,7 +23,7 @@ constexpr int longest_timers = 3;
 constexpr int steps_max = 60'000;
 constexpr int steps_of_measure = 15'000;
 constexpr Time latency_min{50}, latency_max{500};
-constexpr Time election_min{10'000};  // keeps messages far faster than elections
+constexpr Time election_min{10'000};  // This minimum keeps messages far faster than elections.
 
 std::string time_text(Time time) {
   const double seconds = std::chrono::duration<double>(time).count();
@@ -167,7 +167,7 @@ class RealRun {
 
  private:
   struct Member {
-    std::unique_ptr<RealNode> node = nullptr;  // null if the node does not run
+    std::unique_ptr<RealNode> node = nullptr;  // The pointer is null if the node does not run.
     Time lag{};
     Time wake = Time::max();
     // For each receiver, the time at which this node's latest message arrives.

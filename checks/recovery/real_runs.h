@@ -15,7 +15,7 @@ namespace scrutineer::recovery {
 
 struct RealPlan {
   std::uint64_t seed = 1;
-  bool explains = false;  // fills in the explanation of the RunOutcome
+  bool explains = false;  // The run fills in the explanation of its RunOutcome.
 };
 
 // In both functions, `begin` must come from `after_faults`. They throw WorkStopped, and pass on

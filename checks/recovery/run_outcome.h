@@ -10,17 +10,18 @@
 namespace scrutineer::recovery {
 
 struct RunOutcome {
-  Goal best = Goal::nothing;  // the highest goal that the run has met
+  Goal best = Goal::nothing;  // The run has met no higher goal.
   /// The highest goal in the second half of the run, when stale leaders have stepped down.
   Goal late = Goal::nothing;
-  std::string inconclusive_reason = {};  // why a missed goal does not show a bug; usually empty
+  std::string inconclusive_reason = {};  // If set, this says why a missed goal does not show a bug.
   bool has_heartbeats = false;
 
   // ---- the explanation, which only a plan with `explains` fills in
 
-  std::string span = {};                     // the length of the run: "40 rounds", "16 s"
-  std::vector<std::string> sentences = {};   // they describe the run, and how each node ends
-  std::vector<kit::Action> last_round = {};  // steps of `Nodes::fault_free`
+  std::string span = {};  // The span gives the run's length, as in "40 rounds" or "16 s".
+  // The sentences describe the run, and how each node ends.
+  std::vector<std::string> sentences = {};
+  std::vector<kit::Action> last_round = {};  // These steps belong to `Nodes::fault_free`.
 
   [[nodiscard]] bool meets(const Demand& demand) const { return best >= demand.goal; }
 };

@@ -16,7 +16,7 @@ namespace {
 
 // The sample ends after this many consecutive walks without a new situation.
 constexpr std::uint64_t stale_walks_max = 500;
-constexpr std::size_t walks_of_thread = 4;  // each batch has this many walks per thread
+constexpr std::size_t walks_of_thread = 4;  // Each batch has this many walks per thread.
 // Shrinking a finding may overrun the time limit by this much.
 constexpr std::chrono::seconds time_to_shrink{3};
 
@@ -31,7 +31,8 @@ struct Trial {
   Walk walk = {};
   bool is_new = false;
   std::optional<Failure> failure = {};
-  std::exception_ptr error = nullptr;  // rethrown only if no earlier walk ends the sample
+  // The error is rethrown only if no earlier walk ends the sample.
+  std::exception_ptr error = nullptr;
 
   [[nodiscard]] bool ends_sample() const {
     return error != nullptr || walk.violated ||
@@ -58,7 +59,7 @@ class Sampler {
     } catch (const WorkStopped& stopped) {
       sample_.limit = stopped.reason;
     } catch (const std::bad_alloc&) {
-      sample_.limit = StopReason::memory_limit;  // the machine has run out of memory
+      sample_.limit = StopReason::memory_limit;  // The machine has run out of memory.
     }
     sample_.result = early_result().value_or(tally_.is_inconclusive() ? SampleResult::inconclusive
                                                                       : SampleResult::recovered);
@@ -197,8 +198,8 @@ class Sampler {
   const Deadline deadline_ = options_.deadline(begun_);
   Workers workers_{options_.threads};
   std::unordered_set<std::size_t> seen_;
-  std::unordered_set<std::uint64_t> shapes_;  // the shapes at which a walk has been cut
-  std::vector<bool> stale_;  // for each trial of the batch, whether it lacks a new situation
+  std::unordered_set<std::uint64_t> shapes_;  // A walk has been cut at each of these shapes.
+  std::vector<bool> stale_;  // A trial of the batch is stale if it has no new situation.
   std::uint64_t walks_ = 0, stale_walks_ = 0;
   Sample sample_;
 };

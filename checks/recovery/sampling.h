@@ -28,19 +28,19 @@
 namespace scrutineer::recovery {
 
 enum class SampleResult : std::uint8_t {
-  recovered,         // the sample has ended without a finding
-  not_recovered,     // `recovers` is violated
-  watched_violated,  // a walk has violated a watched property
-  inconclusive,      // the sample has ended, but `Tally::is_inconclusive`
-  vacuous,           // no node leads even without faults
-  stopped,           // a limit or a signal has ended the sample early
+  recovered,         // The sample has ended without a finding.
+  not_recovered,     // The property `recovers` is violated.
+  watched_violated,  // A walk has violated a watched property.
+  inconclusive,      // The sample has ended, but `Tally::is_inconclusive` is true.
+  vacuous,           // No node leads even without faults.
+  stopped,           // A limit or a signal has ended the sample early.
 };
 
 /// How a sample has ended. Its counts are in the Tally.
 struct Sample {
   SampleResult result = SampleResult::recovered;
-  std::optional<Finding> finding;   // set if the result is `not_recovered`
-  std::optional<StopReason> limit;  // set if the result is `stopped`
+  std::optional<Finding> finding;   // Only the result `not_recovered` has a finding.
+  std::optional<StopReason> limit;  // Only the result `stopped` has a limit.
   /// One outcome for each watched property. Its trace begins at the end of the prefix.
   std::vector<PropertyOutcome<kit::ReadableModel>> watched;
 };

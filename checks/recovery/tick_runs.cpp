@@ -26,7 +26,7 @@ class TickRun {
   RunOutcome run(const Deadline& deadline) && {
     cluster_.break_calls();
     std::map<std::pair<decltype(World::node), decltype(World::service)>, int> seen;
-    int loop = 0;  // the length of the loop in ticks; 0 if none is found
+    int loop = 0;  // The run repeats after this many ticks; 0 means that no loop was found.
     for (; tick_ < (cluster_.rng ? horizon_of_random_run : horizon) && led_at_ < late_tick;
          ++tick_) {
       WorkClock::charge(WorkClock::round);
@@ -92,7 +92,7 @@ class TickRun {
 
   FaultFreeCluster cluster_;
   int tick_ = 0;
-  int led_at_ = -1;  // the last tick in which somebody has led
+  int led_at_ = -1;  // A node last led in this tick.
 };
 
 }  // namespace

@@ -38,14 +38,14 @@ std::tuple<unsigned, ServerId, ServerId> type_and_link_of(const kit::Machine& ma
 
 // Each walk draws its own profile.
 struct FaultProfile {
-  std::uint64_t loss;              // the chance that a message is lost
-  std::uint64_t crash;             // the chance that a node crashes instead of taking an input
-  std::uint64_t delivery;          // the chance that a pending message goes before any input
-  std::uint64_t reordering;        // the chance that a random message goes before the oldest one
-  std::uint64_t preemption;        // the chance that a step preempts a thread
-  std::uint64_t leader_isolation;  // the chance that a new leader is isolated at once
-  std::uint64_t length;            // the number of steps
-  std::uint64_t terms;             // how far the highest term may rise
+  std::uint64_t loss;              // A message is lost with this chance.
+  std::uint64_t crash;             // With this chance, a node crashes instead of taking an input.
+  std::uint64_t delivery;          // With this chance, a pending message goes before any input.
+  std::uint64_t reordering;        // With this chance, a random message goes before the oldest one.
+  std::uint64_t preemption;        // A step preempts a thread with this chance.
+  std::uint64_t leader_isolation;  // With this chance, a new leader is isolated at once.
+  std::uint64_t length;            // The length counts steps.
+  std::uint64_t terms;             // The highest term may rise by this much.
 
   // Applies to each of a crash inside the step, a failed write and a failed dial.
   [[nodiscard]] std::uint64_t failure_inside_step() const { return crash / 4; }
@@ -69,27 +69,28 @@ FaultProfile random_profile(RandomSource& rng) {
 
 // These chances are the same in all walks.
 namespace chance {
-constexpr std::uint64_t isolation_changes = 8;  // before a step, the isolated node is drawn again
+constexpr std::uint64_t isolation_changes = 8;  // Before a step, the isolated node is drawn again.
 // An isolation lasts longer if a lease has to expire, or a leader has to be replaced.
 constexpr std::uint64_t long_isolation_changes = 3;
-constexpr std::uint64_t duplicate = 3;       // a message stays in flight, if the network duplicates
-constexpr std::uint64_t restart = 60;        // a down node restarts when it is drawn
-constexpr std::uint64_t crash_not_cut = 50;  // if links may fail, a fault still is a crash
-constexpr std::uint64_t thread_is_held = 75;    // a preempted thread waits for a new role or term
-constexpr std::uint64_t held_from_before = 50;  // "new" counts from before the preempted step
+constexpr std::uint64_t duplicate = 3;  // A message stays in flight, if the network duplicates.
+constexpr std::uint64_t restart = 60;   // A down node restarts when it is drawn.
+constexpr std::uint64_t crash_not_cut = 50;   // If links may fail, a fault still is a crash.
+constexpr std::uint64_t thread_is_held = 75;  // A preempted thread waits for a new role or term.
+// The thread compares the role and term with their values before the preempted step.
+constexpr std::uint64_t held_from_before = 50;
 }  // namespace chance
 
 // A node draws its next input with these relative weights.
 namespace input_weight {
-constexpr std::size_t urgent = 12;           // a due timer, a reply, or a preempted thread
-constexpr std::size_t tick = 6;              // a tick in which no clock is late
-constexpr std::size_t isolated_failure = 6;  // the calls of the isolated node fail
+constexpr std::size_t urgent = 12;  // Due timers, replies and preempted threads are urgent.
+constexpr std::size_t tick = 6;     // This weight applies to a tick in which no clock is late.
+constexpr std::size_t isolated_failure = 6;  // The calls of the isolated node fail.
 constexpr std::size_t ordinary = 3;
 constexpr std::size_t fault = 1;
-constexpr std::size_t loss_per_failure = 10;  // each 10 % of loss adds 1 to a failed call's weight
+constexpr std::size_t loss_per_failure = 10;  // Each 10 % of loss adds 1 to a failed call's weight.
 }  // namespace input_weight
 
-constexpr std::uint64_t tries_per_step = 3;  // many drawn steps turn out to be impossible
+constexpr std::uint64_t tries_per_step = 3;  // Many drawn steps turn out to be impossible.
 constexpr int redraws_for_leader = 2;
 constexpr std::uint64_t inputs_after_isolation_max = 3;
 
@@ -167,7 +168,7 @@ class Walker {
     for (int k = 0; k < redraws_for_leader && !nodes_.goes_by_ticks() && has_leader() &&
                     !status(walk_.end, i).leads();
          ++k) {
-      i = any_node();  // favour the leader, which needs many steps to replicate its log
+      i = any_node();  // Favour the leader, which needs many steps to replicate its log.
     }
     if (!machine_.protocol().is_up(walk_.end.node[at(i)]) && has_chance(chance::restart)) {
       return take_some_variant({kinds.restart, i});
@@ -312,10 +313,11 @@ class Walker {
   RandomSource rng_;
   const FaultProfile profile_ = random_profile(rng_);
   Walk walk_;
-  std::vector<kit::Value> pending_;  // messages neither delivered nor lost, the oldest first
+  // These messages are neither delivered nor lost. The oldest comes first.
+  std::vector<kit::Value> pending_;
   const std::uint64_t last_term_;
   ServerId isolated_ = no_server;
-  bool is_leader_isolated_ = false;  // `isolated_` was cut off right after its election
+  bool is_leader_isolated_ = false;  // The node `isolated_` was cut off right after its election.
   // The isolated leader takes this many more inputs before any other node acts.
   std::uint64_t inputs_after_isolation_ = 0;
   std::array<std::optional<NodeStatus>, servers_max + 1> preempted_in_;

@@ -23,7 +23,7 @@ using Steps = std::vector<Action>;
 /// who has the later term, and who has the longer log. Names and absolute numbers do not affect it.
 struct Waypoint {
   std::uint64_t shape;
-  std::size_t steps;  // the number of steps up to this state
+  std::size_t steps;  // The walk reaches the state after this many steps.
   World state;
 };
 
@@ -32,7 +32,8 @@ struct Walk {
   World end = {};
   /// The index of the watched property that the last step violates.
   std::optional<std::size_t> violated = {};
-  std::vector<Waypoint> waypoints = {};  // the last state of each shape, the latest first
+  // The last state of each shape is a waypoint. The latest comes first.
+  std::vector<Waypoint> waypoints = {};
 };
 
 /// Walk number 0 has no steps. Throws WorkStopped, and passes on exceptions from the rules.

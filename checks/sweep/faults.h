@@ -14,8 +14,9 @@ namespace scrutineer::sweep {
 /// address.
 struct Fault {
   std::string_view key;
-  std::string_view need;                   // its name in a report: "a failed write"
-  const kit::EventBound* event = nullptr;  // set if only some protocols have this fault
+  std::string_view need;  // A report names the fault with these words, such as "a failed write".
+  // The event is set if only some protocols have this fault.
+  const kit::EventBound* event = nullptr;
   /// Only a *switch* has advice: a fault that the rules enable with a boolean setting of their own.
   /// The text says what the fault does, and ends with the case in which the user may switch it off.
   std::string_view advice = {};

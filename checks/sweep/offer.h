@@ -33,9 +33,10 @@ class Offer {
   }
 
   struct Growth {
-    std::string text = {};  // describes what grows without limit in a node's state; usually empty
-    std::vector<std::string> inputs = {};  // the inputs that cause much of the growth
-    std::string key_to_leave_out = {};     // the setting that hides the growing member, if any
+    // The text says what grows without limit in a node's state, if anything does.
+    std::string text = {};
+    std::vector<std::string> inputs = {};  // These inputs cause much of the growth.
+    std::string key_to_leave_out = {};     // This setting, if any, hides the growing member.
   };
   [[nodiscard]] virtual Growth growth(const Check& /*check*/) const { return {}; }
   /// Returns how many calls the node program has answered so far; 0 for a model.
@@ -64,10 +65,10 @@ class Offer {
   }
 
   struct Runs {
-    int clean = 0;                // how many runs have ended without a violation
-    bool are_conclusive = false;  // the runs have put the properties to the test
-    std::string violated = {};    // the name of the violated property; empty if there is none
-    LeastBounds least = {};       // the least bounds that allow the violating run
+    int clean = 0;                // This many runs have ended without a violation.
+    bool are_conclusive = false;  // The runs have put the properties to the test.
+    std::string violated = {};    // The runs have violated this property, unless the name is empty.
+    LeastBounds least = {};       // No lower bounds allow the violating run.
   };
   /// Takes as many directed runs as the check's settings ask for. Unlike a hunt, it builds no
   /// trace.

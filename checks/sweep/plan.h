@@ -18,11 +18,12 @@
 namespace scrutineer::sweep {
 
 struct Axis {
-  std::vector<std::string> keys;  // usually one setting; the budgets of inputs share an axis
-  std::vector<int> values;        // ascending; the last may be `no_bound`
-  const Fault* fault = nullptr;   // the fault that this axis bounds, if any
+  // Most axes have one setting, but the budgets of inputs share an axis.
+  std::vector<std::string> keys;
+  std::vector<int> values;       // The values ascend, and the last may be `no_bound`.
+  const Fault* fault = nullptr;  // The axis bounds this fault, if any.
   bool may_exceed_users_bound = false;
-  std::size_t index = 0;  // the index of this axis in `BoundsPlan::axes`
+  std::size_t index = 0;  // The axis has this position in `BoundsPlan::axes`.
 
   [[nodiscard]] const std::string& key() const { return keys.front(); }
   [[nodiscard]] std::size_t last_position() const { return values.size() - 1; }
@@ -63,27 +64,30 @@ class Bounds {
 /// The axes and the bounds to try, for one combination of the settings in `--vary`.
 struct BoundsPlan {
   Assignments varied;
-  Assignments raised = {};  // higher values that the subject has requested for its own settings
+  Assignments raised = {};  // The subject has requested these higher values for its own settings.
   /// Settings that hide growing members of the state. The scheduler undoes them if a member
   /// matters.
   Assignments guessed = {};
-  std::vector<Axis> axes = {};  // the first axis is always `servers`, even with a single value
-  std::vector<Bounds> bounds_to_try = {};  // the cheapest first; a strategy may try others too
-  std::vector<Bounds> likely = {};         // the few bounds within which most real bugs show
-  Assignments elections_only = {};       // settings that disable the inputs which only leaders take
-  Assignments fixed = {};                // the settings that the report lists as fixed
-  std::vector<std::string> notes = {};   // they tell the user what the sweep has decided by itself
-  std::string unobservable_reason = {};  // why no election can be observed; usually empty
-  bool has_covers = true;                // proofs may use the covering search
-  bool needs_trial = false;         // a search of one state first looks for a mistake in the view
-  bool has_short_headings = false;  // the report abbreviates the headings of its columns
+  std::vector<Axis> axes = {};  // The first axis is always `servers`, even with a single value.
+  // The cheapest come first. A strategy may try others too.
+  std::vector<Bounds> bounds_to_try = {};
+  std::vector<Bounds> likely = {};  // Most real bugs show within these few bounds.
+  Assignments elections_only = {};  // These settings disable the inputs that only leaders take.
+  Assignments fixed = {};           // The report lists these settings as fixed.
+  // The notes tell the user what the sweep has decided by itself.
+  std::vector<std::string> notes = {};
+  std::string unobservable_reason = {};  // If set, this says why no election can be observed.
+  bool has_covers = true;                // Proofs may use the covering search.
+  bool needs_trial = false;         // A search of one state first looks for a mistake in the view.
+  bool has_short_headings = false;  // The report abbreviates the headings of its columns.
 
   struct Recovery {
-    Bounds bounds;  // the bounds of the random walks
+    Bounds bounds;  // The random walks stay within these bounds.
     bool tests_invariants = true;
     std::string obstacle = {};
   };
-  std::optional<Recovery> recovery = {};  // `PlanBuilder::finish` always sets it
+  // The plan always has a value here after `PlanBuilder::finish`.
+  std::optional<Recovery> recovery = {};
 
   [[nodiscard]] const Axis& servers() const { return axes.at(0); }
   [[nodiscard]] std::span<const Axis> other_axes() const { return std::span(axes).subspan(1); }

@@ -17,17 +17,17 @@ namespace scrutineer::sweep {
 /// One set of bounds, independent of any subject. Each numeric member is a *column* for one axis.
 struct BoundsPreset {
   int servers = 3;
-  int terms = 1;    // counted from the term of the initial state
-  int entries = 1;  // counted from the log of the initial state
+  int terms = 1;    // Terms count from the term of the initial state.
+  int entries = 1;  // Entries count from the log of the initial state.
   int crashes = 0;
-  int inputs = 2;  // the budget of each input that keeps making new states
-  int queue = 0;   // added to the target's own max_queue
+  int inputs = 2;  // Each input that keeps making new states gets this budget.
+  int queue = 0;   // This number is added to the target's own max_queue.
   int preemptions = 0;
   int signals = 0;
   int failed_writes = 0;
   int failed_dials = 0;
   int power_loss = 0;
-  bool is_likely = false;  // see `BoundsPlan::likely`
+  bool is_likely = false;  // The bounds also go into `BoundsPlan::likely`.
 };
 
 /// The functions throw Unfit if the target rejects some settings.
@@ -64,7 +64,7 @@ class PlanBuilder {
 
  private:
   struct Column {
-    int BoundsPreset::* member = nullptr;  // null for an axis with values of its own
+    int BoundsPreset::* member = nullptr;  // The member is null for an axis with values of its own.
     int first = 0;
   };
   /// Returns whether the user has set or varied this setting.
@@ -76,7 +76,7 @@ class PlanBuilder {
   void list_bounds();
 
   std::set<std::string> fixed_;
-  std::vector<Column> columns_;  // indexed by `Axis::index`
+  std::vector<Column> columns_;  // Each axis has its column at `Axis::index`.
 };
 
 }  // namespace scrutineer::sweep

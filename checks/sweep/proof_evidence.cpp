@@ -11,7 +11,7 @@
 namespace scrutineer::sweep {
 namespace {
 
-constexpr int servers_min = 3;  // a smaller cluster has only one majority
+constexpr int servers_min = 3;  // A smaller cluster has only one majority.
 
 bool is_large_enough(const ResultTable& table, const BoundsResult& result) {
   return table.plan.servers_of(result.bounds) >= servers_min && result.proof->has_two_elections;
@@ -40,7 +40,7 @@ std::map<std::string, std::string> inconclusive_reasons(const ResultTable& table
   if (!std::ranges::all_of(proofs, is_small)) std::erase_if(proofs, is_small);
   const bool has_elections = std::ranges::any_of(
       proofs, [](const BoundsResult* one) { return one->proof->has_two_elections; });
-  std::map<std::string, bool> subjects;  // the value says whether the subject is a property
+  std::map<std::string, bool> subjects;  // The value says whether the subject is a property.
   for (const BoundsResult* one : proofs) {
     const CheckOutcome& outcome = one->proof->attempt.outcome;
     for (const Remark& remark : outcome.remarks) subjects.emplace(remark.subject, false);

@@ -67,7 +67,7 @@ std::vector<ProvedRun> proved_runs(const SweepResult& result) {
         return &other != &one && other.is_validated() && other.bounds.includes(one.bounds);
       };
       if (!one.is_validated() || std::ranges::any_of(table.results, is_larger)) continue;
-      if (one.status < Status::proved) continue;  // its strategy has not accepted the proof
+      if (one.status < Status::proved) continue;  // The strategy has not accepted the proof.
       all.push_back({run_of(one.proof->attempt, table.inconclusive), &one.proof->attempt});
     }
   }

@@ -13,7 +13,7 @@ namespace scrutineer::sweep {
 [[nodiscard]] std::string bounds_text(const Attempt& proof);
 
 struct ProvedRun {
-  SuiteRun run;  // allows a property to stay untested if another proof has tested it
+  SuiteRun run;  // The run lets a property stay untested if another proof has tested it.
   const Attempt* proof;
 };
 /// Returns the validated proofs that no larger proof includes.

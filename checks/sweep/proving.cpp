@@ -134,8 +134,9 @@ class Prover {
   const Deadline end_;
   Seconds& validation_time_;
   const Seconds phase_ = scheduler_.left_until(end_);
-  std::map<Bounds, Seconds> timed_out_slices_;  // the longest slice that was too short for each
-  std::vector<Bounds> too_large_;  // the bounds that this pass over the table could not prove
+  // Bounds map to the longest time slice that was too short for them.
+  std::map<Bounds, Seconds> timed_out_slices_;
+  std::vector<Bounds> too_large_;  // This pass over the table could not prove these bounds.
 };
 
 }  // namespace

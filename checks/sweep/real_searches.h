@@ -37,8 +37,8 @@ class RealSearches final : public Searches {
 
   CheckOptions options_;
   Show show_;
-  const Offer* offer_ = nullptr;               // the offer that made the latest plan
-  std::set<std::string> kept_ = target.fixed;  // the settings that must not be raised
+  const Offer* offer_ = nullptr;               // This offer made the latest plan.
+  std::set<std::string> kept_ = target.fixed;  // These settings must not be raised.
 };
 
 }  // namespace scrutineer::sweep

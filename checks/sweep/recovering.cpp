@@ -21,7 +21,7 @@ namespace {
 // The first sample is limited, so that a sweep which proves all its bounds ends early.
 constexpr std::uint64_t situations_of_first_sample = 4 * usual_situations;
 constexpr std::uint64_t situations_after_finding = 200;
-constexpr std::uint64_t situations_min = 50;  // a smaller unfinished sample counts as undecided
+constexpr std::uint64_t situations_min = 50;  // A smaller unfinished sample counts as undecided.
 
 // The recovery sample of one result table, and its lines in the report.
 class Sample final : public Section {
@@ -31,11 +31,11 @@ class Sample final : public Section {
 
   const Assignments varied;
   const std::uint64_t seed;
-  std::optional<Bounds> bounds;  // the bounds of the walks that `tally` counts
+  std::optional<Bounds> bounds;  // The walks that `tally` counts had these bounds.
   recovery::Tally tally;
   std::vector<Remark> remarks;
   std::string obstacle;
-  bool is_over = false;  // more time would bring nothing new
+  bool is_over = false;  // More time would bring nothing new.
   bool is_violated = false;
 
   [[nodiscard]] std::string text() const override {

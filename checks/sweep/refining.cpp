@@ -144,7 +144,7 @@ class Refiner {
     bounds_ = bounds;
     return Result::found;
   } catch (const kit::RuleFault&) {
-    return Result::open;  // the rules are unfit for these bounds
+    return Result::open;  // The rules are unfit for these bounds.
   }
 
   [[nodiscard]] Bounds lower(const Axis& axis) const {
@@ -216,18 +216,18 @@ class Refiner {
 
   Attempt best_;
   const std::string name_;
-  const std::vector<std::string> steps_;  // the steps of the original violation
+  const std::vector<std::string> steps_;  // The original violation took these steps.
   const BoundsPlan& plan_;
   Bounds bounds_;
   Searches& searches_;
   const Seconds time_per_search_;
-  Assignments changes_;  // the settings of the original search that differed from its bounds
+  Assignments changes_;  // In these settings, the original search differed from its bounds.
   // A finished search has shown that the violation is impossible without each of these.
   std::set<const Fault*> needed_;
   bool is_duplicate_needed_ = false;
   bool is_reordering_needed_ = false;
   bool are_servers_needed_ = false;
-  std::string network_;  // overrides the target's network, unless it is empty
+  std::string network_;  // Unless it is empty, this network overrides the target's.
 };
 
 }  // namespace

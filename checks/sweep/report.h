@@ -11,11 +11,11 @@ namespace scrutineer::sweep {
 
 /// The facts from the command line that a report needs.
 struct Invocation {
-  std::string program;              // the name under which Scrutineer was started
-  std::vector<std::string> target;  // the words that name the target and its settings
-  Assignments not_varied;           // the rules' own settings that the sweep has kept at one value
+  std::string program;              // Scrutineer was started under this name.
+  std::vector<std::string> target;  // These words name the target and its settings.
+  Assignments not_varied;           // The sweep has kept these settings of the rules at one value.
   std::vector<std::string> assumptions;
-  SettingTable settings;  // all settings that the target accepts
+  SettingTable settings;  // The table has all settings that the target accepts.
 
   [[nodiscard]] nlohmann::ordered_json json_of(const Assignments& values) const;
 };

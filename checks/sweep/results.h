@@ -25,7 +25,7 @@ struct Attempt {
   CheckOutcome outcome = {};
   /// Higher values that the subject needs for its own settings. If there are any, ignore `outcome`.
   Assignments asked = {};
-  bool has_new_calls = false;  // the search needed transitions that were not cached yet
+  bool has_new_calls = false;  // The search needed transitions that were not cached yet.
 
   /// Returns the violated property that a report shows; null if there is none.
   [[nodiscard]] const CheckedProperty* violated() const;
@@ -52,17 +52,17 @@ enum class Status : std::uint8_t { not_tried, hunted, proved, violated, refused 
 
 struct BoundsResult {
   struct Refusal {
-    std::string what;  // "4 servers", or "some bounds"
+    std::string what;  // The text names what was refused, such as "4 servers" or "some bounds".
     std::string why;
   };
 
   Bounds bounds;
-  Status status = Status::not_tried;  // a proof of larger bounds also makes it `proved`
-  std::uint64_t states = 0;           // the size of the proof, or else of the largest search
-  double seconds = 0;                 // the total time of all searches within these bounds
+  Status status = Status::not_tried;  // A proof of larger bounds also makes the status `proved`.
+  std::uint64_t states = 0;  // The proof, or else the largest search, had this many states.
+  double seconds = 0;        // All searches within these bounds took this long together.
   std::optional<Proof> proof = {};
   Refusal refusal = {};
-  bool has_new_calls = false;  // copied from the latest Attempt
+  bool has_new_calls = false;  // The value comes from the latest Attempt.
 
   [[nodiscard]] bool is_validated() const {
     return proof && proof->stage == Proof::Stage::validated;
@@ -75,18 +75,18 @@ struct BoundsResult {
 
 /// A fault or another unusual condition that occurs in the run of a finding.
 struct Need {
-  std::string text;  // "a crash", "a duplicate", "reordering", "five servers"
-  bool is_sure;      // a search has shown that the property holds without it
+  std::string text;  // A report prints this text, such as "a crash" or "five servers".
+  bool is_sure;      // A search has shown that the property holds if this need is not met.
   std::string in_json = text;
 };
 
 /// A violation to report, simplified as far as the time has allowed.
 struct Finding {
-  Attempt attempt;  // the search that reproduces it, with only the violated property
+  Attempt attempt;  // This search reproduces the finding, with only the violated property.
   bool is_shortest = false;
-  bool follows_panic = false;  // a panic was found first, so the command needs --continue
+  bool follows_panic = false;  // A panic was found first, so the command needs --continue.
   std::vector<Need> needs = {};
-  std::string advice = {};  // what the user can do about the run's fault; usually empty
+  std::string advice = {};  // The advice, if any, says what the user can do about the run's fault.
 
   /// Keeps the violation that a report shows, and drops the other properties.
   [[nodiscard]] static Finding of(Attempt violation, bool is_shortest);
@@ -101,7 +101,7 @@ struct Finding {
 struct Postponed {
   Attempt attempt;
   Bounds bounds;
-  const Fault* fault;  // later searches leave this fault out
+  const Fault* fault;  // Later searches leave this fault out.
 };
 
 /// Further results of a strategy, such as margins. The report prints them below the table.
@@ -126,23 +126,26 @@ struct ResultTable {
   std::deque<BoundsResult> results;
   std::vector<Postponed> postponed;
   std::vector<std::shared_ptr<const Section>> sections;
-  std::optional<Attempt> sample;  // the recovery sample, if it passed; a gate repeats it
+  // A recovery sample that has passed is kept, so that a gate can repeat it.
+  std::optional<Attempt> sample;
   /// Hunts of a fixed size that have found nothing in bounds without a proof. A gate repeats them.
   std::vector<Attempt> clean_hunts;
 
-  std::string view_error;  // a mistake in the view that invalidates all searches; usually empty
+  std::string view_error;  // If set, this mistake in the view invalidates all searches.
   SweepEvidence evidence;
-  std::string reason = "no proof came to its end in time";  // why the evidence is not enough
-  std::set<std::string> inconclusive;  // the properties and remarks that no proof has settled
+  // The reason says why the evidence is not enough.
+  std::string reason = "no proof came to its end in time";
+  std::set<std::string> inconclusive;  // No proof has settled these properties and remarks.
 };
 
 struct SweepResult {
-  std::vector<ResultTable> tables;  // one for each choice of the varied settings
+  std::vector<ResultTable> tables;  // Each choice of the varied settings has one table.
   std::vector<Finding> findings;
-  std::vector<Finding> others;   // further violations from `Strategy::look_further`, unrefined
-  std::set<std::string> closed;  // the properties that later searches have left out
+  // These violations come from `Strategy::look_further`, and are not refined.
+  std::vector<Finding> others;
+  std::set<std::string> closed;  // Later searches have left out these properties.
   Verdict verdict = Verdict::incomplete;
-  std::string reason;  // why the sweep neither holds nor is violated
+  std::string reason;  // The reason says why the sweep neither holds nor is violated.
   bool is_interrupted = false;
 };
 

@@ -15,7 +15,7 @@ constexpr std::uint64_t states_of_short_hunt = 3000;
 constexpr std::uint64_t growth_of_round = 4;
 // A hunt that has kept fewer states has spent its time on starting the nodes.
 constexpr std::uint64_t states_min = 10;
-constexpr double slow_rate = 2000;  // in states per second
+constexpr double slow_rate = 2000;  // The rate counts states per second.
 
 // Returns whether a hunt has hardly got past the start in an enlarged cluster of at most this size.
 bool is_too_slow(const ResultTable& table, const BoundsResult& result) {

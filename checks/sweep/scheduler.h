@@ -20,7 +20,7 @@
 namespace scrutineer::sweep {
 
 struct SweepOptions {
-  bool continues = false;  // after a finding, the sweep goes on with the other properties
+  bool continues = false;  // After a finding, the sweep goes on with the other properties.
   /// Called as soon as a violation is found.
   std::function<void(const Attempt&)> on_violation = [](const Attempt&) {};
   std::function<void()> on_postponed = [] {};
@@ -99,12 +99,12 @@ class Scheduler {
   const Clock::time_point begin_ = searches.now();
   const Seconds whole_ = searches.deadline.end() - begin_;
   State state_ = State::running;
-  ResultTable* last_table_ = nullptr;  // the table of the latest phase
+  ResultTable* last_table_ = nullptr;  // The latest phase has worked on this table.
   std::set<const ResultTable*> proved_tables_;
   bool looks_further_ = false;
   Assignments raised_, guessed_;
   int restarts_ = 0;
-  std::string lost_finding_;  // why a violation did not become a finding; usually empty
+  std::string lost_finding_;  // If set, this says why a violation did not become a finding.
   SweepResult result_;
 };
 

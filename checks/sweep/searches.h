@@ -19,19 +19,19 @@ using Seconds = Deadline::Seconds;
 struct Sampling {
   std::uint64_t seed;
   std::uint64_t situations;
-  recovery::Tally* tally;  // the sample continues from this tally, and updates it
+  recovery::Tally* tally;  // The sample continues from this tally, and updates it.
   bool tests_invariants;
 };
 
 struct SearchRequest {
   Assignments settings;
-  Method method;  // an exact search replaces a cover that cannot decide or would gain nothing
+  Method method;  // An exact search replaces a cover that cannot decide or would gain nothing.
   Seconds time_max;
   std::optional<std::uint64_t> states_max = {};
   /// If set, only this property and `Catalogue::ending_property` are checked. Otherwise all
   /// properties without a finding are.
   std::string only = {};
-  bool may_ask = false;  // see Attempt::asked
+  bool may_ask = false;  // The search may fill in `Attempt::asked`.
   std::optional<Sampling> sampling = {};
 };
 
@@ -65,7 +65,7 @@ class Searches {
 
   const Target& target;
   const Deadline deadline;
-  std::set<std::string> closed;  // the properties that have a finding; later searches skip them
+  std::set<std::string> closed;  // These properties have a finding, so later searches skip them.
 };
 
 }  // namespace scrutineer::sweep

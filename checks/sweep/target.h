@@ -31,7 +31,7 @@ class Unfit : public kit::RuleFault {
 struct Target {
   /// Returns the target's check with these further settings. Throws Unfit.
   std::function<Check(const Assignments&)> check_with;
-  std::set<std::string> fixed;  // the keys that the user has set
+  std::set<std::string> fixed;  // The user has set these keys.
 };
 
 /// Returns all combinations of values for `keys`, beginning with the values in `settings`. Throws

@@ -273,7 +273,7 @@ class Director::Simulation {
     if (plan.call.phase == Stage::asked && plan.takes_effect) {
       if (plan.served_at > now_ && !is_forced_) return false;
       if (serve(i, slot)) return true;
-      plan.fails = true;  // max_term forbids the service to grant the lease.
+      plan.fails = true;  // The bound max_term forbids the service to grant the lease.
     }
     if (plan.ends_at > now_ && !is_forced_) return false;
     const auto variants = variants_of(i, plan.fails ? Act::fail : Act::reply, slot);

@@ -145,7 +145,7 @@ class ProgramNodes final : public recovery::Nodes {
 
   CheckedProgram& program_;
   std::shared_ptr<const Rules> rules_, unbounded_;
-  Shards<recovery::NodeStatus> statuses_;  // caches `status` for each local state
+  Shards<recovery::NodeStatus> statuses_;  // The result of `status` is cached for each local state.
 };
 
 }  // namespace

@@ -35,8 +35,9 @@ class TimedNode final : public recovery::RealNode {
   ProcessPool& pool_;
   const Rules& rules_;
   const bool reports_waits_;
-  std::unique_ptr<Process> process_;  // null after the process has ended, and during a request
-  std::string replays_;  // the requests of the history, which are sent before the first new one
+  // The pointer is null after the process has ended, and during a request.
+  std::unique_ptr<Process> process_;
+  std::string replays_;  // These requests of the history are sent before the first new one.
 };
 
 }  // namespace scrutineer::node

@@ -51,8 +51,9 @@ class ConditionMargins {
   LeaseSearches& searches_;
   MarginEstimator& estimator_;
   const std::shared_ptr<sweep::PairHunts> pairs_;
-  std::optional<sweep::Bounds> tried_together_from_;  // the base of the latest `try_together`
-  std::vector<Margin> joint_margins_;  // the report lists these after the single conditions
+  // The latest `try_together` started from these bounds.
+  std::optional<sweep::Bounds> tried_together_from_;
+  std::vector<Margin> joint_margins_;  // The report lists these after the single conditions.
   sweep::Assignments excluded_;
   bool lacks_trace_ = false;
 };

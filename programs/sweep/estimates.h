@@ -47,12 +47,12 @@ class Estimates {
  private:
   struct Tried {
     int clean_runs = 0;
-    bool is_conclusive = false;  // see `sweep::Offer::Runs`
+    bool is_conclusive = false;  // The runs have put the properties to the test.
     bool is_refused = false;
-    std::string violated = {};                // the name of the violated property, if any
-    std::optional<sweep::Bounds> least = {};  // the lowest bounds that allow the violating run
-    sweep::Assignments settings = {};         // the settings of the latest runs
-    std::optional<Check> clean_check = {};    // the check that took the most clean runs
+    std::string violated = {};  // The runs have violated this property, unless the name is empty.
+    std::optional<sweep::Bounds> least = {};  // No lower bounds allow the violating run.
+    sweep::Assignments settings = {};         // The latest runs had these settings.
+    std::optional<Check> clean_check = {};    // This check took the most clean runs.
   };
   enum class Result : std::uint8_t { clean, violated, refused, out_of_time };
 
@@ -69,7 +69,7 @@ class Estimates {
   sweep::Scheduler& scheduler_;
   KnownViolations& violations_;
   const sweep::BoundsPlan& plan_ = violations_.plan;
-  sweep::Assignments raised_;  // higher values that these runs need for the program's own settings
+  sweep::Assignments raised_;  // The runs need these higher values for the program's own settings.
   std::map<sweep::Bounds, Tried> tried_;
 };
 

@@ -19,7 +19,8 @@ namespace scrutineer::node {
 struct KeptResults {
   bool has_reported_finding = false;
   std::optional<KnownViolations> violations = {};
-  std::optional<Estimates> estimates = {};  // empty if the program supports no directed runs
+  // Only a program that supports directed runs has estimates.
+  std::optional<Estimates> estimates = {};
 
   /// Returns whether the violations and the estimates are valid for this plan.
   [[nodiscard]] bool fits(const sweep::BoundsPlan& plan) const;

@@ -38,7 +38,7 @@ class MarginEstimator {
 
   LeaseSweep& lease_;
   std::optional<Estimates>& estimates_;
-  std::optional<sweep::Bounds> estimated_from_;  // the base of the latest `estimate`
+  std::optional<sweep::Bounds> estimated_from_;  // The latest `estimate` started from these bounds.
 };
 
 }  // namespace scrutineer::node

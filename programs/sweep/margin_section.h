@@ -15,22 +15,24 @@ namespace scrutineer::node {
 /// How far one bound may rise.
 struct Margin {
   std::string key;
-  std::optional<int> held = {};      // the greatest value that is proved; `no_bound` for any
-  std::optional<int> estimate = {};  // a greater value at which directed runs found no violation
-  std::optional<sweep::Finding> finding = {};  // the violation at the least failing value
-  std::string text = {};  // "holds while a call takes at most 1 s; at 2 s, ..."
-  bool is_joint = false;  // its finding needs other bounds to rise too
+  std::optional<int> held = {};  // The proofs reach up to this value; `no_bound` means any value.
+  std::optional<int> estimate = {};  // Directed runs found no violation at this greater value.
+  // The finding shows the violation at the least failing value.
+  std::optional<sweep::Finding> finding = {};
+  // The report prints this text, as in "holds while a call takes at most 1 s; at 2 s, ...".
+  std::string text = {};
+  bool is_joint = false;  // The finding needs other bounds to rise too.
 };
 
 /// What is known about one bound on time. Each position is an index into the axis's values.
 struct TimeResults {
-  std::size_t first_open = 0;                // the lowest position without a finished search
-  std::optional<std::size_t> finished = {};  // the highest position with a finished search
-  bool holds = false;                        // that search has put all properties to the test
-  std::optional<std::size_t> clean = {};     // a higher position where directed runs found nothing
+  std::size_t first_open = 0;                // The positions without a finished search begin here.
+  std::optional<std::size_t> finished = {};  // No higher position has a finished search.
+  bool holds = false;                        // That search has put all properties to the test.
+  std::optional<std::size_t> clean = {};     // Directed runs found nothing at this higher position.
   int clean_runs = 0;
-  std::optional<std::size_t> violated = {};    // the lowest position with a known violation
-  std::optional<sweep::Finding> finding = {};  // set together with `violated`
+  std::optional<std::size_t> violated = {};    // No lower position has a known violation.
+  std::optional<sweep::Finding> finding = {};  // The finding is set together with `violated`.
 };
 
 /// Writes, for example, "holds while a call takes at most 1 s; 2 s is undecided; at 5 s, ...".
@@ -59,7 +61,7 @@ struct MarginSection final : sweep::Section {
   sweep::Assignments varied;
   std::vector<Margin> margins;
   bool is_proof_refused = false;
-  sweep::Assignments passing;  // after a finding, settings under which the sweep would hold
+  sweep::Assignments passing;  // After a finding, the sweep would hold under these settings.
 };
 
 }  // namespace scrutineer::node

@@ -205,7 +205,7 @@ class MarginSearch {
   MarginEstimator estimator_;
   LeaseSearches searches_{lease_, estimator_};
   ConditionMargins conditions_{lease_, searches_, estimator_};
-  bool are_margins_exact_ = true;  // no margin of time has undecided values
+  bool are_margins_exact_ = true;  // No margin of time has undecided values.
 };
 
 class Margins final : public sweep::Strategy {
@@ -238,7 +238,7 @@ class Margins final : public sweep::Strategy {
 
   Environment environment_;
   const sweep::Offer* offer_;
-  std::map<Assignments, KeptResults> kept_;  // the key holds the varied settings
+  std::map<Assignments, KeptResults> kept_;  // The key holds the varied settings.
   bool has_sought_ = false;
 };
 

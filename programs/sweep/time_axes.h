@@ -20,9 +20,9 @@ void add_time_axes(sweep::PlanBuilder& builder, const Settings& usual);
 [[nodiscard]] bool is_time_axis(const sweep::Axis& axis);
 
 struct TimeTexts {
-  std::string amount;  // "2 s"
-  std::string need;    // "a call that takes 2 s"
-  std::string limit;   // "a call takes at most 2 s"
+  std::string amount;  // An amount reads like "2 s".
+  std::string need;    // A need reads like "a call that takes 2 s".
+  std::string limit;   // A limit reads like "a call takes at most 2 s".
 };
 /// REQUIRES: is_time_axis(axis).
 [[nodiscard]] TimeTexts time_texts(const sweep::Axis& axis, std::size_t position,

@@ -14,7 +14,7 @@ const (
 	First Group = iota
 	Second
 	Third
-	Last // a step with too many preemptions drops these first
+	Last // A step with too many preemptions drops this group first.
 	groups
 )
 
@@ -38,7 +38,7 @@ func (k Kind) Group() Group { return Table[k].group }
 // A Variant names the preemption that a step takes. The zero value means none.
 type Variant struct {
 	Group  Group
-	Number int // counts from 1 within the group
+	Number int // The variants of each group are numbered from 1.
 }
 
 // Counts holds the size of each group.
@@ -71,10 +71,10 @@ func (c Counts) Variant(number int) Variant {
 // A Step decides the choices of one event.
 type Step struct {
 	Variant Variant
-	Place   func() string // returns the user's running line; nil if nobody reads Fixed
+	Place   func() string // Place returns the user's running line. It is nil if nobody reads Fixed.
 	Counts  Counts
 	Stalls  bool
-	Fixed   []string // the fixed choices that have met two candidates
+	Fixed   []string // Fixed lists the choices that had two candidates but were not explored.
 
 	hasNamed [kinds]bool
 }

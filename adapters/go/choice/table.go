@@ -52,13 +52,13 @@ const (
 
 // An Entry describes one kind.
 type Entry struct {
-	Name      string // a noun phrase, which " at FILE:LINE" may follow
+	Name      string // The name is a noun phrase, which " at FILE:LINE" may follow.
 	Treatment Treatment
 
-	assumes string // the report's sentence about the usual candidate; may be empty
+	assumes string // The report uses this sentence, if any, to describe the usual candidate.
 	group   Group
 	stalls  stalling
-	isLimit bool // a step reports only the first place, which mostly causes the others
+	isLimit bool // A step reports only the first place, which mostly causes the others.
 }
 
 // Table describes each kind. A test compares it with docs/go-support.md.

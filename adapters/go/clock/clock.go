@@ -120,26 +120,26 @@ type timerRules interface {
 // Settings holds the values of the settings that clocks declare.
 type Settings struct {
 	Clock  string
-	Memory int // in ticks
+	Memory int // Memory is measured in ticks.
 }
 
 // Pending lists what could happen next at a node, apart from time itself.
 type Pending struct {
 	Leads     bool
-	Optional  []string // inputs that may come at any time, or never
-	Picks     []string // inputs of which a goroutine needs one at once
-	DueTimers []string // an input for each due timer of a Survey
-	Resumes   []string // an input for each preempted goroutine
-	Draws     []string // the inputs that complete a random draw
+	Optional  []string // These inputs may come at any time, or never.
+	Picks     []string // A goroutine needs one of these inputs at once.
+	DueTimers []string // Each due timer of a Survey has one input.
+	Resumes   []string // Each preempted goroutine has one input.
+	Draws     []string // These inputs complete a random draw.
 }
 
 // LongestTimer is the length above which a timer never fires in a search.
 const LongestTimer = time.Hour
 
 var (
-	selected Clock // each incarnation starts with this clock
+	selected Clock // Each incarnation starts with this clock.
 	current  Clock
-	now      time.Duration // the time since the epoch
+	now      time.Duration // Time counts from the epoch.
 )
 
 func init() { use(jump{}) }

@@ -83,7 +83,7 @@ func movedInBytes(text string, move Mover) string {
 		var t time.Time
 		if part := bytes[i : i+binaryLength]; string(part[:len(binaryHead)]) == binaryHead &&
 			t.UnmarshalBinary(part) == nil && isNearClock(t) {
-			moved, _ := movedTime(t, move).MarshalBinary() // it cannot fail for UTC
+			moved, _ := movedTime(t, move).MarshalBinary() // A time in UTC always marshals.
 			copy(part, moved)
 		}
 	}

@@ -26,8 +26,8 @@ type RealTime interface {
 // An Outlook tells Scrutineer when the node needs its next request.
 type Outlook struct {
 	HasNext bool
-	Next    time.Duration // when the next timer fires, counted from Begin
-	Longest time.Duration // the length of the longest timer that lasts at most an hour
+	Next    time.Duration // The next timer fires this long after Begin.
+	Longest time.Duration // Longest is the length of the longest timer, ignoring timers over an hour.
 }
 
 // real takes over from another clock in the middle of an incarnation. Nobody stores the states of
@@ -47,7 +47,7 @@ func (r *real) Begin() {
 	for _, t := range running {
 		if t.length <= LongestTimer {
 			t.when -= t.spared
-		} else { // a jump represents a pause of any length, so it brings no long timer nearer
+		} else { // A jump represents a pause of any length, so it brings no long timer nearer.
 			t.Rewind()
 		}
 		if t.spared = 0; t.length < shortestTimer {
@@ -122,7 +122,7 @@ func (*real) lengthOf(t *Timer, wanted time.Duration) (time.Duration, error) {
 }
 
 func (*real) lateness(ticker *Timer) time.Duration {
-	if !ticker.isDue() { // FireLongTimers fires it early
+	if !ticker.isDue() { // FireLongTimers fires a ticker early.
 		return 0
 	}
 	return (now - ticker.when) % ticker.length

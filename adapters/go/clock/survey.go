@@ -19,8 +19,8 @@ import (
 // alike. So each step and each view also runs with the least ages, and the check is refused if that
 // makes a difference.
 type Survey struct {
-	Due     []*Timer      // the timers that have run out, in an order that follows from the state
-	Refusal *node.Refusal // says why the state cannot be written relative to now; mostly nil
+	Due     []*Timer      // These timers have run out. The state determines their order.
+	Refusal *node.Refusal // Refusal is set if the state cannot be written relative to now.
 
 	old   []oldTimestamp
 	clock *ticks
@@ -28,7 +28,7 @@ type Survey struct {
 
 // An oldTimestamp is older than the memory.
 type oldTimestamp struct {
-	name   string // the name of its field or variable
+	name   string // The field or variable of this name holds the timestamp.
 	age    time.Duration
 	setAge func(time.Duration)
 }
@@ -65,7 +65,7 @@ func (c *ticks) Survey(history uint64) Survey {
 func (c *ticks) recall(history uint64) (due []*Timer, isKnown bool) {
 	indices, isKnown := c.dueAfter[history]
 	for _, index := range []byte(indices) {
-		if int(index) >= len(running) { // the code is not deterministic
+		if int(index) >= len(running) { // The code is not deterministic.
 			return nil, false
 		}
 		due = append(due, running[index])

@@ -16,7 +16,7 @@ import (
 // A Grid is the length of a tick. All timers and expiries must be multiples of it.
 type Grid struct {
 	Tick     time.Duration
-	ChosenBy string // the adapter's call that has set the tick, such as "sim.UseStore"
+	ChosenBy string // ChosenBy names the call that has set the tick, such as "sim.UseStore".
 }
 
 // Ticks returns how many ticks cover the length.
@@ -38,7 +38,8 @@ func (g Grid) Check(what string, length time.Duration) error {
 // Misfit returns the sentence about a length that is not a multiple of the tick.
 func (g Grid) Misfit(what string, length time.Duration) string {
 	advice := "give " + g.ChosenBy + " a Tick that divides it"
-	if length%time.Millisecond != 0 || length < g.Tick/100 { // that Tick would be too small
+	// A Tick that divides this length would be too small.
+	if length%time.Millisecond != 0 || length < g.Tick/100 {
 		advice = "give the code a length of whole ticks, or use sim.Replace"
 	}
 	return fmt.Sprintf("%s %v, which is not a whole number of ticks of %v; %s", what, length, g.Tick,
@@ -68,8 +69,8 @@ type TickOptions struct {
 // repeat in a run of any length. ages.go has the methods for timestamps.
 type ticks struct {
 	options      TickOptions
-	chosenMemory time.Duration // the value of the setting `memory`
-	memory       time.Duration // the same, or more after KeepAges
+	chosenMemory time.Duration // The setting `memory` has this value.
+	memory       time.Duration // KeepAges may raise this above chosenMemory.
 
 	// dueAfter caches surveys: for each history, it has the indices of the due timers in `running`.
 	dueAfter map[uint64]string
@@ -83,7 +84,7 @@ func newTicks(options TickOptions, memory time.Duration) *ticks {
 }
 
 func (c *ticks) DeclareSettings(declared jsonbuf.Object) {
-	delete(declared, "undo") // time passes for all nodes, so no call could stay open for ever
+	delete(declared, "undo") // Time passes for all nodes, so no call could stay open for ever.
 	declared["memory"] = jsonbuf.Object{"default": c.options.Ticks(c.options.Memory), "min": 0,
 		"max": c.options.Ticks(time.Hour),
 		"sentence": "the age in ticks up to which timestamps are told apart; with 4, ages of " +
@@ -206,7 +207,7 @@ func (c *ticks) appendTimer(text []byte, d *state.Dumper, t *Timer) []byte {
 	}
 	if t.purpose == SendsRepeatedly {
 		return state.AppendDuration(append(text, ", due, and again in "...), t.length-c.lateness(t))
-	} else if t.purpose == EndsContext && t.when < now { // the code can read this deadline
+	} else if t.purpose == EndsContext && t.when < now { // The code can read this deadline.
 		return append(text, ", overdue"...)
 	}
 	return append(text, ", due"...)

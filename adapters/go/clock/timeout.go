@@ -15,8 +15,8 @@ import (
 )
 
 const (
-	roundsMax = 512 // code may count hundreds of its own ticks until one timeout
-	stopsMax  = 4   // a round offers a preemption before at most this many timers
+	roundsMax = 512 // Code may count hundreds of its own ticks until one timeout.
+	stopsMax  = 4   // A round offers a preemption before at most this many timers.
 )
 
 // A Node is what the clock needs of the node while time passes.
@@ -32,7 +32,7 @@ type Node interface {
 type round struct {
 	node    Node
 	timers  []*Timer
-	isFirst bool // only the first round offers preemptions before its timers
+	isFirst bool // Only the first round offers preemptions before its timers.
 	stops   int
 }
 

@@ -36,7 +36,7 @@ type Timer struct {
 	purpose      Purpose
 	site         *program.Site
 	when, length time.Duration
-	spared       time.Duration // how far spare has postponed it
+	spared       time.Duration // The method spare has postponed the timer by this much.
 	isActive     bool
 }
 
@@ -72,7 +72,7 @@ func (t *Timer) Start(length time.Duration) error {
 		t.Fire()
 		return nil
 	}
-	const century = 100 * 365 * 24 * time.Hour // a sleep for ever must not overflow the clock
+	const century = 100 * 365 * 24 * time.Hour // A sleep for ever must not overflow the clock.
 	if length > century {
 		length = century
 	}
@@ -162,7 +162,7 @@ func (t *Timer) neverFires() string {
 	return "the timer of " + t.site.Where + " lasts over an hour, and never fires"
 }
 
-var timerText []byte // is reused by each call of Write
+var timerText []byte // Each call of Write reuses this buffer.
 
 // Write appends the timer to a dump.
 func (t *Timer) Write(d *state.Dumper) {

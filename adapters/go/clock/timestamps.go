@@ -62,7 +62,7 @@ func timestampIn(v reflect.Value) (_ time.Duration, isTimestamp bool) {
 // isFixedDate reports whether a time is too far from the clock to come from it, like the zero time.
 func isFixedDate(t time.Time) bool {
 	const year = 365 * 24 * 3600
-	return t.Unix() < epoch()-20*year || t.Unix() > epoch()+295*year // a Duration spans 292 years
+	return t.Unix() < epoch()-20*year || t.Unix() > epoch()+295*year // A Duration spans 292 years.
 }
 
 func writeFixedDate(d *state.Dumper, t time.Time) { d.Put(strconv.FormatInt(t.UnixMilli(), 10)) }

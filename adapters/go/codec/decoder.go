@@ -76,7 +76,7 @@ func (d Decoder) fill(v reflect.Value, tree any) {
 		t, _ := time.Parse(time.RFC3339Nano, tree.(string))
 		v.Set(reflect.ValueOf(t))
 	case v.Type() == addressType:
-		address, _ := netip.ParseAddr(tree.(string)) // "" is the zero value
+		address, _ := netip.ParseAddr(tree.(string)) // An empty text gives the zero address.
 		v.Set(reflect.ValueOf(address))
 	case kind == reflect.Struct:
 		d.fillFields(v, tree.(map[string]any))
@@ -122,7 +122,8 @@ func (d Decoder) fillFields(v reflect.Value, members map[string]any) {
 		if !isThere || !f.isPublic && !d.WithPrivate {
 			continue
 		}
-		changesNothing := target.Kind() != reflect.Pointer && target.IsZero() // omitted or not
+		// For a zero target, it does not matter whether the sender has omitted the field.
+		changesNothing := target.Kind() != reflect.Pointer && target.IsZero()
 		if !d.SkipsZeros || changesNothing || !compat.GobOmits(d.made(target.Type(), tree), isOmitted) {
 			d.fill(target, tree)
 		}

@@ -20,7 +20,7 @@ import (
 type encoder struct {
 	withPrivate bool
 	path        *reference
-	owner       reflect.Type // the struct that has the innermost field
+	owner       reflect.Type // This struct declares the innermost field.
 	field       string
 }
 
@@ -80,7 +80,7 @@ func AppendWhole(text []byte, v reflect.Value) []byte {
 // AppendMembers appends the public fields of a struct to the body of a message, each with a comma.
 // The field Term becomes "term", which is the name that Scrutineer looks for.
 func AppendMembers(text []byte, v reflect.Value) []byte {
-	const spare = 32 // the caller will add a few members
+	const spare = 32 // The caller will add a few members.
 	scratch = encoder{}.fields(scratch[:0], v, "term")
 	return append(append(make([]byte, 0, len(text)+len(scratch)+spare), text...), scratch...)
 }
@@ -113,7 +113,7 @@ func (e encoder) value(text []byte, v reflect.Value) []byte {
 	case kind == reflect.Struct && v.Type() == timeType:
 		return jsonbuf.String(text, v.Interface().(time.Time).Format(time.RFC3339Nano))
 	case kind == reflect.Struct && v.Type() == addressType:
-		address, _ := v.Interface().(netip.Addr).MarshalText() // it never fails
+		address, _ := v.Interface().(netip.Addr).MarshalText() // An address always marshals.
 		return jsonbuf.String(text, string(address))
 	case kind == reflect.Struct:
 		return jsonbuf.Close(e.fields(append(text, '{'), v, ""), '}')
@@ -130,7 +130,7 @@ func (e encoder) value(text []byte, v reflect.Value) []byte {
 	case kind == reflect.Interface && (v.IsNil() || v.Elem().Type() == reflect.TypeOf("")):
 		return e.value(text, v.Elem())
 	case kind == reflect.Interface:
-		typeNamed(v.Elem().Type().String()) // refuses an unknown type at the sender's line
+		typeNamed(v.Elem().Type().String()) // Refuse an unknown type here, at the sender's line.
 		text = jsonbuf.Key(append(text, '{'), v.Elem().Type().String())
 		return append(e.value(text, v.Elem()), '}')
 	}

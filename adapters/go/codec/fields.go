@@ -23,7 +23,7 @@ var timeType, addressType = reflect.TypeOf(time.Time{}), reflect.TypeOf(netip.Ad
 type field struct {
 	index    int
 	name     string
-	key      string // the name as JSON, and a colon
+	key      string // The key is the quoted name and a colon.
 	isPublic bool
 	isTerm   bool
 }
@@ -61,7 +61,7 @@ func fieldsOf(t reflect.Type) []field {
 		isRuntime := strings.HasPrefix(f.Type.PkgPath(), "scrutineer/standin/")
 		isData := kind != reflect.Chan && kind != reflect.Func && !state.IsProtobufCache(t, f.Name)
 		if wholeTypes[t] && (f.Name == "service" || f.Name == "error" || f.Name == "in_reply_to") {
-			f.Name += "_" // a body has members of our own with these names
+			f.Name += "_" // A body has members of our own with these names.
 		}
 		if f.Name != "_" && isData && !isRuntime {
 			all = append(all, field{i, f.Name, string(jsonbuf.Key(nil, f.Name)),

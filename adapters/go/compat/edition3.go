@@ -13,7 +13,7 @@ func DateLayouts(today []string) []string { return until(3, oldDateLayouts, toda
 // An Operation is the next thing by which a goroutine affects others. Package sched documents the
 // methods.
 type Operation interface {
-	MayPreempt() // applies today's rule
+	MayPreempt() // MayPreempt applies the rule of the newest edition.
 	OfferStall() (isStalled bool)
 	IsStateComplete() bool
 	IsViewConsistent() bool

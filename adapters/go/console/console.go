@@ -52,7 +52,7 @@ func IsVerbose() bool { return isVerbose }
 // descriptor, because most loggers have no stand-in that could call IsVerbose.
 func SetVerbose(is bool) {
 	switch {
-	case is == isVerbose || devNull == nil: // a unit test is not isolated
+	case is == isVerbose || devNull == nil: // A unit test is not isolated.
 	case is:
 		printTo(realStderr)
 	default:

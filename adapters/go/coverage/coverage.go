@@ -13,17 +13,17 @@ import (
 
 // A File is one of the user's source files.
 type File struct {
-	Key         string // its name on the wire, as JSON
-	First       int    // the number of its first block
-	Description string // its entry in the answer to the request `blocks`
+	Key         string // Key is the file's name on the wire, as JSON.
+	First       int    // The file's blocks are numbered from here.
+	Description string // The answer to the request `blocks` has this entry for the file.
 }
 
 var (
 	// Files lists the user's files in the order of their blocks.
 	Files []File
 
-	isMarked  []bool // grows on demand, because code runs before the program has set Files
-	marked    []int  // lists the marked blocks, so that a step need not scan isMarked
+	isMarked  []bool // This slice grows on demand, because code runs before Files is set.
+	marked    []int  // With this list of marked blocks, a step need not scan isMarked.
 	ranAtLoad []int
 )
 

@@ -15,9 +15,9 @@ import (
 
 // A Point is a place inside a step at which a crash may come.
 type Point struct {
-	Sent int // how many messages the step has sent before it
+	Sent int // The step has sent this many messages before the point.
 	disk []byte
-	note *trail.SourceEvent // is nil unless the step is for a trace
+	note *trail.SourceEvent // Only a step for a trace has notes.
 }
 
 // ForgetPoints is called at the beginning of each step.
@@ -78,9 +78,9 @@ func explainUnsynced() {
 // A Step is a finished step, as far as crashes are concerned.
 type Step struct {
 	Points   []Point
-	Sent     int    // how many messages it has sent
-	Disk     []byte // what a crash after it leaves
-	Explains bool   // the points need notes
+	Sent     int    // The step has sent this many messages.
+	Disk     []byte // A crash after the step leaves this disk.
+	Explains bool   // The points need notes.
 }
 
 // AppendTo adds the member `crash_points` to an answer. It omits a point with the step's final

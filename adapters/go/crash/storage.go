@@ -28,8 +28,8 @@ type Storage struct {
 	// Source is the adapter's Disk. It is nil if there is none, or the start has not yet returned.
 	Source func() any
 
-	loaded any     // what Source had returned before the last crash, parsed
-	points []Point // the crash points of the current step
+	loaded any     // Source returned this value, now parsed, before the last crash.
+	points []Point // The current step has passed these crash points.
 }
 
 // Mount gives a new incarnation its parsed disk, which is nil at a first start.
@@ -69,7 +69,7 @@ func (s *Storage) OfAdapter() []byte {
 	if s.Source != nil {
 		nodeview.Guard("Disk", func() { text = codec.AppendWhole(nil, reflect.ValueOf(s.Source())) })
 	} else if s.loaded != nil {
-		text, _ = json.Marshal(s.loaded) // it comes from JSON
+		text, _ = json.Marshal(s.loaded) // Values that come from JSON always marshal.
 	}
 	return text
 }

@@ -19,18 +19,18 @@ import (
 
 // An incarnation holds what a node knows of the store from one start to its crash.
 type incarnation struct {
-	calls      map[string]*openCall // by name
+	calls      map[string]*openCall // The keys are the names of the calls.
 	picks      []*pick
 	grants     Grants
-	kept       map[string]any // see Kept
-	hasStarted bool           // the adapter's start has returned
+	kept       map[string]any // Kept stores its values here.
+	hasStarted bool           // The adapter's start has returned.
 }
 
 var live incarnation
 
 type openCall struct {
 	goroutine *sched.Goroutine
-	reply     []byte // stays nil if the call fails
+	reply     []byte // The reply stays nil if the call fails.
 }
 
 // Restart begins a new incarnation. It refuses a client that is newer than the tested versions. A

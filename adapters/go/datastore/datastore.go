@@ -40,16 +40,16 @@ func (o Options) Protects(key string) bool {
 
 // A Client describes the store of one client library.
 type Client struct {
-	Name       string // as in sim.UseNAME
+	Name       string // An adapter selects the client with sim.UseNAME.
 	NewBackend func() Backend
-	Tick       time.Duration // the default of Options.Tick; 0 means a second
-	Prepare    func(Options) // may refuse the options, and declare settings; may be nil
+	Tick       time.Duration // Tick is the default of Options.Tick; 0 means a second.
+	Prepare    func(Options) // Prepare, if set, may refuse the options and declare settings.
 	Assumes    []string
-	Hides      []string // the members of calls and replies that a trace's table omits
-	Reads      []string // the types of the calls that change nothing, so a late one does no harm
-	LeaveOut   []string // the fields that stay out of the state, as "import/path.Type.field"
-	Remembers  bool     // the client calls Remember, so the default of Options.Memory is 0
-	CallsLead  bool     // the client runs the leader's callback with Lead
+	Hides      []string // A trace's table omits these members of calls and replies.
+	Reads      []string // Calls of these types change nothing, so a late one does no harm.
+	LeaveOut   []string // These fields, named "import/path.Type.field", stay out of the state.
+	Remembers  bool     // The client calls Remember, so the default of Options.Memory is 0.
+	CallsLead  bool     // The client runs the leader's callback with Lead.
 
 	// CallLetters gives the background calls of some types a letter in their names. Otherwise states
 	// would differ in whether a background call or another call has begun first.
@@ -68,7 +68,7 @@ var (
 	options Options
 	grid    clock.Grid
 
-	hasServerErrors, takesUntestedVersions bool // the values of two settings
+	hasServerErrors, takesUntestedVersions bool // Two settings supply these values.
 )
 
 // Offer makes a store available. A package below scrutineer/clients calls it from its init.
@@ -155,7 +155,7 @@ func Announce(hello jsonbuf.Object) {
 	}
 	usual := jsonbuf.Object{"servers": 2}
 	if options.HasFencing() {
-		usual["max_term"] = 3 // a late release harms only the third holder
+		usual["max_term"] = 3 // A late release harms only the third holder.
 	}
 	if hello["service"], hello["usual"] = network.StoreName, usual; active.Reads != nil {
 		hello["reads"] = active.Reads

@@ -18,29 +18,29 @@ type KeyCall struct {
 	Value string `json:"value,omitempty"`
 	TTL   string `json:"ttl,omitempty"`
 	Token int64  `json:"token,omitempty"`
-	Grant int64  `json:"grant,omitempty"` // the grant under which a protected key is written
+	Grant int64  `json:"grant,omitempty"` // A protected key is written under this grant.
 }
 
 // A KeyReply answers a KeyCall.
 type KeyReply struct {
-	Type  string `json:"type"` // Yes, No, Found or Absent
+	Type  string `json:"type"` // The type is Yes, No, Found or Absent.
 	Value string `json:"value,omitempty"`
-	Grant int64  `json:"grant,omitempty"` // is set if the caller holds the lease
+	Grant int64  `json:"grant,omitempty"` // Grant is set if the caller holds the lease.
 }
 
 type storedValue struct {
 	Value     string `json:"value"`
-	TicksLeft int64  `json:"ticks_left,omitempty"` // 0 if it never expires
+	TicksLeft int64  `json:"ticks_left,omitempty"` // A key that never expires has 0.
 }
 
 type keyStore struct {
 	Keys  map[string]storedValue `json:"keys"`
-	Token int64                  `json:"token,omitempty"` // the highest token of a SetFenced so far
+	Token int64                  `json:"token,omitempty"` // No SetFenced has had a higher token.
 
 	// These fields are used only with fencing.
-	Holder    string `json:"holder,omitempty"`     // the node that has written the lease
-	Term      int64  `json:"term,omitempty"`       // how often the lease has been granted
-	WriteTerm int64  `json:"write_term,omitempty"` // the grant of the last protected write
+	Holder    string `json:"holder,omitempty"`     // This node has written the lease.
+	Term      int64  `json:"term,omitempty"`       // Term counts the grants of the lease.
+	WriteTerm int64  `json:"write_term,omitempty"` // The last protected write had this grant.
 }
 
 func newKeyStore() Backend { return &keyStore{Keys: map[string]storedValue{}} }
@@ -131,7 +131,7 @@ func (s *keyStore) write(src string, call KeyCall) {
 	} else if options.isLease(call.Key) && call.Value != "" && s.Holder != src {
 		s.Holder, s.Term = src, s.Term+1
 	}
-	ttl, _ := time.ParseDuration(call.TTL) // 0 if there is none
+	ttl, _ := time.ParseDuration(call.TTL) // A call without a TTL gets 0.
 	if s.Keys[call.Key] = (storedValue{call.Value, int64(ttl / options.Tick)}); call.Value == "" {
 		s.remove(call.Key)
 	}

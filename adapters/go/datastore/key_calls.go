@@ -22,7 +22,7 @@ const GrantsKey = "(grants)"
 // property `fencing` needs them.
 type Grants struct {
 	Latest int64
-	Tokens []int64 // the grants that Acquire has returned to the code
+	Tokens []int64 // Acquire has returned these grants to the code.
 }
 
 // OwnGrants returns the node's grants. They survive a crash, because the code's token may too.
@@ -81,6 +81,6 @@ func (call KeyCall) body(ttl time.Duration) []byte {
 	if options.Protects(call.Key) && call.Type != "Get" {
 		call.Grant = live.grants.behind(call)
 	}
-	body, _ := json.Marshal(call) // it has only strings and numbers
+	body, _ := json.Marshal(call) // Strings and numbers always marshal.
 	return body
 }

@@ -20,8 +20,8 @@ import (
 // An Inode is a file or a folder.
 type Inode struct {
 	Data    string
-	Entries map[string]*Inode // nil for a file
-	IsLog   bool              // writes are dropped, because a log would grow for ever
+	Entries map[string]*Inode // Entries is nil for a file.
+	IsLog   bool              // Writes are dropped, because a log would grow for ever.
 
 	// These fields are used only if LosesPower is set.
 	syncedData    string
@@ -36,7 +36,7 @@ var (
 
 	// These describe the current step.
 	hasChanged    bool
-	missedFolders map[string]string // maps each folder to the line that has missed it
+	missedFolders map[string]string // Each folder maps to the line that did not find it.
 )
 
 // Temporary is the one folder that a new disk has.
@@ -121,7 +121,7 @@ func Fails(verb, name string, number syscall.Errno) error {
 
 // MissFolder records that a file could not be created because its folder is missing.
 func MissFolder(file string) {
-	if node.Current.HasHadTrouble { // a failed Mkdir may be the cause
+	if node.Current.HasHadTrouble { // A failed Mkdir may be the cause.
 		return
 	} else if missedFolders == nil {
 		missedFolders = map[string]string{}

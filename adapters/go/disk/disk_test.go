@@ -94,7 +94,7 @@ func realImage(t *testing.T, root string) disk.Image {
 			return err
 		}
 		name := strings.TrimPrefix(path, root+"/")
-		delete(image, filepath.Dir(name)+"/") // only an empty folder is listed
+		delete(image, filepath.Dir(name)+"/") // Only an empty folder is listed.
 		if entry.IsDir() {
 			image[name+"/"] = ""
 			return nil

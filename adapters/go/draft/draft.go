@@ -29,14 +29,15 @@ const adapterFile = "scrutineer.go"
 type drafter struct {
 	*outline
 	node           *types.Named
-	skipsArguments bool // every argument becomes a sim.FillIn
-	firstID        int  // the id of n1, if ids are numbers
-	knowsSelf      bool // an argument has given the node its id
+	skipsArguments bool // Every argument becomes a sim.FillIn.
+	firstID        int  // If ids are numbers, n1 has this one.
+	knowsSelf      bool // An argument has given the node its id.
 
-	imports      map[string]string // maps import paths to names; some may end up unused
-	taken        map[string]bool   // the identifiers that the draft has declared
-	making       map[string]bool   // the types whose values are being drafted, to stop recursion
-	lines        []string          // the body of the function that starts a node
+	imports map[string]string // Each import path maps to a name. Some may end up unused.
+	taken   map[string]bool   // The draft has declared these identifiers.
+	// Values of these types are being drafted, so recursion stops there.
+	making       map[string]bool
+	lines        []string // These lines form the function that starts a node.
 	declarations []string
 	disks        []draftedDisk
 	inbox        inbox

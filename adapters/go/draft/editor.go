@@ -42,8 +42,8 @@ func copyRuntime(w *workspace.Workspace, to string) {
 	try.Check(os.WriteFile(filepath.Join(fresh, "go.mod"),
 		[]byte("module scrutineer\n\ngo 1.19\n"), 0o666))
 	try.Check(os.MkdirAll(filepath.Dir(to), 0o777))
-	_ = os.Rename(to, fresh+"-old")                    // the first run has no old copy
-	if err := os.Rename(fresh, to); !os.IsExist(err) { // a parallel command may have been faster
+	_ = os.Rename(to, fresh+"-old")                    // The first run has no old copy.
+	if err := os.Rename(fresh, to); !os.IsExist(err) { // A parallel command may have been faster.
 		try.Check(err)
 	}
 }

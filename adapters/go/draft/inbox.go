@@ -15,15 +15,15 @@ import (
 
 type inbox struct {
 	isUsed      bool
-	callsByName bool // the code calls its peers' methods by name, as net/rpc does
-	knowsPeers  bool // an argument has given the node its peers
+	callsByName bool // The code calls its peers' methods by name, as net/rpc does.
+	knowsPeers  bool // An argument has given the node its peers.
 
 	fields, initial []string
-	taken           map[string]bool // the names of the inbox's fields and methods
+	taken           map[string]bool // The inbox's fields and methods use these names.
 	receivers       []*recipient
-	pending         []func() // see declareSender
+	pending         []func() // The method declareSender postpones this work.
 	methods         []string
-	whole           map[string]bool // the message types whose private fields must be sent too
+	whole           map[string]bool // Messages of these types must carry their private fields too.
 }
 
 // A recipient is a function or a channel that may take messages.
@@ -39,7 +39,7 @@ const (
 	lastResort = iota + 1
 	channelOfNode
 	methodOfNode
-	namedByNode // the node registered it with its transport, or received it as its inbox
+	namedByNode // The node registered it with its transport, or received it as its inbox.
 )
 
 // An exchange is a kind of message, and its reply.
@@ -51,9 +51,9 @@ type exchange struct {
 
 // A route says how a sender reaches the method of the inbox.
 type route struct {
-	arguments string // the method's name and the request
+	arguments string // The arguments are the method's name and the request.
 	replyType string
-	replies   []string // the parts of $reply
+	replies   []string // These parts make up $reply.
 }
 
 func (in *inbox) name(wanted string) string {
@@ -220,7 +220,7 @@ func (d *drafter) packRequest(v *delivery, name string, values []string) (kind, 
 	parts := v.payload
 	if len(parts) == 1 && !v.needsOrigin {
 		if v.values[0], text = "$request", values[0]; types.IsInterface(parts[0].Type()) {
-			text = "&" + text // a pointer to the interface keeps the dynamic type in the message
+			text = "&" + text // A pointer to the interface keeps the dynamic type in the message.
 		}
 		return d.typeText(parts[0].Type()), text
 	} else if v.needsOrigin {

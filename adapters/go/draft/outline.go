@@ -99,9 +99,9 @@ func firstOf[T any](all []*T, fits func(*T) bool) *T {
 // An outline indexes the declarations of the rewritten packages.
 type outline struct {
 	*load.Project
-	visible  []types.Object // top-level names that the adapter may use, its own package first
+	visible  []types.Object // The adapter may use these top-level names. Its own package comes first.
 	bodies   map[types.Object]*ast.BlockStmt
-	assigned map[types.Object][]ast.Expr // the values that the code assigns to each field
+	assigned map[types.Object][]ast.Expr // The code assigns these values to each field.
 	isSource map[*types.Package]bool
 }
 

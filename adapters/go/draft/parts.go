@@ -20,9 +20,9 @@ const (
 )
 
 type draftedDisk struct {
-	variable string // holds a pointer to the store
+	variable string // This variable points to the store.
 	kind     string
-	saved    types.Type // the type of the state, if findSavedState has found this disk
+	saved    types.Type // If findSavedState has found the disk, the saved state has this type.
 }
 
 // header returns the text of a function's parameters and results. A parameter without an entry in
@@ -223,7 +223,7 @@ func (d *drafter) savedState(t types.Type) string {
 // A draftedStore implements an interface whose methods come in pairs, such as Save and Load.
 type draftedStore struct {
 	fields, initial []string
-	methods         map[*types.Func]string // the text that follows each method's name
+	methods         map[*types.Func]string // Each method maps to the text that follows its name.
 	taken           map[string]bool
 }
 

@@ -27,11 +27,11 @@ const (
 type sender struct {
 	*types.Signature
 	exchange
-	to        *types.Var // the parameter that names the peer, if there is one
+	to        *types.Var // This parameter, if any, names the peer.
 	context   *types.Var
-	reply     *types.Var // the parameter that receives the reply, if there is one
-	status    types.Type // the error or bool result that reports a failure, if there is one
-	isForPeer bool       // each peer has its own transport
+	reply     *types.Var // This parameter, if any, receives the reply.
+	status    types.Type // This error or bool result, if any, reports a failure.
+	isForPeer bool       // Each peer has its own transport.
 }
 
 func (d *drafter) isPeer(p *types.Var) bool {

@@ -120,7 +120,7 @@ func milliseconds(name string) int {
 
 func (d *drafter) duration(name string) string {
 	if matches(".*(snapshot|compact).*", name) {
-		return "24 * " + d.standard("time") + ".Hour" // so long that the timer never fires
+		return "24 * " + d.standard("time") + ".Hour" // A timer of this length never fires.
 	}
 	return fmt.Sprintf("%d * %s.Millisecond", milliseconds(name), d.standard("time"))
 }

@@ -26,7 +26,7 @@ type member struct {
 	types.Object
 	kind   types.Type
 	path   []types.Object
-	suffix string // such as .Load()
+	suffix string // Reading the member may need a suffix such as .Load().
 }
 
 func ofKind(kind types.BasicInfo) func(types.Type) bool {
@@ -49,7 +49,7 @@ func (d *drafter) field(t types.Type, pattern string, fits func(types.Type) bool
 	for queue := []*member{{kind: t}}; len(queue) > 0; queue = queue[1:] {
 		for _, f := range fieldsIn(queue[0].kind) {
 			m, long := memberOf(queue[0].path, f), f.Name()
-			if len(m.path) > 1 { // term.Number counts as termNumber
+			if len(m.path) > 1 { // For example, term.Number counts as termNumber.
 				long = queue[0].Name() + long
 			}
 			if (matches(pattern, f.Name()) || matches(pattern, long)) && fits(m.kind) &&

@@ -21,7 +21,7 @@ import (
 func instead[F any](f F, call func(arguments []reflect.Value)) F {
 	return reflect.MakeFunc(reflect.TypeOf(f), func(arguments []reflect.Value) []reflect.Value {
 		call(arguments)
-		return nil // the call never returns
+		return nil // The call never returns.
 	}).Interface().(F)
 }
 
@@ -74,7 +74,7 @@ func RefusedType[T any](value T, name, why string) T {
 // Wrapped wraps an interface that may hold a real type whose methods have a stand-in.
 func Wrapped[Interface, Real, StandIn any](value Interface, wrap func(Real) StandIn) Interface {
 	if held, ok := any(value).(Real); ok {
-		if wrapped, fits := any(wrap(held)).(Interface); fits { // a type parameter may not fit
+		if wrapped, fits := any(wrap(held)).(Interface); fits { // A type parameter may not fit.
 			return wrapped
 		}
 	}

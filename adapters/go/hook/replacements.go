@@ -33,7 +33,7 @@ func Original[F any](key string, method F) F {
 	v := reflect.ValueOf(method)
 	return reflect.MakeFunc(v.Type(), func(arguments []reflect.Value) []reflect.Value {
 		originalCall.key, originalCall.by = key, sched.Me()
-		defer func() { originalCall.by = nil }() // a call through an interface may reach another type
+		defer func() { originalCall.by = nil }() // A call through an interface may reach another type.
 		if v.Type().IsVariadic() {
 			return v.CallSlice(arguments)
 		}

@@ -31,7 +31,7 @@ func wrote(target string, values func() Values, isCaptured bool) {
 	fact, meaning, hasChanged := "", "", false
 	var changes []string
 	sched.Outside(func() {
-		defer func() { _ = recover() }() // the node may be half built
+		defer func() { _ = recover() }() // The node may be half built.
 		hasChanged = isCaptured || state.TextOfRoots() != rootsBeforeWrite
 		if all := values(); len(all) > 1 || clock.Current().IsWorthShowing(all[0]) {
 			fact = target + " = " + all.text()
@@ -44,7 +44,7 @@ func wrote(target string, values func() Values, isCaptured bool) {
 		trail.Did(fact + " (" + program.Caller() + ")")
 		trail.AddEventHere(fact, append(changes, trail.ChangesState)...)
 	} else if fact != "" {
-		trail.AddEventHere(fact) // the target may be a field of a reply, for example
+		trail.AddEventHere(fact) // The target may be a field of a reply, for example.
 	}
 	if meaning != "" {
 		trail.Comment(meaning + " at " + program.UsersLines().String())

@@ -73,7 +73,7 @@ func appendEscaped(text []byte, s string) []byte {
 
 func appendRare(text []byte, s string) []byte {
 	if utf8.ValidString(s) {
-		quoted, _ := json.Marshal(s) // a string cannot fail
+		quoted, _ := json.Marshal(s) // A string always marshals.
 		return append(text, quoted...)
 	}
 	const digits = "0123456789abcdef"

@@ -97,7 +97,7 @@ func ownImports(t *testing.T, module fs.FS, file string) (folders []string) {
 		t.Fatal(err)
 	}
 	for _, spec := range parsed.Imports {
-		imported, _ := strconv.Unquote(spec.Path.Value) // the parser has checked it
+		imported, _ := strconv.Unquote(spec.Path.Value) // The parser has checked the quotes.
 		if top, folder, _ := strings.Cut(imported, "/"); top == "scrutineer" {
 			folders = append(folders, path.Clean(folder))
 		}

@@ -79,7 +79,7 @@ func numberOf(address string) int {
 		}
 		onHost = append(onHost, index)
 	}
-	if len(onHost) == 1 { // a node may have several ports
+	if len(onHost) == 1 { // A node may have several ports.
 		return onHost[0]
 	}
 	return -1

@@ -18,11 +18,12 @@ var ErrLost = errors.New("the call has failed")
 // An OpenCall waits for its reply.
 type OpenCall struct {
 	peer      int
-	key       string // see Message.Key
+	key       string // Message.Key computes the key.
 	goroutine *sched.Goroutine
-	context   context.Context // nil if the caller's context can never end
-	end       <-chan struct{} // forces the call to end; nil if only the search can end it
-	reply     *Message        // stays nil if the call fails
+	context   context.Context // The context is nil if it can never end.
+	// Closing this channel ends the call. If it is nil, only the search can.
+	end   <-chan struct{}
+	reply *Message // The reply stays nil if the call fails.
 }
 
 // WaitsForReply is the site of a goroutine with an open call.
@@ -55,7 +56,7 @@ func exchange(ctx context.Context, peer int, body []byte) (*Message, error) {
 		c.goroutine.WakeAt(c.end)
 	}
 	sched.Park(nil)
-	live.calls = lists.Without(live.calls, c) // it is still listed if its context has ended it
+	live.calls = lists.Without(live.calls, c) // A call that its context has ended is still listed.
 	// A late reply can replace a preemption right after the reply, unless a context may drop it.
 	if c.goroutine.Calls = nil; c.context == nil {
 		c.goroutine.Refresh()

@@ -20,9 +20,9 @@ const oneWay = " (one way)"
 type Message struct {
 	service, method string
 	members         jsonbuf.Object
-	route           jsonbuf.Object      // the hidden members of a message to or from a port
-	call            string              // the body of the call, with its members sorted
-	calls           map[int]*sched.Call // caches callWith
+	route           jsonbuf.Object      // A message to or from a port has these hidden members.
+	call            string              // The call's body is kept with its members sorted.
+	calls           map[int]*sched.Call // The method callWith caches its results here.
 	isReply         bool
 	isOneWay        bool
 }
@@ -33,7 +33,7 @@ func messageOf(tree any) *Message {
 	if repeated, isReply := m.members["in_reply_to"]; isReply {
 		m.isReply, call = true, repeated.(map[string]any)
 	}
-	text, _ := json.Marshal(call) // it sorts the members
+	text, _ := json.Marshal(call) // Marshal sorts the members.
 	m.method, m.call = call["type"].(string), string(text)
 	m.service, _ = call["service"].(string)
 	m.service, _, m.isOneWay = strings.Cut(m.service, oneWay)

@@ -15,9 +15,9 @@ type incarnation struct {
 	addresses []string
 	services  map[string]any
 	ports     map[int]*Port
-	calls     []*OpenCall // oldest first
-	outbox    []Outgoing  // what the current step has sent
-	postponed []Outgoing  // see Postpone
+	calls     []*OpenCall // The oldest call comes first.
+	outbox    []Outgoing  // The current step has sent these messages.
+	postponed []Outgoing  // Postpone keeps these messages for a later step.
 	parsed    map[string]*Message
 }
 

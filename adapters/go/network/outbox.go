@@ -19,7 +19,7 @@ const storeIndex = -1
 type Outgoing struct {
 	dest int
 	body []byte
-	call string // the name of the call, if it goes to the store
+	call string // Only a call to the store has a name.
 }
 
 // BeginStep empties the outbox.

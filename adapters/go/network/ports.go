@@ -23,16 +23,16 @@ import (
 
 // A Packet is a request or a response that is to be sent.
 type Packet struct {
-	Name     string         // the name of the message in traces
-	Payload  any            // a pointer to a struct, whose fields become members of the message
-	Shown    jsonbuf.Object // further members for traces, which no receiver reads
-	Envelope any            // what the receiver needs besides the payload; traces hide it
+	Name     string         // Traces show the message under this name.
+	Payload  any            // Payload points to a struct, whose fields become members of the message.
+	Shown    jsonbuf.Object // Traces also show these members, but no receiver reads them.
+	Envelope any            // The receiver needs the envelope besides the payload. Traces hide it.
 }
 
 // Received is a packet that has arrived.
 type Received struct {
 	From    int
-	message *Message `state:"-"` // the state shows it as the call that the handler serves
+	message *Message `state:"-"` // The state shows the message as the call that the handler serves.
 }
 
 // Payload decodes the packet's payload into a struct.
@@ -52,7 +52,7 @@ type Server interface {
 type Port struct {
 	Number int
 	server Server
-	base   context.Context // the parent of its handlers' contexts
+	base   context.Context // The handlers' contexts derive from this one.
 	mark   state.WaitPoint
 }
 
@@ -95,9 +95,9 @@ func (p *Port) Close() {
 // Serving is embedded in each Server. It keeps track of listeners and running handlers.
 type Serving struct {
 	IsStopped bool
-	isCut     bool // the replies of running handlers reach nobody
+	isCut     bool // The replies of running handlers reach nobody.
 	listeners []net.Listener
-	handlers  []*context.CancelFunc `state:"-"` // the state shows their goroutines
+	handlers  []*context.CancelFunc `state:"-"` // The state shows the handlers' goroutines instead.
 	drained   chan struct{}
 }
 
@@ -127,7 +127,7 @@ func (s *Serving) Serve(base context.Context, listener net.Listener, server Serv
 func (s *Serving) Stop(cuts bool) {
 	s.IsStopped, s.isCut = true, s.isCut || cuts
 	for _, one := range s.listeners {
-		_ = one.Close() // it may be closed already
+		_ = one.Close() // The listener may be closed already.
 	}
 	for i := 0; cuts && i < len(s.handlers); i++ {
 		(*s.handlers[i])()
@@ -154,7 +154,7 @@ func (p Packet) body(route string) []byte {
 		body = codec.AppendMembers(body, payload)
 	}
 	if len(p.Shown) > 0 {
-		shown, _ := json.Marshal(p.Shown) // they come from JSON
+		shown, _ := json.Marshal(p.Shown) // Values that come from JSON always marshal.
 		body = append(append(body, shown[1:len(shown)-1]...), ',')
 	}
 	body = append(append(append(body, `"service":{`...), route...), `"with":`...)

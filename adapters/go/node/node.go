@@ -8,9 +8,9 @@ package node
 // more code runs.
 type Incarnation struct {
 	Observer
-	Panic   string // describes a bug
-	Advice  string // follows Panic in a report
-	Exit    string // describes an intended exit
+	Panic   string // Panic describes a bug that has ended the node.
+	Advice  string // A report prints the advice after Panic.
+	Exit    string // Exit describes an intended exit.
 	Refusal *Refusal
 
 	// HasHadTrouble is set by a failed write, a failed dial or a signal. The code may then exit.
@@ -25,7 +25,7 @@ type Incarnation struct {
 // A Refusal says why the runtime cannot simulate the code.
 type Refusal struct {
 	Text string
-	Asks map[string]any // settings with which another attempt may succeed; may be nil
+	Asks map[string]any // Another attempt may succeed with these settings, if there are any.
 }
 
 // An Observer shows the lower layers what the rest of the cluster could see of the node.

@@ -19,7 +19,7 @@ import (
 
 // A View is what properties and traces see of a node.
 type View struct {
-	Text       string // the whole view as JSON
+	Text       string // Text has the whole view as JSON.
 	Role, Term string
 }
 
@@ -63,7 +63,7 @@ func Read(source func() jsonbuf.Object) (v View) {
 
 func of(members jsonbuf.Object) (v View) {
 	names := make([]string, 0, 8)
-	for name := range members { // for so few names, an insertion sort is faster than package sort
+	for name := range members { // For so few names, an insertion sort is faster than package sort.
 		names = append(names, name)
 		for k := len(names) - 1; k > 0 && name < names[k-1]; k-- {
 			names[k], names[k-1] = names[k-1], name
@@ -78,7 +78,7 @@ func of(members jsonbuf.Object) (v View) {
 			value = v.Role
 		case "term":
 			if term := reflect.ValueOf(value); term.CanInt() && term.Int() < 0 {
-				value = 0 // some code begins at -1
+				value = 0 // Some code begins at -1.
 			}
 			v.Term = string(codec.AppendWhole(nil, reflect.ValueOf(value)))
 		case "voted_for":
@@ -105,7 +105,8 @@ func roleOf(role any) string {
 	} else if v.IsValid() && program.ConstantName(v) != "" {
 		return program.ConstantName(v)
 	} else if v.IsValid() && program.Constants(v.Type()) != nil {
-		return fmt.Sprint(role) // an unnamed value, such as zero before the node has begun
+		// No constant names this value. It may be zero before the node has begun.
+		return fmt.Sprint(role)
 	}
 	sched.Refuse(fmt.Sprintf(`the view's role is %#v, which has no name; write sim.Role(ROLE == `+
 		"LEADER) with your own field and constant", role))
@@ -184,7 +185,7 @@ func Watcher(source func() jsonbuf.Object) trail.ViewWatcher {
 
 func (v View) changesSince(before View) (names []string) {
 	var old, members map[string]json.RawMessage
-	_ = json.Unmarshal([]byte(before.Text), &old) // if the view has failed, all members count as new
+	_ = json.Unmarshal([]byte(before.Text), &old) // If the view has failed, all members count as new.
 	_ = json.Unmarshal([]byte(v.Text), &members)
 	for name, value := range members {
 		if string(value) != string(old[name]) {

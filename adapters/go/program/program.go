@@ -27,28 +27,31 @@ var Nothing any
 // A Package describes one rewritten package.
 type Package struct {
 	Path        string
-	Folder      string         // the full path of its sources
-	ShortFolder string         // what traces print before the name of one of its files
-	Resets      []func()       // each gives a global the value that it had before Initialise
-	Initialise  func()         // sets the globals, and calls the init functions
-	Globals     []Global       // the globals that may change
-	Constants   map[any]string // the names of the constants of its integer types
-	Types       []any          // an empty slice of each type that it declares
-	IsForIDs    bool           // it is rewritten only because it makes random ids
+	Folder      string // Folder is the full path of the sources.
+	ShortFolder string // Traces print this prefix before a file's name.
+	// Each function gives a global the value that it had before Initialise.
+	Resets     []func()
+	Initialise func()         // Initialise sets the globals, and calls the init functions.
+	Globals    []Global       // Only globals that may change are listed.
+	Constants  map[any]string // Each constant of an integer type maps to its name.
+	Types      []any          // An empty slice represents each declared type.
+	IsForIDs   bool           // The package is rewritten only because it makes random ids.
 }
 
 // Facts describe the program as a whole.
 type Facts struct {
-	Language, Toolchain  int       // the minor versions of go.mod and of Go's library
-	Foreign              string    // the dependencies that are not rewritten
-	HasOtherVersions     bool      // the dependencies come from a GOPATH instead of go.mod
-	HasNewTimers         bool      // Stop and Reset empty a timer's channel, as since Go 1.23
-	HasFiles, HasServers bool      // the code writes files; it uses HTTP or gRPC
-	TriesLocks           bool      // the code calls TryLock or TryRLock
-	Loggers              string    // the paths of //scrutineer:logger, separated by spaces
-	Untested             string    // says which clients are newer than the tested versions
-	SharedIDs            string    // the packages that have random globals but are not rewritten
-	Durations            Durations // the constant durations in the code, if it uses a store
+	Language, Toolchain int    // Both are minor versions: of go.mod, and of Go's library.
+	Foreign             string // These dependencies are not rewritten.
+	HasOtherVersions    bool   // The dependencies come from a GOPATH instead of go.mod.
+	HasNewTimers        bool   // Stop and Reset empty a timer's channel, as since Go 1.23.
+	// These say whether the code writes files, and whether it uses HTTP or gRPC.
+	HasFiles, HasServers bool
+	TriesLocks           bool // The code calls TryLock or TryRLock.
+	// Loggers has the paths of //scrutineer:logger, separated by spaces.
+	Loggers   string
+	Untested  string    // Untested says which clients are newer than the tested versions.
+	SharedIDs string    // These packages have random globals but are not rewritten.
+	Durations Durations // If the code uses a store, Durations has its constant durations.
 }
 
 // Durations lets generated code list durations without importing package time.

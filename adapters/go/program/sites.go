@@ -9,14 +9,14 @@ import (
 // A Site is a place at which a goroutine may wait or start, or at which a closure is made. States
 // contain its texts, so the sites of the runtime must keep theirs for stored checkpoints.
 type Site struct {
-	Where   string   // "node.go:37", or a description for a site of the runtime
-	Order   int      // its position among all sites of the program; 0 for a site of the runtime
-	Name    string   // "node.go:37#2" if the line has an earlier site; otherwise empty
-	Names   []string // the live variables; a leading & marks one that may change
-	Starts  string   // the function that a go statement here calls
-	Unlocks bool     // the goroutine that starts here unlocks what its parent has locked
+	Where   string   // Where is a line such as "node.go:37", or describes a site of the runtime.
+	Order   int      // Order numbers all sites of the program. A site of the runtime has 0.
+	Name    string   // Only a line's later sites have a name, such as "node.go:37#2".
+	Names   []string // Names lists the live variables. A leading & marks one that may change.
+	Starts  string   // A go statement here calls this function.
+	Unlocks bool     // The goroutine that starts here unlocks what its parent has locked.
 
-	TouchesLater bool // the statement may access shared data after its wait
+	TouchesLater bool // The statement may access shared data after its wait.
 }
 
 // IsBefore gives all sites a fixed order.

@@ -124,7 +124,7 @@ func FirstLineOf(function any) (first Line, isRewritten bool) {
 }
 
 func isOwn(file string) bool {
-	key, _ := json.Marshal(shortName(file)) // a string cannot fail
+	key, _ := json.Marshal(shortName(file)) // A string always marshals.
 	for _, one := range coverage.Files {
 		if one.Key == string(key) {
 			return true

@@ -25,22 +25,23 @@ import (
 type Purpose int
 
 const (
-	ForTime            Purpose = 1 << iota // the draw becomes a time.Duration
-	ForText                                // the draw is formatted
-	ForLetter                              // the draw chooses a character
-	ForBranch                              // the draw is compared
-	Unpredictable                          // the seed comes from the clock, the pid or crypto/rand
-	MayBeUnpredictable                     // the seed does so on some paths through the code
-	MakesIDs                               // the program has a draw for which the seed may matter
+	ForTime       Purpose = 1 << iota // The draw becomes a time.Duration.
+	ForText                           // The draw is formatted.
+	ForLetter                         // The draw chooses a character.
+	ForBranch                         // The draw is compared.
+	Unpredictable                     // The seed comes from the clock, the pid or crypto/rand.
+	// The seed is unpredictable on some paths through the code.
+	MayBeUnpredictable
+	MakesIDs // The program has a draw for which the seed may matter.
 )
 
 // A Use is what the rewriter has found out about one call. A number is 0 if the rewriter cannot
 // evaluate it at the draw.
 type Use struct {
 	Purpose
-	Modulus float64 // the code takes the draw modulo this number
-	Unit    float64 // adding 1 to the draw adds this many nanoseconds to the duration
-	Grain   float64 // the same for the last integer that the code computes from the draw
+	Modulus float64 // The code takes the draw modulo this number.
+	Unit    float64 // Adding 1 to the draw adds this many nanoseconds to the duration.
+	Grain   float64 // Grain is like Unit, for the last integer that is computed from the draw.
 }
 
 func (u Use) has(p Purpose) bool { return u.Purpose&p != 0 }
@@ -56,7 +57,7 @@ func Factor[T Integer | ~float32 | ~float64](value T) float64 { return float64(v
 // A Draw is one call of a function of math/rand, math/rand/v2 or crypto/rand.
 type Draw struct {
 	Use
-	From *Generator // nil if the function has no seed
+	From *Generator // From is nil if the function has no seed.
 }
 
 // A mode gives draws their values. It is `repeatable` in a search, and `sampled` in real time. Each

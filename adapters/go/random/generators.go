@@ -23,18 +23,18 @@ import (
 
 // A Generator is the source inside each rand.Rand of the code.
 type Generator struct {
-	Own rand.Source // the code's own source, if it has one; the state then shows that
+	Own rand.Source // If the code has its own source, the state shows that source.
 
-	seed     string               // empty if the seed is unpredictable
-	start    func() rand.Source64 // makes the real source
-	source   rand.Source64        // nil before the first id
-	isShown  bool                 // the state shows the seed
-	drawn    int                  // how many numbers `source` has given
-	steps    int                  // how many steps have drawn ids
-	lastStep int                  // the number of the last of these steps
+	seed     string               // The seed is empty if it is unpredictable.
+	start    func() rand.Source64 // This function makes the real source.
+	source   rand.Source64        // The source is nil before the first id.
+	isShown  bool                 // The state shows the seed.
+	drawn    int                  // The source has given this many numbers.
+	steps    int                  // This many steps have drawn ids.
+	lastStep int                  // This step has drawn the latest id.
 
-	skipped   int           // how many numbers real code would have drawn before Sample
-	continued rand.Source64 // continues after these numbers
+	skipped   int           // Real code would have drawn this many numbers before Sample.
+	continued rand.Source64 // This source continues after the skipped numbers.
 }
 
 // Global is the generator behind the functions of math/rand.
@@ -84,7 +84,7 @@ func (g *Generator) countSkipped(numbers int) {
 func (g *Generator) real() rand.Source64 {
 	if g.Own != nil {
 		return counted{g.Own, new(int)}
-	} else if sched.IsOutside() { // a view must not change the state
+	} else if sched.IsOutside() { // A view must not change the state.
 		return g.start()
 	}
 	const stepsMax = 4

@@ -20,7 +20,7 @@ import (
 )
 
 const (
-	fewValues = 16 // a draw with at most this many values is explored even if its unit is unknown
+	fewValues = 16 // A draw with at most this many values is explored even if its unit is unknown.
 	valuesMax = 32
 )
 
@@ -45,7 +45,8 @@ var chosenJitter jitter = fixedJitter{}
 func ExploreJitter(grid clock.Grid) { chosenJitter = exploredJitter{grid} }
 
 func currentJitter() jitter {
-	if sched.IsOutside() || sched.IsLoading() { // neither can wait for an input
+	// Neither a view nor an init function can wait for an input.
+	if sched.IsOutside() || sched.IsLoading() {
 		return fixedJitter{}
 	}
 	return compat.Jitter[jitter](fixedJitter{}, chosenJitter)
@@ -70,7 +71,9 @@ func (fixedJitter) fraction(Draw) (float64, bool)     { return 0, false }
 func (fixedJitter) refuse(Draw, string)               {}
 func (fixedJitter) noteFixedDraw()                    {}
 func (fixedJitter) snap(value float64) float64        { return value }
-func (fixedJitter) wrap(end uint64) uint64            { return end % end } // panics for 0, as in Go
+
+// An end of 0 panics, as in Go.
+func (fixedJitter) wrap(end uint64) uint64 { return end % end }
 
 type exploredJitter struct{ clock.Grid }
 
@@ -118,7 +121,7 @@ func (e exploredJitter) explore(d Draw, end float64, isInteger bool) float64 {
 	unit, grain, tick := math.Abs(d.Unit), math.Abs(d.Grain), float64(e.Tick)
 	if isInteger && (unit == 0 && end <= fewValues || end == 1) {
 		return float64(sched.AwaitDraw(choice.Jitter, int(end)))
-	} else if d.Unit == 0 && d.Grain != 0 { // the code has configured a jitter of zero
+	} else if d.Unit == 0 && d.Grain != 0 { // The code has configured a jitter of zero.
 		return 0
 	} else if unit == 0 || math.IsNaN(unit) || math.IsInf(unit, 0) {
 		e.refuse(d, "has a unit that is not known at the draw")
@@ -134,7 +137,8 @@ func (e exploredJitter) explore(d Draw, end float64, isInteger bool) float64 {
 		count = math.Ceil(end/stride - 1e-6)
 	case grain > float64(time.Millisecond) && 20*grain > span:
 		e.refuseSpan("the steps of this jitter are", grain)
-	case isInteger && span >= tick && isWhole((span-unit)/tick): // as in rand.Intn(high - low + 1)
+	case isInteger && span >= tick && isWhole((span-unit)/tick):
+		// The range includes both ends, as in rand.Intn(high - low + 1).
 		count = math.Round((span-unit)/tick) + 1
 	case !isWhole(span/tick) || count < 2:
 		e.refuseSpan("this jitter spans", span)

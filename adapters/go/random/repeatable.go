@@ -73,7 +73,7 @@ func (repeatable) below(d Draw, n uint64, real func(rand.Source64) uint64) uint6
 }
 
 func (d Draw) belowByUse(n uint64, real func(rand.Source64) uint64) uint64 {
-	const idValuesMin = 10_000 // ids from a smaller range often collide in production
+	const idValuesMin = 10_000 // Ids from a smaller range often collide in production.
 	if d.Modulus >= 1 && d.Modulus < float64(n) {
 		n = uint64(d.Modulus)
 	}
@@ -113,7 +113,7 @@ func (repeatable) fraction(d Draw, middle float64, real func(rand.Source64) floa
 }
 
 func (d Draw) fractionByUse(middle float64, real func(rand.Source64) float64) float64 {
-	const parts = 1e15 // the text of the fraction then has the digits of its token
+	const parts = 1e15 // The text of the fraction then has the digits of its token.
 	switch value, isExplored := currentJitter().fraction(d); {
 	case isExplored:
 		return value
@@ -141,7 +141,7 @@ func (d Draw) fillByUse(bytes []byte) []byte {
 		sched.MeetFixed(choice.RandomNumber)
 		sharedSource().fill(bytes)
 	case d.From.isPredictable():
-		_, _ = rand.New(d.From.real()).Read(bytes) // it never fails
+		_, _ = rand.New(d.From.real()).Read(bytes) // Read never fails.
 	default:
 		sched.MeetFixed(choice.RandomID)
 		fillToken(bytes)
@@ -168,7 +168,7 @@ func (repeatable) rawSource(g *Generator) rand.Source64 {
 		return ownSource()
 	}
 	hash := fnv.New32a()
-	_, _ = hash.Write([]byte(g.seed)) // it never fails
+	_, _ = hash.Write([]byte(g.seed)) // Writing to a hash never fails.
 	return sharedSource() + FixedSource(hash.Sum32()>>8)
 }
 

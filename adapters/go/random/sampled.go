@@ -36,7 +36,7 @@ func (s sampled) fraction(d Draw, _ float64, real func(rand.Source64) float64) f
 }
 
 func (s sampled) fill(d Draw, bytes []byte) {
-	_, _ = rand.New(s.rawSource(d.From)).Read(bytes) // it never fails
+	_, _ = rand.New(s.rawSource(d.From)).Read(bytes) // Read never fails.
 }
 
 func (s sampled) unbounded(d Draw, _ float64, real func(*rand.Rand) float64) float64 {

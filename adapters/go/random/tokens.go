@@ -35,9 +35,9 @@ type token struct {
 	number int
 
 	value   uint64
-	bytes   []byte // only the first eight
-	drawn   int    // how many small draws it has
-	letters []byte // the characters that the code has made of these draws
+	bytes   []byte // Only the first eight bytes are kept.
+	drawn   int    // The token consists of this many small draws.
+	letters []byte // The code has made these characters from the draws.
 }
 
 // Tokens lists the tokens that one step has drawn.
@@ -171,7 +171,7 @@ func (t *token) texts() (all []string) {
 	add := func(texts ...string) {
 		for _, text := range texts {
 			forms := []string{text}
-			if len(text) < textLengthMin { // the surrounding punctuation makes a short text distinctive
+			if len(text) < textLengthMin { // The surrounding punctuation makes a short text distinctive.
 				forms = []string{`"` + text + `"`, "-" + text + `"`, ":" + text + `"`, ":" + text + ","}
 			}
 			for _, form := range forms {

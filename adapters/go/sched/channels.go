@@ -17,11 +17,11 @@ type channel struct {
 	queue    []any
 	capacity int
 	isClosed bool
-	owner    any    // the stand-in that will close it, such as a context; mostly nil
-	timer    *Timer // the timer that sends on it; mostly nil
+	owner    any    // If set, this stand-in, such as a context, will close the channel.
+	timer    *Timer // If set, this timer sends on the channel.
 
-	hadSender   bool // a sender has waited here; if not, nobody needs to look for one
-	mayBeSignal bool // see queues.go
+	hadSender   bool // A sender has waited here; if not, nobody needs to look for one.
+	mayBeSignal bool // The file queues.go explains when a channel counts as a signal.
 }
 
 func channelOf(v reflect.Value) *channel {
@@ -90,7 +90,7 @@ func Receive[T any](c <-chan T) Receiver[T] {
 // Len implements len for a channel.
 func Len(of any) int {
 	v := reflect.ValueOf(of)
-	if v.Kind() != reflect.Chan { // a type parameter may allow other kinds too
+	if v.Kind() != reflect.Chan { // A type parameter may allow other kinds too.
 		return v.Len()
 	}
 	Poll()
@@ -227,7 +227,7 @@ func selectAmong(cases []*Case, hasDefault bool) int {
 		Poll()
 		return -1
 	default:
-		g.cases = append([]*Case{}, cases...) // not nil, even in an empty select
+		g.cases = append([]*Case{}, cases...) // The slice must not be nil, even in an empty select.
 		for _, one := range cases {
 			if one.isSend && one.channel != nil {
 				one.channel.hadSender = true

@@ -15,9 +15,9 @@ import (
 )
 
 var (
-	isDebugged  bool     // the debugged step itself is running, and not a trial or a replay of it
-	ownFiles    []string // the user's files, without the adapter
-	realFiles   []string // the same paths with their links resolved
+	isDebugged  bool     // The debugged step itself is running, and not a trial or a replay of it.
+	ownFiles    []string // The list has the user's files, but not the adapter.
+	realFiles   []string // The list repeats ownFiles with symbolic links resolved.
 	adapterFile string
 )
 
@@ -26,8 +26,8 @@ func Debug(isLast bool) (end func()) {
 	isDebugged, ownFiles, realFiles, adapterFile = true, nil, nil, program.AdapterFile
 	for _, one := range coverage.Files {
 		var file struct{ Path string }
-		_ = json.Unmarshal([]byte(one.Description), &file) // the rewriter has marshalled it
-		resolved, _ := filepath.EvalSymlinks(file.Path)    // a missing file has no line to stop at
+		_ = json.Unmarshal([]byte(one.Description), &file) // The rewriter writes only valid JSON.
+		resolved, _ := filepath.EvalSymlinks(file.Path)    // A missing file has no line to stop at.
 		ownFiles, realFiles = append(ownFiles, file.Path), append(realFiles, resolved)
 	}
 	stepBegins()

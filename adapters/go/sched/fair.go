@@ -24,7 +24,7 @@ func ScheduleFairly(source *rand.Rand) {
 func (fair) first(among candidates) *Goroutine { return longestWaiting(among.has) }
 
 func (f fair) selectCase(ready int) int {
-	if me == outside { // a view must not use up random numbers
+	if me == outside { // A view must not use up random numbers.
 		return 0
 	}
 	return f.random.Intn(ready)

@@ -26,32 +26,32 @@ import (
 type incarnation struct {
 	stepData
 	policy    policy
-	all       []*Goroutine // sorted by the sites of their go statements, then by age
-	preempted []*Goroutine // oldest first
-	frozen    []*Goroutine // see freeze
+	all       []*Goroutine // Goroutines are sorted by the sites of their go statements, then by age.
+	preempted []*Goroutine // The oldest comes first.
+	frozen    []*Goroutine // These goroutines never run again; see freeze.
 	channels  map[unsafe.Pointer]*channel
 	listeners []listener
 	ignored   signalSet
 	tickets   int
 
-	isEnding     bool // Restart is unwinding the goroutines
-	hasSucceeded bool // the code has exited with status 0
+	isEnding     bool // Restart is unwinding the goroutines.
+	hasSucceeded bool // The code has exited with status 0.
 }
 
 // A Call describes a remote call that a goroutine makes or serves.
 type Call struct {
 	Method string
-	Peer   string // "n2", or "the store"
-	Key    string // identifies the call in the state
+	Peer   string // The peer is a name such as "n2", or "the store".
+	Key    string // The key identifies the call in the state.
 
-	quotedKey string // a cache, because the key may contain a whole body
+	quotedKey string // The quoted form is cached, because the key may contain a whole body.
 }
 
 // A Goroutine is one goroutine of the rewritten code.
 type Goroutine struct {
-	Calls  *Call // the call whose reply it waits for, or nil
-	Serves *Call // the call that it answers, or nil
-	Leads  bool  // it runs a leader's callback, or descends from a goroutine that does
+	Calls  *Call // The goroutine waits for the reply to this call, if any.
+	Serves *Call // The goroutine answers this call, if any.
+	Leads  bool  // The goroutine, or one of its ancestors, runs a leader's callback.
 	// Hurries forbids most preemptions. A client's patch sets it around a critical section.
 	Hurries bool
 
@@ -62,40 +62,40 @@ type Goroutine struct {
 
 	thread    *thread
 	f         func()
-	origin    *program.Site // its go statement
-	startStep int           // the number of the step that has started it
+	origin    *program.Site // This go statement has started the goroutine.
+	startStep int
 	locks     []*RWMutex
-	shares    []share // see groups.go
-	cause     string  // what has woken it, for the trail
+	shares    []share // The file groups.go explains the shares of a WaitGroup.
+	cause     string  // The trail names this cause for the latest wake-up.
 
-	visits     []visit // the choices that it has met in one step
-	visitsStep int     // the number of that step
-	repeatsIn  int     // the step in which it is just one of many runs of a timer's function
+	visits     []visit // The goroutine has met these choices in one step.
+	visitsStep int     // The visits belong to this step.
+	repeatsIn  int     // In this step, the goroutine is just one of many runs of a timer's function.
 
 	// These fields belong to operations.go.
 	stoppedBefore       string
-	pending             []*Case // the cases of the select that it is about to begin
+	pending             []*Case // The goroutine is about to begin a select with these cases.
 	hasJustLocked       bool
 	deferring, printing int
 
 	// These fields say what it waits for.
 	isParked    bool
-	ticket      int // orders goroutines by the time at which they began to wait
+	ticket      int // Tickets order goroutines by the time at which they began to wait.
 	on          *state.WaitPoint
-	condQueue   *state.WaitPoint // the sync.Cond in whose queue it stands
-	awaits      string           // describes `on` for a report
+	condQueue   *state.WaitPoint // The goroutine stands in the queue of this sync.Cond.
+	awaits      string           // A report describes `on` with these words.
 	lock        *RWMutex
-	reads       bool // it wants `lock` only for reading
-	isUntouched bool // it was fresh, and had touched nothing, when it came to `lock`
+	reads       bool // The goroutine wants `lock` only for reading.
+	isUntouched bool // The goroutine was fresh, and had touched nothing, when it came to `lock`.
 	cases       []*Case
-	chosen      int // the index of the case that has woken it
+	chosen      int // The case with this index has woken the goroutine.
 	sleep       *Timer
-	isIdle      func() bool // see IdlesWhile
+	isIdle      func() bool // IdlesWhile sets this condition.
 
-	iterations, polls int // count since its last wait; see Spins
+	iterations, polls int // Both count from the last wait, so that Spins can detect a busy wait.
 
 	hasBegun, isResting, isDone bool
-	isDead                      bool // a dump has found that nothing can wake it
+	isDead                      bool // A dump has found that nothing can wake the goroutine.
 }
 
 // A thread is a real goroutine. Threads are reused, because growing a new stack is slow.
@@ -196,7 +196,7 @@ func (l *incarnation) nextTicket() int {
 }
 
 func (t *thread) serve() {
-	g := <-t.wake // until then, another goroutine runs and may use ownGoroutines
+	g := <-t.wake // Until this arrives, another goroutine runs and may use ownGoroutines.
 	ownGoroutines[realGoroutine()] = true
 	// Only runtime.Goexit leaves the loop.
 	defer func() {
@@ -250,7 +250,7 @@ func Park(on *state.WaitPoint) {
 	}
 	g.isParked, g.on, g.iterations, g.polls, g.isFresh = true, on, 0, 0, false
 	g.hasJustLocked = false
-	if g.keepShares(); g.lock == nil { // a waiter for a lock keeps its place in the queue
+	if g.keepShares(); g.lock == nil { // A waiter for a lock keeps its place in the queue.
 		g.ticket = live.nextTicket()
 	}
 	if g == loader {
@@ -303,7 +303,7 @@ func Restart() {
 			g.freeThread()
 		}
 	}
-	for key := range live.channels { // the map keeps its size for the next incarnation
+	for key := range live.channels { // The map keeps its size for the next incarnation.
 		delete(live.channels, key)
 	}
 	me, live = outside, incarnation{policy: canonical{}, channels: live.channels, all: live.all[:0]}

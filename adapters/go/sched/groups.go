@@ -21,22 +21,22 @@ const lostMin = 2
 
 // A Group implements sync.WaitGroup. The state shows only its first four fields.
 type Group struct {
-	count   int // excludes the shares if the group is stuck or unawaited
+	count   int // This count excludes the shares if the group is stuck or unawaited.
 	mark    state.WaitPoint
 	isStuck bool `state:"omitzero"`
 	// A Done has taken another goroutine's share, so a later Done may find the count at zero.
 	isIrregular bool `state:"omitzero"`
 
 	isUnawaited bool `state:"-"`
-	all         int  `state:"-"` // the real count
-	held        int  `state:"-"` // the shares of goroutines that may still run
-	lost        int  `state:"-"` // the shares of goroutines that never run again
+	all         int  `state:"-"` // A real WaitGroup would have this count.
+	held        int  `state:"-"` // Goroutines that may still run hold this many shares.
+	lost        int  `state:"-"` // Goroutines that never run again hold this many shares.
 }
 
 type share struct {
 	group *Group
 	count int
-	isNew bool // its goroutine has not waited since its Add
+	isNew bool // The share's goroutine has not waited since its Add.
 }
 
 // Add implements WaitGroup.Add.
@@ -94,7 +94,7 @@ func (w *Group) takeBack(count int) {
 }
 
 func (g *Goroutine) receive(s share) {
-	if g == outside || g == loader { // these two outlive every group
+	if g == outside || g == loader { // These two outlive every group.
 		return
 	}
 	s.group.held += s.count

@@ -47,7 +47,7 @@ func TestAGroupOfFrozenGoroutinesHasFewStatesAndStillBlocks(t *testing.T) {
 	last := beat(group, waitForReply)
 	without := state.Text(last.Task())
 	nextStep(func() { last.Wake("") })
-	expect(t, state.Text(), without) // so an idle reply is undone
+	expect(t, state.Text(), without) // The equal states let the server undo an idle reply.
 	expect(t, passesWait(group), false)
 }
 

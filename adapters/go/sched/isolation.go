@@ -6,7 +6,7 @@
 package sched
 
 import (
-	_ "net" // fixes when Go initialises this package; see program.Packages
+	_ "net" // This import fixes when Go initialises our package; see program.Packages.
 
 	"scrutineer/console"
 )

@@ -14,7 +14,7 @@ import (
 type RWMutex struct {
 	point     state.WaitPoint
 	isWritten bool
-	owners    []*Goroutine // one for each hold; nil for a hold that was handed over
+	owners    []*Goroutine // Each hold has an owner, which is nil if the hold was handed over.
 }
 
 // blockers returns who keeps a goroutine from the lock. As in Go, a waiting writer blocks readers.

@@ -13,11 +13,11 @@ import (
 )
 
 type observation struct {
-	text     string     // the view and the disk at the last look
-	taken    []*RWMutex // the locks that the view has taken
-	guarding []*RWMutex // the locks whose present owners have changed the text
+	text     string     // The view and the disk had this text at the last look.
+	taken    []*RWMutex // The view has taken these locks.
+	guarding []*RWMutex // The present owners of these locks have changed the text.
 
-	isUnguarded bool // the running goroutine has changed the text without a lock
+	isUnguarded bool // The running goroutine has changed the text without a lock.
 }
 
 func isObserving() bool {

@@ -38,8 +38,8 @@ func Printing(change int) { me.printing += compat.PrintingDepth(change) }
 type operation struct {
 	g           *Goroutine
 	what        string
-	namesLine   bool // `what` includes the line of the source
-	isOwnChoice bool // preemptions.go offers nothing before it
+	namesLine   bool // The text in `what` includes the line of the source.
+	isOwnChoice bool // The rules of preemptions.go offer nothing before this operation.
 	wouldWait   bool
 }
 

@@ -41,7 +41,7 @@ type candidates struct {
 	queue
 	channel *channel
 	test    func(*Goroutine) bool
-	passed  map[*Goroutine]bool // these do not count
+	passed  map[*Goroutine]bool // These goroutines no longer count as candidates.
 }
 
 func (c *candidates) has(g *Goroutine) bool {

@@ -14,9 +14,9 @@ import (
 // value, such as the first result in `ask(a) + ask(b)`. States contain the names of the fields.
 type Range struct {
 	Over any
-	Turn int // counts the iterations
+	Turn int // Turn counts the iterations.
 
-	entries []state.Entry // the entries of a map that are still to come
+	entries []state.Entry // These entries of a map are still to come.
 	last    state.Entry   `state:"-"`
 }
 
@@ -54,7 +54,8 @@ func (r *Range) Next(key, value any) (hasNext bool) {
 		r.entries = r.entries[1:]
 		if now := reflect.ValueOf(r.Over).MapIndex(one.Key); now.IsValid() {
 			r.last, hasNext = state.Entry{Key: one.Key, Value: now}, true
-		} else if one.Key.Interface() != one.Key.Interface() { // NaN, which only clear deletes
+		} else if one.Key.Interface() != one.Key.Interface() {
+			// The key is NaN, which only clear deletes.
 			r.last, hasNext = one, true
 		}
 	}

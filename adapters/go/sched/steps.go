@@ -16,12 +16,12 @@ import (
 
 // stepData is what the scheduler knows of the current step, in addition to step.Current.
 type stepData struct {
-	starts      []*program.Site // the origin of each new goroutine
-	callbacks   []*program.Site // see GoLater
+	starts      []*program.Site // These go statements have started a goroutine in the step.
+	callbacks   []*program.Site // GoLater records its sites here.
 	seen        observation
-	yielder     *Goroutine // see yield
-	iterations  int        // counts the calls of Spins
-	switchesMax int        // how often Settle may run a goroutine; 0 means no limit
+	yielder     *Goroutine // This goroutine goes on once all others wait; see yield.
+	iterations  int        // Each call of Spins adds 1.
+	switchesMax int        // Settle may run a goroutine this often; 0 means no limit.
 }
 
 // BeginStep is called before each event of a node.
@@ -45,7 +45,7 @@ func EndStep(duplicatesMax int) {
 
 // Settle runs goroutines until all of them wait. It returns false if none could run.
 func Settle() (hasRun bool) {
-	hasProgressed := false // a goroutine has done more than poll
+	hasProgressed := false // A goroutine has done more than poll.
 	for switches := 0; !node.IsOver(); switches++ {
 		g := nextToRun()
 		if g == nil && hasProgressed {

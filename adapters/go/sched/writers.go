@@ -223,7 +223,7 @@ func (g goroutineTask) writeHead(d *state.Dumper) {
 		d.StringMember("delay", strconv.Itoa(index+1))
 	}
 	d.StringMember("before", g.stoppedBefore)
-	if g.condQueue != nil { // the line alone does not say this, since Wait also waits for the lock
+	if g.condQueue != nil { // The line alone does not say this, since Wait also waits for the lock.
 		d.Put(`"needs a signal":true,`)
 	}
 	if g.Leads {

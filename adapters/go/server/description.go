@@ -13,11 +13,11 @@ import (
 
 // A description is what an answer says about the node at the end of the history.
 type description struct {
-	report   []byte // its members except `state`; nil if the description is out of date
+	report   []byte // The report has all members except `state`. It is nil when out of date.
 	snapshot state.Snapshot
 	disk     []byte
-	digest   uint64   // a hash of the state; 0 until somebody needs it
-	bounds   []string // sentences about what the description lacks
+	digest   uint64   // This hash of the state is 0 until somebody needs it.
+	bounds   []string // These sentences say what the description lacks.
 }
 
 // copyFrom copies the text of the state too, because the other description reuses its buffer.

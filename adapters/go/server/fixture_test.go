@@ -25,7 +25,7 @@ import (
 type candidate struct {
 	term  int
 	leads bool
-	asked int // how many calls it has served
+	asked int // The candidate has served this many calls.
 	mutex sched.RWMutex
 }
 
@@ -62,7 +62,7 @@ func (c *candidate) Hang(int, *bool) { sched.Select() }
 type fixture struct {
 	*testing.T
 	server *server
-	starts int // counts the replays too
+	starts int // Replays count as starts too.
 }
 
 // newFixture greets a server whose node runs `code` in a goroutine. `hello` has further members.

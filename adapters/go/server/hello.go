@@ -29,12 +29,12 @@ type options struct {
 // A session lasts from one hello to the next, whose settings may lead the same history elsewhere.
 type session struct {
 	options      options
-	settingsText string // the values of all settings, including the adapter's
-	explains     bool   // the answers go into a trace
+	settingsText string // The text has the values of all settings, including the adapter's.
+	explains     bool   // The answers go into a trace.
 
-	sentDigests   map[uint64]bool          // the states whose texts Scrutineer has received
-	keptHistories map[uint64]bool          // the histories whose last step needs no undo
-	choiceCounts  map[uint64]choice.Counts // by usualHistory
+	sentDigests   map[uint64]bool          // Scrutineer has received the texts of these states.
+	keptHistories map[uint64]bool          // The last step of these histories needs no undo.
+	choiceCounts  map[uint64]choice.Counts // The keys come from usualHistory.
 }
 
 func declarations() jsonbuf.Object {
@@ -57,14 +57,14 @@ func declarations() jsonbuf.Object {
 // optionsOf reads the declared settings from the values of a hello, which may lack some.
 func optionsOf(declared jsonbuf.Object, given json.RawMessage) (o options) {
 	var values jsonbuf.Object
-	_ = json.Unmarshal(given, &values) // the first hello has none
+	_ = json.Unmarshal(given, &values) // The first hello has no settings.
 	own := jsonbuf.Object{}
 	for name, declaration := range declared {
 		if own[name] = values[name]; own[name] == nil {
 			own[name] = declaration.(jsonbuf.Object)["default"]
 		}
 	}
-	text, _ := json.Marshal(own) // it has only numbers, strings and booleans
+	text, _ := json.Marshal(own) // Numbers, strings and booleans always marshal.
 	if err := json.Unmarshal(text, &o); err != nil {
 		panic(err)
 	}

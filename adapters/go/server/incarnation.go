@@ -22,12 +22,12 @@ type incarnation struct {
 	Node
 	crash.Storage
 	start    *request
-	hash     uint64           // covers its requests, including the present one
-	hasBegun bool             // the clock's FirstEvent has come
-	starter  *sched.Goroutine // runs the adapter's start; nil once that has returned
+	hash     uint64           // The hash covers all requests so far, including the present one.
+	hasBegun bool             // The clock's FirstEvent has come.
+	starter  *sched.Goroutine // This goroutine runs the adapter's start, and is nil afterwards.
 	written  written
-	isTrial  bool           // see stepWithTrial
-	due      []*clock.Timer // the timers that were due when the step began
+	isTrial  bool           // The method stepWithTrial explains trials.
+	due      []*clock.Timer // These timers were due when the step began.
 }
 
 var live = &incarnation{}
@@ -62,9 +62,9 @@ func restart(r *request) {
 type detail int
 
 const (
-	forReplay detail = iota // only the resulting state matters
+	forReplay detail = iota // Only the resulting state matters.
 	forAnswer
-	forTrace // the answer also has the trail
+	forTrace // The answer also has the trail.
 )
 
 func (s *server) detailOf(r *request) detail {
@@ -110,7 +110,7 @@ func (s *server) apply(r *request, level detail) (handler *sched.Goroutine) {
 		l.prepareStep()
 	}
 	console.SetVerbose(level == forTrace || isDebugged)
-	if level == forTrace && r.Type == "start" && r.Choice == 0 { // the usual start needs no trail
+	if level == forTrace && r.Type == "start" && r.Choice == 0 { // The usual start needs no trail.
 		level = forAnswer
 	} else if level == forTrace {
 		trail.Watch(nodeview.Watcher(l.View))
@@ -144,7 +144,7 @@ func (s *server) runEvent(r *request) (handler *sched.Goroutine) {
 	case r.refusedPeer() != "":
 		network.FailCallsTo(r.refusedPeer())
 		sched.Settle()
-		step.Current.Choices.Counts = choice.Counts{} // this input offers no preemptions
+		step.Current.Choices.Counts = choice.Counts{} // This input offers no preemptions.
 	default:
 		live.take(r.Name)
 		s.refuseInertCluster()
@@ -174,7 +174,7 @@ func (l *incarnation) prepareStep() {
 // tick moves the clock. A draw takes no time, and a pause at the draw would add to the pause at the
 // timer that it sets. So each open draw first takes its greatest value.
 func (l *incarnation) tick() {
-	const drawsMax = 100 // the code may draw again until it accepts the value
+	const drawsMax = 100 // The code may draw again until it accepts the value.
 	if sched.DrawValues() > 0 {
 		l.prepareStep()
 		for k := 0; k < drawsMax && sched.DrawValues() > 0 && !node.IsOver(); k++ {

@@ -36,7 +36,7 @@ func (s *server) inputs(v nodeview.View, dueTimers int) (inputs, due []string) {
 			pending.Optional = append(pending.Optional, string(ending))
 		}
 	}
-	if network.HasPostponed() { // each step sends these messages, and this input does nothing else
+	if network.HasPostponed() { // Each step sends these messages, and this input does nothing else.
 		pending.Draws = append(pending.Draws, "send")
 	}
 	if inputs, due = clock.Current().Offer(pending); s.takesWrite(v) {

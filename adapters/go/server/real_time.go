@@ -27,7 +27,7 @@ import (
 type realTimeRun struct {
 	server *server
 	timers clock.RealTime
-	bounds []string // why the run is void; each later answer repeats that
+	bounds []string // These bounds have made the run void. Each later answer repeats them.
 }
 
 func (s *server) beginRealTime(r *request) []byte {

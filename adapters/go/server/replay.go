@@ -22,11 +22,12 @@ import (
 type history struct {
 	requests []*request
 	hash     uint64
-	exact    []*request // the same run without pauses; nil once a step has needed one
+	// These requests give the same run without pauses, until a step needs one; then it is nil.
+	exact []*request
 }
 
 func (s *server) replay(requests []*request) {
-	defer coverage.Rewind(coverage.Count()) // earlier answers have reported these blocks
+	defer coverage.Rewind(coverage.Count()) // Earlier answers have reported these blocks.
 	for _, r := range requests {
 		s.apply(r, forReplay)
 	}

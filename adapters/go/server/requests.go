@@ -23,22 +23,23 @@ type request struct {
 	Taken                       []int
 	Replay, Explain, Digest     bool
 	Stay                        bool
-	Debug                       int // see cli/launch/debugger.h
+	Debug                       int // The header cli/launch/debugger.h explains the values.
 	Seed                        int64
-	Now                         *int64 // microseconds of real time
+	Now                         *int64 // Now gives the real time in microseconds.
 
-	node      int // the node that starts, or that has sent the message
-	disk      any // Disk, parsed
-	message   *network.Message
-	key       string         // the key of the message's call
-	hash      uint64         // covers all members that affect the step; 0 if the server made it
-	usualHash uint64         // the same without Choice
-	variant   choice.Variant // the meaning of Choice; see withVariant
-	startTime time.Duration  // where the clock starts; see requireMovableTimestamps
+	node    int // This node starts, or has sent the message.
+	disk    any // Disk is parsed into this field.
+	message *network.Message
+	key     string // The key identifies the message's call.
+	// The hash covers all members that affect the step. The server's own requests have 0.
+	hash      uint64
+	usualHash uint64         // This hash leaves out Choice.
+	variant   choice.Variant // The method withVariant derives the variant from Choice.
+	startTime time.Duration  // The clock starts here; see requireMovableTimestamps.
 
 	// These fields predict the outcome from earlier uses of the same request.
-	wasUndone bool // its last step was undone
-	timesKept int  // how many of its steps were kept; -1 once one has needed the undo
+	wasUndone bool // The last step with this request was undone.
+	timesKept int  // This many of its steps were kept. The count is -1 once one has needed the undo.
 }
 
 func (s *server) parse(line []byte) *request {

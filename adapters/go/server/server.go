@@ -28,7 +28,7 @@ import (
 type Adapter struct {
 	Name     string
 	LeaveOut []string
-	Start    func() Node // makes the node that package node names
+	Start    func() Node // Start makes the node with the number node.Index.
 }
 
 // Node is sim.Node, which documents the fields.
@@ -46,18 +46,19 @@ type server struct {
 	respond func(*request) []byte
 
 	history history
-	isAhead bool // the live node has taken a step that the history lacks
+	isAhead bool // The live node has taken a step that the history lacks.
 	description
-	base base // see stays.go
+	base base // The file stays.go explains the base.
 
-	parsed        map[string]*request // by their lines, because the same few recur
-	movableDisks  map[string]bool     // the disks that have passed requireMovableTimestamps
-	inertClusters map[cluster]bool    // see inert.go
-	isProbing     bool                // probeCluster is running
+	// Requests are cached by their lines, because the same few recur.
+	parsed        map[string]*request
+	movableDisks  map[string]bool  // These disks have passed requireMovableTimestamps.
+	inertClusters map[cluster]bool // The file inert.go says when a cluster is inert.
+	isProbing     bool             // The method probeCluster is running.
 
-	text     []byte         // the buffer of answers
-	rest     []byte         // the buffer of stateWithout
-	lastDump state.Snapshot // the live node's state if the undo has just dumped it; otherwise zero
+	text     []byte         // All answers reuse this buffer.
+	rest     []byte         // The method stateWithout reuses this buffer.
+	lastDump state.Snapshot // The snapshot is zero unless the undo has just dumped the live node.
 }
 
 func newServer(adapter Adapter) *server {
@@ -82,9 +83,9 @@ func Serve(adapter Adapter, input io.Reader, output io.Writer) {
 			return
 		}
 		r := s.parse(line)
-		_, _ = out.Write(s.answer(r)) // Flush repeats the error
+		_, _ = out.Write(s.answer(r)) // Flush repeats the error.
 		_ = out.WriteByte('\n')
-		if r.Debug == 1 { // the debugged step has run no code, or the process would have ended
+		if r.Debug == 1 { // The debugged step has run no code, or the process would have ended.
 			sched.Debug(true)()
 		}
 		// If more requests are waiting, one write carries many answers. But after a long silence,
@@ -141,7 +142,7 @@ func (s *server) answerAsNode(r *request) []byte {
 
 func (s *server) waits() []byte {
 	waits := []string{}
-	if len(s.history.requests) > 0 && node.Intrusion == "" { // the store has no history
+	if len(s.history.requests) > 0 && node.Intrusion == "" { // The store has no history.
 		if s.goBack(); !node.IsOver() {
 			waits = sched.Waits()
 		}

@@ -39,7 +39,7 @@ func TestAReplyThatChangesNothingIsUndone(t *testing.T) {
 		f := newFixture(t, fmt.Sprintf(`,"settings":{"undo":%v}`, undoes), (*candidate).run)
 		before := f.ask(start, timeOut)["state"]
 		expect(t, f.ask(reply(false))["state"] == before, undoes)
-		expectPart(t, f.ask(reply(true))["view"], role) // only an open call takes this reply
+		expectPart(t, f.ask(reply(true))["view"], role) // Only an open call takes this reply.
 	}
 }
 
@@ -63,7 +63,7 @@ func TestAStayingRequestAnswersAsUsualAndLeavesTheState(t *testing.T) {
 		wanted[event] = f.ask(start, timeOut, event)
 	}
 	f.ask(start, timeOut)
-	for round := 0; round < 4; round++ { // later rounds take the shortcut for likely kept steps
+	for round := 0; round < 4; round++ { // Later rounds take the shortcut for likely kept steps.
 		for _, event := range lists.SortedKeys(wanted) {
 			expect(t, f.ask(event+stay), wanted[event])
 		}
@@ -87,7 +87,7 @@ func TestADigestReplacesAKnownState(t *testing.T) {
 
 func TestAPreemptedGoroutineSendsOnlyWhenItIsResumed(t *testing.T) {
 	f := newFixture(t, "", (*candidate).run)
-	answer := f.ask(start, timeOut+`,"choice":2`) // the first choice delays the timer itself
+	answer := f.ask(start, timeOut+`,"choice":2`) // The first choice delays the timer itself.
 	expect(t, []string{answer["send"], answer["inputs"]}, []string{"", `["timeout","resume"]`})
 	expectPart(t, f.ask(`"type":"input","name":"resume"`)["send"], `"Vote"`)
 }
@@ -138,7 +138,7 @@ func TestAnInertClusterIsRefused(t *testing.T) {
 }
 
 func TestEachKindOfEndingHasItsMember(t *testing.T) {
-	recovering := func() (err error) { // a dependency that is not rewritten may do this
+	recovering := func() (err error) { // A dependency that is not rewritten may do this.
 		defer func() { err = fmt.Errorf("recovered: %v", recover()) }()
 		panic(gap.Reached("no sockets"))
 	}
@@ -150,7 +150,7 @@ func TestEachKindOfEndingHasItsMember(t *testing.T) {
 		{func() { sched.Refuse("no pipes") }, "unsupported", "no pipes"},
 		{func() { panic(gap.Reached("no sockets")) }, "unsupported", "no sockets"},
 		{func() { sched.Exit(recovering().Error()) }, "unsupported", "no sockets"},
-		{func() { panic("(not played) round 2") }, "panic", "round 2"}, // the words decide nothing
+		{func() { panic("(not played) round 2") }, "panic", "round 2"}, // The words decide nothing.
 	} {
 		f := newFixture(t, "", func(*candidate) { sched.Sleep(time.Second); one.end() })
 		expectPart(t, f.ask(start, timeOut)[one.member], one.part)

@@ -21,8 +21,8 @@ type base struct {
 	description
 	isKnown bool
 	history history
-	awaited []string // the keys of the calls that would accept a reply
-	rests   []rest   // the elements beyond its length keep their buffers
+	awaited []string // The calls with these keys would accept a reply.
+	rests   []rest   // The elements beyond the slice's length keep their buffers.
 }
 
 // A rest is the state of the base without the goroutine of one call.
@@ -37,7 +37,7 @@ func (s *server) answerAndStay(r *request) []byte {
 		s.noteBase()
 	}
 	isIgnored := r.message.IsReply() && !lists.Has(b.awaited, r.key)
-	if isIgnored && s.report != nil && !node.IsOver() { // this answer needs no replay
+	if isIgnored && s.report != nil && !node.IsOver() { // This answer needs no replay.
 		coverage.Rewind(0)
 		return s.fullAnswer(r, &effects{})
 	}

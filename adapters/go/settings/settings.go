@@ -34,7 +34,7 @@ func DeclareSwitch(name, sentence string, value *bool) {
 // Apply adds the declarations to the server's own, and gives the settings the values of a hello.
 func Apply(declared jsonbuf.Object, values json.RawMessage) {
 	var given map[string]json.RawMessage
-	_ = json.Unmarshal(values, &given) // the first hello has none
+	_ = json.Unmarshal(values, &given) // The first hello has no settings.
 	for name, one := range all {
 		if declared[name] != nil {
 			sched.Refuse(fmt.Sprintf("the runtime has a setting %q of its own; rename yours", name))

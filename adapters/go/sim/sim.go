@@ -33,8 +33,8 @@ type Object = map[string]any
 // Host says which node to make. Nodes count from 0, so node 0 is n1 in a trace.
 type Host struct {
 	Me    int
-	N     int   // the size of the cluster
-	Peers []int // all nodes but this one
+	N     int   // The cluster has N nodes.
+	Peers []int // Peers lists all nodes but this one.
 }
 
 // Node is what an adapter returns. Only View is required.
@@ -140,7 +140,7 @@ func Setting[T int | bool | string](name string, usual T, sentence string, choic
 	declaration, value := Object{"default": usual, "sentence": sentence}, usual
 	settings.Declare(name, declaration, func(text json.RawMessage) {
 		if value = usual; text != nil {
-			_ = json.Unmarshal(text, &value) // Scrutineer has checked it against the declaration
+			_ = json.Unmarshal(text, &value) // Scrutineer has checked the value already.
 		}
 	})
 	_, isText := any(usual).(string)
@@ -154,7 +154,7 @@ func Setting[T int | bool | string](name string, usual T, sentence string, choic
 	}
 	// Stored states know this closure as the second one in Setting.
 	return func() T {
-		if program.AdapterFile == "" { // before Main, --set would have no effect
+		if program.AdapterFile == "" { // Before Main, --set would have no effect.
 			sched.Refuse(fmt.Sprintf("the setting %q has no value before sim.Main; read it in the "+
 				"function that makes a node", name))
 		}

@@ -22,23 +22,23 @@ import (
 type Dumper struct {
 	text []byte
 	numbering
-	past     []time.Duration // see NotePast
-	findings []any           // see Report
+	past     []time.Duration // NotePast collects these times.
+	findings []any           // Report collects these findings.
 	ties     ties
 
-	candidates []Task // the buffer of liveTasks
+	candidates []Task // The method liveTasks reuses this buffer.
 
-	serial    int  // the number of this dump of the whole state; 0 for a single value
-	depth     int  // how many references it is following
-	depthMax  int  // 0 means no limit
-	isShallow bool // it follows no reference
-	isPreview bool // the text that it is writing will be dropped
-	isQuick   bool // nobody reads the texts of single tasks
+	serial    int  // Dumps of the whole state are numbered. A dump of one value has 0.
+	depth     int  // The dumper is following this many references.
+	depthMax  int  // A limit of 0 allows any depth.
+	isShallow bool // The dumper follows no reference.
+	isPreview bool // The text that is being written will be dropped.
+	isQuick   bool // Nobody reads the texts of single tasks.
 
 	usesLeastAges bool
-	writeBack     func() // is nil unless the dump is an inspection; see WriteBack
+	writeBack     func() // Only an inspection sets this function; see WriteBack.
 
-	rootsSize     int // the length of the text before the tasks
+	rootsSize     int // The text before the tasks has this length.
 	hasTimeInText bool
 	hasDeadTasks  bool
 }

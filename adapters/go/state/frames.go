@@ -12,7 +12,7 @@ import (
 // A Frame lists the live variables of a waiting call or of a closure.
 type Frame struct {
 	Site      *program.Site
-	Variables []any // their addresses, in the order of Site.Names
+	Variables []any // Variables holds addresses, in the order of Site.Names.
 }
 
 // Closure records the variables that a function captures, and returns the function.

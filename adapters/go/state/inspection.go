@@ -4,7 +4,7 @@ package state
 
 import "bytes"
 
-var inspector = Dumper{isQuick: true} // is reused for its buffers
+var inspector = Dumper{isQuick: true} // Reusing one dumper keeps its buffers.
 
 // Inspect walks the state, and returns what writers have passed to Report. The next inspection
 // overwrites the list.

@@ -43,21 +43,21 @@ var references = func() (all [256]label) {
 }()
 
 type variable struct {
-	key       label // empty if it is left out
+	key       label // The key is empty if the variable is left out.
 	mayChange bool
 }
 
 type siteTexts struct {
 	site      *program.Site
-	sortKey   string // the prefix of the texts by which the site's tasks are sorted
-	head      label  // the text with which a frame begins
+	sortKey   string // The site's tasks are sorted by texts with this prefix.
+	head      label  // A frame begins with this text.
 	variables []variable
 }
 
 type labelCache struct {
 	sites   map[*program.Site]*siteTexts
 	recent  [256]*siteTexts
-	globals map[string][]string // the keys, by the path of their package
+	globals map[string][]string // A package's path maps to the keys of its globals.
 }
 
 var labels labelCache

@@ -55,7 +55,7 @@ func SortedEntries(m reflect.Value) []Entry {
 // A table holds copies of the entries of a map. Dumps reuse it, so they need not allocate.
 type table struct {
 	key          *typeInfo
-	keys, values reflect.Value // two slices
+	keys, values reflect.Value // Both values are slices.
 	order        []int
 	next         reflect.MapIter
 }
@@ -131,7 +131,7 @@ func (d *Dumper) entries(s *typeInfo, m reflect.Value) {
 		}
 		if d.writeBack == nil {
 			d.write(s.elem(), addressOf(t.values.Index(k)))
-		} else { // an inspection keeps the key and the value, but the table is reused
+		} else { // An inspection keeps the key and the value, but the table is reused.
 			d.contained(copyOf(t.values.Index(k)), m, copyOf(t.keys.Index(k)))
 		}
 		if !isObject {
@@ -161,9 +161,10 @@ func (d *Dumper) entry(m reflect.Value, one Entry) {
 // ties holds what one dump knows about entries with equal texts.
 type ties struct {
 	hasAny   bool
-	isSecond bool             // the second walk is running
-	omitted  map[target][]int // where the second walk has omitted an entry that reaches the target
-	rest     *numbering       // the result of the second walk; nil before the third
+	isSecond bool // The second walk is running.
+	// At these places, the second walk has omitted an entry that reaches the target.
+	omitted map[target][]int
+	rest    *numbering // The third walk reads the second walk's result here. Until then it is nil.
 }
 
 func (d *Dumper) walkWithoutTies(without []Task) []DumpedTask {

@@ -41,9 +41,9 @@ const (
 )
 
 type numbering struct {
-	targets []target // the index is the number of a target
-	slots   []int32  // a hash table of these numbers plus 1, which is faster than Go's map
-	regions []region // only a dump of the whole state records them
+	targets []target // The index is the number of a target.
+	slots   []int32  // This hash table stores each number plus 1. It is faster than Go's map.
+	regions []region // Only a dump of the whole state records regions.
 }
 
 // progress says how far a numbering has come.

@@ -12,7 +12,7 @@ import (
 )
 
 type team struct {
-	early   *pair // the walk meets it before what it points to
+	early   *pair // The walk meets this pointer before its target.
 	peers   []pair
 	array   [2]pair
 	own     pair
@@ -37,7 +37,7 @@ func TestEachPlaceThatAPointerLeadsToHasItsOwnText(t *testing.T) {
 	sched.Restart()
 	for _, isEarly := range []bool{false, true} {
 		texts := map[string]bool{}
-		for k := 0; k < 20; k++ { // each place twice, at other addresses
+		for k := 0; k < 20; k++ { // Each place comes twice, at different addresses.
 			all, places := newTeam()
 			if isEarly {
 				all.early = places[k/2]

@@ -25,7 +25,7 @@ var live = struct {
 	replacements map[string]any
 	isPooled     map[unsafe.Pointer]bool
 	versions     []*Version
-	renewals     int // counts the calls of Version.Renew
+	renewals     int // Each call of Version.Renew adds 1.
 }{closures: map[unsafe.Pointer]Frame{}, companions: map[unsafe.Pointer]any{},
 	replacements: map[string]any{}, isPooled: map[unsafe.Pointer]bool{}}
 
@@ -78,13 +78,13 @@ func SetPooled(value any, isPooled bool) {
 // A Snapshot is the state at one moment.
 type Snapshot struct {
 	Text             []byte
-	RootsSize        int  // the length of the prefix that no task influences; 0 if it is unknown
-	Tasks            int  // how many tasks follow that prefix
-	HasUnsafePointer bool // the dump has met a pointer that it cannot follow
+	RootsSize        int  // No task influences a prefix of this length; 0 means that it is unknown.
+	Tasks            int  // This many tasks follow that prefix.
+	HasUnsafePointer bool // The dump has met a pointer that it cannot follow.
 }
 
 var (
-	mainDumper          = Dumper{isQuick: true} // is reused for its buffers
+	mainDumper          = Dumper{isQuick: true} // Reusing one dumper keeps its buffers.
 	lastSerial          int
 	hasMetUnsafePointer bool
 )

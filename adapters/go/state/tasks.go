@@ -55,7 +55,7 @@ type DumpedTask struct {
 	Task
 	site    *program.Site
 	text    string
-	targets []target // what the task reaches beyond the roots
+	targets []target // The task reaches these targets beyond the roots.
 
 	hasPrefix, isWhole bool
 }
@@ -87,7 +87,7 @@ func (d *Dumper) liveTasks(without []Task) []DumpedTask {
 	if d.sortedTasks(tasks); addRunnable() {
 		for hasMore := true; hasMore; hasMore = addRunnable() {
 			for d.backTo(roots); known < len(tasks); known++ {
-				d.complete(&tasks[known]) // marks the wait points that the task reaches
+				d.complete(&tasks[known]) // Mark the wait points that the task reaches.
 			}
 		}
 		d.sortedTasks(tasks)
@@ -146,7 +146,7 @@ func (d *Dumper) isBefore(a, b *DumpedTask) bool {
 			d.lengthen(a)
 		} else if !b.isWhole && strings.HasPrefix(a.text, b.text) {
 			d.lengthen(b)
-		} else if a.text == b.text { // CountDuplicates needs equal tasks in the order of their age
+		} else if a.text == b.text { // CountDuplicates needs equal tasks in the order of their age.
 			return d.isQuick && a.IsAheadOf(b.Task)
 		} else {
 			return a.text < b.text
@@ -176,7 +176,7 @@ func (d *Dumper) complete(one *DumpedTask) {
 	}), true
 }
 
-var outliner = Dumper{isShallow: true} // is reused for its buffers
+var outliner = Dumper{isShallow: true} // Reusing one dumper keeps its buffers.
 
 // Outline returns a cheap text of a task, which follows no reference.
 func Outline(task Task) string {

@@ -13,27 +13,27 @@ type typeInfo struct {
 	t       reflect.Type
 	kind    reflect.Kind
 	size    uintptr
-	pointer unsafe.Pointer // the type word of an interface that holds a *t
-	name    string         // the name of the type in states
-	key     string         // that name as the key of a member
-	element *typeInfo      // see elem
+	pointer unsafe.Pointer // An interface that holds a *t has this type word.
+	name    string         // States call the type by this name.
+	key     string         // The key is the name, written as the key of a JSON member.
+	element *typeInfo      // The method elem caches its result here.
 
 	fields []field
-	writer writer // replaces the fields; may be nil
+	writer writer // If set, the writer runs instead of a dump of the fields.
 
-	names        map[int64]string // the quoted names of its constants
-	packagesSeen int              // how many packages were registered when `names` was filled
+	names        map[int64]string // Each constant of the type maps to its quoted name.
+	packagesSeen int              // This many packages were registered when `names` was filled.
 
 	isSigned, isDuration bool
-	isType               bool // it implements reflect.Type
-	hasWriter            bool // it has a writer, or one of its fields or array elements has
-	isPart               bool // it is the type of a field, of an element or of a global
+	isType               bool // The type implements reflect.Type.
+	hasWriter            bool // The type, or one of its fields or array elements, has a writer.
+	isPart               bool // A field, an element or a global has this type.
 
 	// Each type has one bit, which it may share with others. partBits adds the bits of its fields
 	// and array elements. One AND can then show that a type does not contain another.
 	bit, partBits uint64
 
-	table *table // a map's buffer for the next dump; nil while it is in use
+	table *table // The next dump of a map reuses this buffer. It is nil while in use.
 }
 
 // A field of a struct may have one of two tags. `state:"-"` leaves it out. `state:"omitzero"`

@@ -84,8 +84,8 @@ func (d *Dumper) mayFollow(s *typeInfo) bool {
 	case d.isShallow || d.depth == d.depthMax && d.depth > 0:
 		d.Put(`"..."`)
 	case d.depth > 20 && node.Current.Refusal != nil:
-		d.Put("null") // slices that contain each other would take exponential time
-	case d.depth == 90: // Scrutineer reads JSON down to 200 levels
+		d.Put("null") // Slices that contain each other would take exponential time.
+	case d.depth == 90: // Scrutineer reads JSON down to 200 levels.
 		node.MarkUnsupported("the state is nested too deeply in a " + s.name +
 			"; name a field on the way there in sim.Main, to leave it out")
 		d.Put("null")
@@ -131,7 +131,7 @@ func (d *Dumper) pointer(to *typeInfo, address unsafe.Pointer) {
 	begin := len(d.text)
 	d.pointee(to, address, isPointee)
 	if to.kind == reflect.Struct || d.text[begin] != 'n' && to.kind != reflect.Pointer {
-		return // a registered writer may write null for an empty struct
+		return // A registered writer may write null for an empty struct.
 	} else if text := d.text[begin:]; string(text) == "null" || bytes.HasPrefix(text, []byte(wrap)) {
 		d.text = append(d.text[:begin], wrap+string(text)+"}"...)
 	}
@@ -199,7 +199,7 @@ func (d *Dumper) contained(v, container, key reflect.Value) {
 var durationType = reflect.TypeOf(time.Second)
 
 func (d *Dumper) integer(s *typeInfo, at unsafe.Pointer) {
-	const timestampMin = 1e9 // no Unix time since 2001 is smaller
+	const timestampMin = 1e9 // No Unix time since 2001 is smaller.
 	n := s.integerAt(at)
 	if s.packagesSeen != len(program.Packages) {
 		s.findNames()

@@ -9,7 +9,7 @@ import (
 // A Version replaces a store's real version number or date, which would never repeat. The code may
 // only ask whether a version is the newest, so the state shows no more than that.
 type Version struct {
-	Text string    // the Date in RFC 3339
+	Text string    // Text has the Date in the format of RFC 3339.
 	Date time.Time `state:"-"`
 }
 

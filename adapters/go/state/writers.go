@@ -29,7 +29,7 @@ func Register[T any](write func(*T, *Dumper)) {
 func writerOf(t reflect.Type) writer {
 	if t.PkgPath() == "sync/atomic" && strings.HasPrefix(t.Name(), "Pointer[") {
 		pointer, _ := t.FieldByName("v")
-		of := typeOf(t.Field(0).Type.Elem()) // the first field has the type [0]*T
+		of := typeOf(t.Field(0).Type.Elem()) // The first field has the type [0]*T.
 		return func(d *Dumper, at unsafe.Pointer) { d.write(of, unsafe.Add(at, pointer.Offset)) }
 	}
 	return writers[t]

@@ -22,27 +22,27 @@ const (
 
 // Options say how a step is to run.
 type Options struct {
-	IsStart bool           // the step runs the adapter's start
-	Variant choice.Variant // the preemption that it takes
-	Fault   Fault          // the kind of operation that fails, or ""
-	FaultAt int            // which of these operations fails, counted from 1
+	IsStart bool           // The step runs the adapter's start.
+	Variant choice.Variant // The step takes this preemption.
+	Fault   Fault          // An operation of this kind fails, unless Fault is empty.
+	FaultAt int            // FaultAt says which of these operations fails, counted from 1.
 
-	IsReported   bool // the answer needs the number of possible faults, and the fixed choices
-	SkipsChoices bool // the step takes no preemption, and nobody asks how many it offers
+	IsReported   bool // The answer needs the number of possible faults, and the fixed choices.
+	SkipsChoices bool // The step takes no preemption, and nobody asks how many it offers.
 
-	OnCrashPoint func(what string) // receives the calls of CrashPoint; may be nil
+	OnCrashPoint func(what string) // If set, this function receives the calls of CrashPoint.
 }
 
 // A Record holds what a step has met so far.
 type Record struct {
 	Options       Options
-	Number        int // 0 for the start
+	Number        int // The start is step 0.
 	Choices       choice.Step
-	ChoiceSite    *program.Site // where the latest choice was made
-	Writes, Dials int           // how many could have failed
-	Failure       string        // describes the operation that has failed
-	Bounds        []string      // sorted sentences about the behaviour that was cut
-	Abandons      bool          // a call or a goroutine was dropped where real code would go on
+	ChoiceSite    *program.Site // The latest choice was made here.
+	Writes, Dials int           // This many writes and dials could have failed.
+	Failure       string        // Failure describes the operation that has failed.
+	Bounds        []string      // These sorted sentences say which behaviour was cut.
+	Abandons      bool          // A call or a goroutine was dropped where real code would go on.
 }
 
 // Current is the record of the present step.

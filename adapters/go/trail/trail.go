@@ -13,8 +13,8 @@ type SourceEvent struct {
 	program.Line
 	Callers program.Lines `json:"callers,omitempty"`
 	Changes []string      `json:"changes,omitempty"`
-	Quiet   bool          `json:"quiet"`         // a line of the trail has the text already
-	Why     bool          `json:"why,omitempty"` // a finding lists it among its reasons
+	Quiet   bool          `json:"quiet"`         // A line of the trail has the text already.
+	Why     bool          `json:"why,omitempty"` // A finding lists the event among its reasons.
 }
 
 // A SourceEvent may change these, besides the members of the view.
@@ -31,15 +31,16 @@ type ViewWatcher func() (meaning string, changes []string)
 // A Record is the trail of one step.
 type Record struct {
 	lines  []string
-	events []SourceEvent // a panic adds one even if nobody is watching
+	events []SourceEvent // A panic adds an event even if nobody is watching.
 }
 
 var current struct {
 	Record
 	watcher  ViewWatcher
-	facts    []string // what the running goroutine has done since it woke
-	comments []string // the lines that will follow the line with these facts
-	fallback string   // describes the last goroutine that woke for a reason, and changed nothing
+	facts    []string // The facts say what the running goroutine has done since it woke.
+	comments []string // These lines will follow the line with the facts.
+	// The fallback describes the last goroutine that woke for a reason, and changed nothing.
+	fallback string
 }
 
 // BeginStep drops the trail of the previous step.
@@ -139,7 +140,7 @@ func AddEventHere(text string, changes ...string) {
 // nothing, a trace mentions it only if it `isNotable` and the step has no other line.
 func EndLine(who string, isNotable bool) {
 	if facts := current.facts; len(facts) > 0 {
-		const lineMax = 480 // Scrutineer cuts a longer line
+		const lineMax = 480 // Scrutineer cuts a longer line.
 		line := who + ": " + facts[0]
 		for _, fact := range facts[1:] {
 			if len(line)+len(fact) > lineMax {

@@ -65,22 +65,23 @@ type Call struct {
 	Value    Text  `json:"value,omitempty"`
 	Lease    int64 `json:"lease,omitempty"`
 	TTL      int64 `json:"ttl,omitempty"`
-	Revision int64 `json:"rev,omitempty"`   // where a Get reads, or a Poll begins
-	Grant    int64 `json:"grant,omitempty"` // see fencing.go
+	Revision int64 `json:"rev,omitempty"`   // A Get reads at this revision, and a Poll begins at it.
+	Grant    int64 `json:"grant,omitempty"` // The file fencing.go explains grants.
 
 	If   []Comparison `json:"if,omitempty"`
 	Then []Call       `json:"then,omitempty"`
 	Else []Call       `json:"else,omitempty"`
 
-	SortBy      string `json:"sort,omitempty"`  // like Comparison.Target; "" sorts by key
-	Order       string `json:"order,omitempty"` // ASCEND, DESCEND or ""
+	// SortBy takes the values of Comparison.Target, or "" to sort by key.
+	SortBy      string `json:"sort,omitempty"`
+	Order       string `json:"order,omitempty"` // The order is ASCEND, DESCEND or "".
 	Limit       int64  `json:"limit,omitempty"`
 	MinCreated  int64  `json:"min_created,omitempty"`
 	MaxCreated  int64  `json:"max_created,omitempty"`
 	MinModified int64  `json:"min_modified,omitempty"`
 	MaxModified int64  `json:"max_modified,omitempty"`
 
-	Brief       bool `json:"brief,omitempty"` // the reply omits its revision
+	Brief       bool `json:"brief,omitempty"` // The reply omits its revision.
 	KeysOnly    bool `json:"keys_only,omitempty"`
 	CountOnly   bool `json:"count_only,omitempty"`
 	WithOld     bool `json:"with_old,omitempty"`
@@ -94,8 +95,8 @@ type Call struct {
 // A Comparison is a condition of a transaction.
 type Comparison struct {
 	Span
-	Target string `json:"of"` // VALUE, VERSION, CREATE, MOD or LEASE
-	Is     string `json:"is"` // EQUAL, NOT_EQUAL, LESS or GREATER
+	Target string `json:"of"` // The target is VALUE, VERSION, CREATE, MOD or LEASE.
+	Is     string `json:"is"` // The operator is EQUAL, NOT_EQUAL, LESS or GREATER.
 	Number int64  `json:"number,omitempty"`
 	Value  Text   `json:"value,omitempty"`
 }
@@ -121,8 +122,9 @@ type Event struct {
 
 // A Reply answers a Call.
 type Reply struct {
-	Type     string  `json:"type"`         // Yes, No, Found, Absent, Events or Error
-	To       string  `json:"to,omitempty"` // the type of its call, inside a transaction
+	Type string `json:"type"` // The type is Yes, No, Found, Absent, Events or Error.
+	// Inside a transaction, To has the type of the answered call.
+	To       string  `json:"to,omitempty"`
 	Error    Fault   `json:"error,omitempty"`
 	Revision int64   `json:"rev,omitempty"`
 	Entries  []Entry `json:"keys,omitempty"`
@@ -134,7 +136,7 @@ type Reply struct {
 	Lease    int64   `json:"lease,omitempty"`
 	TTL      int64   `json:"ttl,omitempty"`
 	Left     int64   `json:"left,omitempty"`
-	Grant    int64   `json:"grant,omitempty"` // see fencing.go
+	Grant    int64   `json:"grant,omitempty"` // The file fencing.go explains grants.
 }
 
 // A Fault names one of the server's errors.

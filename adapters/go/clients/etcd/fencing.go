@@ -24,7 +24,7 @@ func isCandidate(key Text) bool {
 
 type grant struct {
 	Node string `json:"node"`
-	Key  Text   `json:"key,omitempty"` // "" once it has ended
+	Key  Text   `json:"key,omitempty"` // The key is empty once the grant has ended.
 }
 
 type fence struct {

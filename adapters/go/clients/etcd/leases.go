@@ -15,7 +15,7 @@ import (
 const ttlMin, ttlMax = 2, 9_000_000_000
 
 type lease struct {
-	Node      string `json:"node"` // the node that has asked for it
+	Node      string `json:"node"` // This node has asked for the lease.
 	ID        int64  `json:"id"`
 	TTL       int64  `json:"ttl"`
 	TicksLeft int64  `json:"ticks_left"`
@@ -58,7 +58,7 @@ func (s *server) grant(node string, id, ttl int64) Reply {
 	if s.Granted[node]++; id == 0 {
 		id = int64(node[1]-'0')<<16 + int64(s.Granted[node])
 	}
-	for s.Leases.find(id) != nil { // a client has chosen this id itself
+	for s.Leases.find(id) != nil { // A client has chosen this id itself.
 		id += 1 << 20
 	}
 	s.Leases = append(s.Leases, &lease{node, id, ttl, ttl * ticksPerSecond()})

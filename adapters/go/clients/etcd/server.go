@@ -60,7 +60,7 @@ func prepare(chosen datastore.Options) {
 type server struct {
 	History history        `json:"history,omitempty"`
 	Leases  leases         `json:"leases,omitempty"`
-	Granted map[string]int `json:"granted"` // how many leases each node has got
+	Granted map[string]int `json:"granted"` // Granted counts the leases that each node has got.
 	Fence   fence          `json:"fence"`
 }
 
@@ -73,7 +73,7 @@ func (s *server) Serve(node string, body []byte) (_ any, renews bool) {
 	}
 	reply := Reply{Type: "Yes"}
 	switch call.Type {
-	case "Watch": // a new watch only needs the revision
+	case "Watch": // A new watch only needs the revision.
 	case "Poll":
 		if reply = s.History.poll(call); reply.Events != nil {
 			reply.Grant = s.Fence.reachedGrant(node)

@@ -33,12 +33,12 @@ type versionKind string
 
 const (
 	noVersion       versionKind = "none"
-	lastSeenVersion versionKind = "last seen" // the newest one that the writer has read
+	lastSeenVersion versionKind = "last seen" // The writer has read no newer version.
 	staleVersion    versionKind = "stale"
 )
 
 type call struct {
-	Type    string      `json:"type"` // Get, Create or Update
+	Type    string      `json:"type"` // The type is Get, Create or Update.
 	Name    string      `json:"name"`
 	Bit     bool        `json:"bit"`
 	Version versionKind `json:"version,omitempty"`
@@ -46,7 +46,7 @@ type call struct {
 }
 
 type reply struct {
-	Type string `json:"type"` // OK, or the reason of an error
+	Type string `json:"type"` // The type is OK, or the reason of an error.
 	Bit  bool   `json:"bit,omitempty"`
 	record
 }

@@ -65,7 +65,7 @@ func prepare(options datastore.Options) {
 // Leases is the client for the Leases of one namespace.
 type Leases struct {
 	Namespace string
-	Timeout   time.Duration // limits each call; 0 means no limit
+	Timeout   time.Duration // Timeout limits each call, unless it is 0.
 }
 
 // seen holds what a node has last heard of one Lease.
@@ -153,7 +153,7 @@ func anyFailure(ctx context.Context, verb, name string) error {
 	defer frame.Leave()
 	if frame.At(failures, &verb, &ctx); random.AnyCase("no reply", "the status 429") == 0 {
 		return sim.ErrLost
-	} else if verb == "Create" { // the path of this request has no name
+	} else if verb == "Create" { // The path of this request has no name.
 		name = ""
 	}
 	const retryAfterSeconds = 1
@@ -170,7 +170,7 @@ var codes = map[string]int32{"NotFound": http.StatusNotFound, "Conflict": http.S
 func statusError(reason, name string) error {
 	status := meta.Status{Status: meta.StatusFailure, Code: codes[reason],
 		Message: fmt.Sprintf("the Lease %q: %s", name, reason)}
-	if reason != "InternalError" { // the server names no reason for it
+	if reason != "InternalError" { // A real server names no reason for an internal error.
 		status.Reason = meta.StatusReason(reason)
 	}
 	return &apierrors.StatusError{ErrStatus: status}

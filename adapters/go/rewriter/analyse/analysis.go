@@ -19,9 +19,9 @@ type Analysis struct {
 	IsSource   map[*types.Package]bool
 	mayWait    map[types.Object]bool
 	Bodies     map[types.Object]*ast.BlockStmt
-	Changes    map[types.Object]bool // variables that are written after their declaration
-	IsShadowed map[token.Pos]bool    // the declarations of locals that an inner name hides
-	IsReplaced map[types.Object]bool // the functions that sim.Replace replaces
+	Changes    map[types.Object]bool // These variables are written after their declaration.
+	IsShadowed map[token.Pos]bool    // An inner name hides the locals that are declared here.
+	IsReplaced map[types.Object]bool // The adapter passes these functions to sim.Replace.
 	UsesStore  bool
 	Adapter    *ast.FuncDecl
 	races

@@ -26,9 +26,9 @@ func isRandom(f *types.Func) bool {
 // Draws describes the calls that draw random numbers or seed a generator.
 type Draws struct {
 	*index
-	Purposes map[*ast.CallExpr][]string // names of the runtime's Purpose constants
-	Scales   map[*ast.CallExpr]scale    // how each drawn number becomes a duration
-	Wrappers map[ast.Node]string        // the runtime's function that must wrap an expression
+	Purposes map[*ast.CallExpr][]string // The values name the runtime's Purpose constants.
+	Scales   map[*ast.CallExpr]scale    // A scale says how a drawn number becomes a duration.
+	Wrappers map[ast.Node]string        // The named function of the runtime must wrap the expression.
 }
 
 // RandomCallee returns the called function if the call draws a number or seeds a generator, and

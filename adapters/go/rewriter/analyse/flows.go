@@ -25,8 +25,8 @@ type Factor struct {
 // A scale describes how a value is computed from the followed number.
 type scale struct {
 	Factors   []Factor
-	LastWhole int             // the index of the first factor after the last rounding, or -1
-	Remainder *ast.BinaryExpr // the % operation that precedes all factors, or nil
+	LastWhole int             // LastWhole indexes the first factor after the last rounding, or is -1.
+	Remainder *ast.BinaryExpr // This % operation, if any, precedes all factors.
 	IsUnknown bool
 }
 
@@ -48,7 +48,7 @@ func (s scale) unknown() scale {
 type reached struct {
 	ast.Expr
 	scale
-	place int // the index of the result, if the expression is a call with several
+	place int // If the expression is a call with several results, this index selects one.
 }
 
 // A flow collects the uses of one number. In each list, the uses nearest to the source come first.
@@ -65,7 +65,7 @@ type flow struct {
 	waits, durations  []scale
 	texts, remainders []scale
 	letters           []ast.Expr
-	fractions         []ast.Expr // floats that the code converts to integers
+	fractions         []ast.Expr // The code converts these floats to integers.
 	seeded            []*ast.CallExpr
 	isCompared        bool
 }
@@ -185,10 +185,10 @@ func (f *flow) fill(o types.Object, s scale) {
 	for _, read := range f.reads[v.Origin()] {
 		f.add(read, s, 0)
 		if a, ok := f.parent[read].(*ast.AssignStmt); ok && a.Lhs[0] == read && a.Tok != token.ASSIGN {
-			s = f.combined(a.Tok, a.Rhs[0], s) // later reads see the updated value
+			s = f.combined(a.Tok, a.Rhs[0], s) // Later reads see the updated value.
 		}
 	}
-	if reads := f.reads[v]; reads != nil { // a bare return gives a named result
+	if reads := f.reads[v]; reads != nil { // A bare return gives a named result.
 		function, ok := f.calleeKeys(reads[0])[0].(*types.Func)
 		for i := 0; ok && i < function.Type().(*types.Signature).Results().Len(); i++ {
 			if function.Type().(*types.Signature).Results().At(i) == v {
@@ -363,7 +363,7 @@ func (f *flow) callMethod(call *ast.CallExpr, name string, r reached) {
 	case f.IsDuration(r.Expr) && name == "Truncate":
 		by := call.Args[0]
 		f.add(call, r.times(Factor{Expr: by, IsDivisor: true}).rounded().times(Factor{Expr: by}), 0)
-	case f.IsDuration(r.Expr) && !f.IsDuration(call): // a result like String() is only logged
+	case f.IsDuration(r.Expr) && !f.IsDuration(call): // A result like String() is only logged.
 	case query.HasName("Int64 Uint64 Load Abs", name):
 		f.add(call, r.scale, 0)
 	default:

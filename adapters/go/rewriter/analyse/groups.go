@@ -44,7 +44,7 @@ func (x *index) declarationOf(n ast.Node) ast.Node {
 // function counts as a call, and an interface's method reaches all methods of that name.
 func (a *Analysis) declarationsThatMayRun() map[ast.Node]bool {
 	var open []ast.Node
-	named := map[any][]ast.Node{} // the key is a function's object, or a method's name
+	named := map[any][]ast.Node{} // The key is a function's object, or a method's name.
 	for _, one := range a.Packages {
 		for _, file := range one.Files {
 			for _, declaration := range file.Decls {

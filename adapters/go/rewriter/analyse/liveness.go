@@ -13,8 +13,8 @@ import (
 
 // A Loop describes a loop that encloses the position in question.
 type Loop struct {
-	Repeated token.Pos // the code from here on runs again
-	Renewed  token.Pos // variables declared from here on are new in each iteration
+	Repeated token.Pos // The code from here on runs again.
+	Renewed  token.Pos // Variables declared from here on are new in each iteration.
 }
 
 func (a *Analysis) eachUse(code ast.Node, see func(token.Pos, types.Object)) {

@@ -14,13 +14,13 @@ import (
 
 // An Operation is a call before which the scheduler may preempt a goroutine.
 type Operation struct {
-	Name      string // as a trace shows it
-	IsCleanup bool   // the call cancels a context, or stops a timer or a ticker
+	Name      string // A trace shows this name.
+	IsCleanup bool   // The call cancels a context, or stops a timer or a ticker.
 }
 
 type races struct {
 	Operations map[*ast.CallExpr]*Operation
-	mayRace    map[types.Object]bool // the functions that may reach an Operation
+	mayRace    map[types.Object]bool // These functions may reach an Operation.
 	TriesLocks bool
 }
 

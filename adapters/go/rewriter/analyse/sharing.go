@@ -23,15 +23,16 @@ import (
 // package that is not rewritten.
 type Sharing struct {
 	*Analysis
-	isChanged       map[*types.Var]bool   // the fields that any code writes
-	escapes         map[types.Object]bool // local variables that a closure or a pointer reaches
-	isInForeignCall map[ast.Node]bool     // the function and the arguments of a foreign call
-	foreignTypes    map[*types.Named]bool // their methods may touch shared memory
-	hasForeignValue bool                  // a function value may be foreign and touch shared memory
+	isChanged map[*types.Var]bool   // Some code writes these fields.
+	escapes   map[types.Object]bool // A closure or a pointer reaches these local variables.
+	// These nodes are the function or an argument of a foreign call.
+	isInForeignCall map[ast.Node]bool
+	foreignTypes    map[*types.Named]bool // The methods of these types may touch shared memory.
+	hasForeignValue bool                  // A function value may be foreign and touch shared memory.
 
 	Touches      map[ast.Stmt]bool
-	touchesLater map[token.Pos]bool // see noteStatement
-	pollingLoops []*ast.ForStmt     // loops whose headers touch shared memory
+	touchesLater map[token.Pos]bool // The method noteStatement fills this set.
+	pollingLoops []*ast.ForStmt     // The headers of these loops touch shared memory.
 }
 
 // NewSharing classifies all statements of the rewritten packages.
@@ -296,7 +297,7 @@ func (w *walk) selects(n *ast.SelectorExpr, selection *types.Selection) (touches
 		return false
 	}
 	t, way := selection.Recv(), selection.Index()
-	for _, index := range way[:len(way)-1] { // the embedded fields
+	for _, index := range way[:len(way)-1] { // All but the last index select embedded fields.
 		field := query.Pointee(t.Underlying()).Underlying().(*types.Struct).Field(index)
 		t = field.Type()
 		touches = touches || !query.Is[*types.Struct](t) && w.mayChange(field)
@@ -308,7 +309,7 @@ func (w *walk) selects(n *ast.SelectorExpr, selection *types.Selection) (touches
 		w.operand(n.X)
 		return touches
 	}
-	w.value(n.X) // the method gets a copy
+	w.value(n.X) // The method gets a copy.
 	eachField(query.Pointee(t), func(field *types.Var) {
 		touches = touches || selection.Indirect() && w.mayChange(field)
 	})

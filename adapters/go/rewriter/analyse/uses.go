@@ -15,9 +15,9 @@ import (
 type index struct {
 	*Analysis
 	parent map[ast.Node]ast.Node
-	reads  map[types.Object][]ast.Expr // the uses of each variable and field, in source order
-	calls  map[any][]*ast.CallExpr     // by callKey
-	params map[any][]*types.Tuple      // the parameters of the possible callees, by callKey
+	reads  map[types.Object][]ast.Expr // The uses of each variable and field are in source order.
+	calls  map[any][]*ast.CallExpr     // The keys come from callKey.
+	params map[any][]*types.Tuple      // Each callKey maps to the parameters of its possible callees.
 }
 
 func newIndex(a *Analysis) *index {

@@ -22,8 +22,9 @@ const (
 )
 
 type adapterRequests struct {
-	stores     map[string]bool     // holds "Redis" if the adapter mentions sim.UseRedis, and so on
-	directives map[string][]string // the import paths after each kind of directive
+	// The set has "Redis" if the adapter mentions sim.UseRedis, and so on.
+	stores     map[string]bool
+	directives map[string][]string // Each kind of directive maps to the import paths after it.
 }
 
 func readAdapter(files []patch.File) adapterRequests {

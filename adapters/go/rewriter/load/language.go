@@ -22,10 +22,10 @@ import (
 
 // These are minor versions of Go.
 const (
-	withoutGoLine  = 16 // the default for a go.mod without a go line
-	FirstRenewing  = 22 // from here on, each iteration of a loop has its own variables
+	withoutGoLine  = 16 // Go assumes this version if go.mod has no go line.
+	FirstRenewing  = 22 // From here on, each iteration of a loop has its own variables.
 	firstNewTimers = 23
-	lastOldTimers  = 26 // later versions have only the new timers, whatever go.mod says
+	lastOldTimers  = 26 // Later versions have only the new timers, whatever go.mod says.
 )
 
 var (
@@ -95,7 +95,7 @@ func leastVersion(e constraint.Expr, value bool) int {
 // A Language describes how the loops of one file treat their variables.
 type Language struct {
 	RenewsVariables bool
-	LineDirective   token.Pos // the first line directive in the original file, or NoPos
+	LineDirective   token.Pos // The original file has its first line directive here, if any.
 }
 
 // LanguageOf combines the versions of the toolchain, the package and the file's //go:build line.
@@ -104,7 +104,8 @@ func (p *Project) LanguageOf(one *SourcePackage, parsed *ast.File) (l Language) 
 	if version == 0 {
 		version = workspace.Toolchain
 	}
-	obeysFile := one.Version > 0 || workspace.Toolchain > 22 // see chooseLanguage
+	// The method chooseLanguage explains this condition.
+	obeysFile := one.Version > 0 || workspace.Toolchain > 22
 	for _, group := range parsed.Comments {
 		for _, comment := range group.List {
 			if strings.HasPrefix(comment.Text[2:], "line ") && !l.LineDirective.IsValid() {

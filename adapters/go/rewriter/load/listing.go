@@ -31,14 +31,15 @@ type ListedPackage struct {
 	Module                                    *patch.Module
 	Error                                     *struct{ Pos, Err string }
 
-	Path              string // the import path in the workspace
-	Version           int    // the minor version of the language; see versionOf
-	Sources           []patch.File
-	Assets            []patch.File // embedded files, assembly and C
-	StartsGoroutines  bool
-	IsRewritten       bool
-	IsRewrittenForIDs bool            // see ids.go
-	HasID             map[string]bool // the globals whose values may differ in each process
+	Path             string // The package has this import path in the workspace.
+	Version          int    // Version is the minor version of the language; see versionOf.
+	Sources          []patch.File
+	Assets           []patch.File // Assets are embedded files, assembly and C.
+	StartsGoroutines bool
+	IsRewritten      bool
+	// The package is rewritten only because it makes random ids; see ids.go.
+	IsRewrittenForIDs bool
+	HasID             map[string]bool // The values of these globals may differ in each process.
 	// needsSource is set if the package is rewritten, or imports one that is. The type checker must
 	// then read its source, since compiled type information would duplicate the rewritten types.
 	needsSource bool

@@ -26,36 +26,40 @@ type SourcePackage struct {
 	Files       []*ast.File
 	Types       *types.Package
 	InitOrder   []*types.Initializer
-	ShortFolder string // the prefix of its files' names in traces
-	IsOwn       bool   // it belongs to the user's project, and is not a logger
+	ShortFolder string // Traces print this prefix before a file's name.
+	IsOwn       bool   // The package belongs to the user's project, and is not a logger.
 }
 
 // A Project is the user's package with everything that it imports.
 type Project struct {
 	*workspace.Workspace
 	Fset  *token.FileSet
-	Info  *types.Info // set by TypeCheck
+	Info  *types.Info // TypeCheck sets Info.
 	Texts map[*token.File][]byte
 
-	Listed   map[string]*ListedPackage // all packages, by import path and by path in the workspace
-	Needed   []*ListedPackage          // the packages outside the standard library, imports first
-	Packages []*SourcePackage          // the packages to rewrite, imports first
-	Root     *SourcePackage            // the package in the user's folder
-	Overlays []patch.File              // changed files of the standard library and the runtime
-	Client   patch.Client              // the library of the adapter's store; zero if there is none
+	// Listed finds any package by its import path or by its path in the workspace.
+	Listed map[string]*ListedPackage
+	// Needed has the packages outside the standard library, each after its imports.
+	Needed   []*ListedPackage
+	Packages []*SourcePackage // These packages are rewritten, each after its imports.
+	Root     *SourcePackage   // Root is the package in the user's folder.
+	Overlays []patch.File     // Overlays replace files of the standard library and the runtime.
+	// Client is the library of the adapter's store, or zero if there is none.
+	Client patch.Client
 
 	// The report lists these facts among its assumptions.
-	Foreign          map[string]bool // direct dependencies that are not rewritten
-	Untested         []string        // one sentence for each module that is newer than we tested
-	SharedIDs        []string        // packages whose random globals all nodes share; see ids.go
-	HasOtherVersions bool            // the dependencies come from a GOPATH, not from go.mod
+	Foreign map[string]bool // These direct dependencies are not rewritten.
+	// Untested has a sentence for each module that is newer than we tested.
+	Untested         []string
+	SharedIDs        []string // All nodes share the random globals of these packages; see ids.go.
+	HasOtherVersions bool     // The dependencies come from a GOPATH, not from go.mod.
 
 	// FileConflict names a line that mixes our stand-in for os.File with a dependency's real one, and
 	// so does not compile. If it is set, all code keeps the real type and cannot open files.
 	FileConflict string
 
-	listings     workspace.Fingerprint        // covers the output of `go list`
-	standInNames map[string]map[string]string // the cached results of StandIns
+	listings     workspace.Fingerprint        // This fingerprint covers the output of `go list`.
+	standInNames map[string]map[string]string // StandIns caches its results here.
 }
 
 // These libraries start goroutines or wait on behalf of their callers.
@@ -214,7 +218,7 @@ func (p *Project) Resolve(from *ListedPackage, importPath string) string {
 	} else if importpath.IsSim(importPath) {
 		return importpath.Sim
 	}
-	return importPath // only a patch imports it
+	return importPath // Only a patch imports this package.
 }
 
 // Fingerprint returns a digest of everything that the program depends on. It leaves out the

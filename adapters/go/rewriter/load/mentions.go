@@ -19,14 +19,14 @@ type definition struct {
 	of       *ListedPackage
 	file     *ast.File
 	mentions []*definition
-	foreign  []string // the names that it uses from other packages, as "import/path.Name"
+	foreign  []string // The definition uses these names of other packages, as "import/path.Name".
 }
 
 // mentionGraph parses a package only when something mentions it.
 type mentionGraph struct {
 	*Project
 	isWanted func(*ListedPackage) bool
-	byName   map[*ListedPackage]map[string][]*definition // the name of a method begins with a dot
+	byName   map[*ListedPackage]map[string][]*definition // The name of a method begins with a dot.
 	reached  map[*definition]bool
 }
 
@@ -41,7 +41,7 @@ func (g *mentionGraph) definitionsIn(one *ListedPackage) map[string][]*definitio
 	for _, f := range one.Sources {
 		parsed, err := parser.ParseFile(token.NewFileSet(), "", f.Text, 0)
 		if err != nil {
-			continue // the loader or the compiler reports the error later
+			continue // The loader or the compiler reports the error later.
 		}
 		ast.Inspect(parsed, func(n ast.Node) bool {
 			d, names := &definition{Node: n, of: one, file: parsed}, namesDefinedBy(n)
@@ -102,7 +102,7 @@ func (g *mentionGraph) reach(d *definition) {
 	var visit func(ast.Node) bool
 	visit = func(n ast.Node) bool {
 		switch n := n.(type) {
-		case *ast.Field: // the names of a field are declarations, not mentions
+		case *ast.Field: // The names of a field are declarations, not mentions.
 			ast.Inspect(n.Type, visit)
 		case *ast.Ident:
 			mention(g.definitionsOf(d, n))
@@ -124,7 +124,7 @@ func (g *mentionGraph) reach(d *definition) {
 	if f, ok := d.Node.(*ast.FuncDecl); ok && f.Body != nil {
 		ast.Inspect(f.Body, visit)
 	} else if ast.Inspect(d.Node, visit); d.isVariable() && !d.of.IsRewritten {
-		mention(g.definitionsIn(d.of)["init"]) // an init function may set the variable
+		mention(g.definitionsIn(d.of)["init"]) // An init function may set the variable.
 	}
 	for _, other := range d.mentions {
 		g.reach(other)

@@ -113,7 +113,7 @@ func (p *Project) readNeeded(root *ListedPackage, named []string) (all []*Listed
 			delete(p.Listed, importPath)
 		}
 	}
-	if p.Client.Name == "" { // stored traces depend on this order
+	if p.Client.Name == "" { // Stored traces depend on this order.
 		return all
 	}
 	// The rewriter numbers the sites of all packages consecutively. If the user's packages come last,

@@ -6,7 +6,7 @@ var Clients = []*Client{etcdClient(), kubernetesClient(), redisClient()}
 // A Client describes how to build the client library of a store. In its lists, an import path
 // matches one package, and a path that ends in /... also matches the packages below it.
 type Client struct {
-	Name string // as in sim.UseNAME
+	Name string // An adapter selects the client with sim.UseNAME.
 	// ElectionPackage is imported only by code that elects a leader. If the adapter names no store,
 	// that import selects this client, so the user gets the refusal without minutes of compiling.
 	ElectionPackage string
@@ -40,5 +40,5 @@ type Client struct {
 	// Dropped lists files that the build leaves out, as "import/path/file.go".
 	Dropped []string
 
-	moves []string // pairs of a tested module's path and the path in use; see Move
+	moves []string // Move adds pairs of a tested module's path and the path in use.
 }

@@ -19,7 +19,7 @@ import (
 // If the package is also rewritten, stored states name the lines at which the patch waits. Moving
 // such a line makes old checkpoints search again.
 type Patch struct {
-	File string // relative to the folder of importpath.Clients
+	File string // The path is relative to the folder of importpath.Clients.
 
 	// Replaces lists the replaced functions, as in "NewClient (*Client).Close". The build fails if
 	// the library lacks one of them, or if the file collides with a function that is not listed.
@@ -76,7 +76,7 @@ func lacks(name string) func(Declarations) bool {
 // A Package is one package of a client library.
 type Package struct {
 	ImportPath string
-	Module     *Module // nil in a GOPATH
+	Module     *Module // A package in a GOPATH has no module.
 	Files      []File
 }
 

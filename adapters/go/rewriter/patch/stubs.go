@@ -18,13 +18,13 @@ import (
 
 // A Stub says how to shrink a file.
 type Stub struct {
-	Reason         string // the message with which the file's functions refuse to run
-	KeepsOnlyTypes bool   // no code uses the file's functions and variables, so they are removed
+	Reason         string // The file's functions refuse to run with this message.
+	KeepsOnlyTypes bool   // No code uses the file's functions and variables, so they are removed.
 }
 
 type stubber struct {
-	functions map[string]*ast.FuncDecl // the functions whose bodies will be removed
-	isUsed    map[string]bool          // the names of the imports that are still needed
+	functions map[string]*ast.FuncDecl // These functions will lose their bodies.
+	isUsed    map[string]bool          // The imports of these names are still needed.
 	edits     map[ast.Node]string
 }
 

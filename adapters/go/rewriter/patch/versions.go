@@ -21,7 +21,7 @@ type Module struct {
 // A testedRange gives the tested versions of a module. A limit is a major version like "9", or has
 // two parts for libraries like client-go, whose large releases raise only the second number.
 type testedRange struct {
-	Module         string // the module's path in the newest tested version
+	Module         string // The module has this path in the newest tested version.
 	Oldest, Newest string
 }
 
@@ -35,9 +35,10 @@ func (m *Module) release() string {
 		return ""
 	case m.Replace != nil && m.Replace.Path == m.Path:
 		return m.Replace.release()
-	case m.Replace != nil: // a fork or a local folder
+	case m.Replace != nil: // A fork or a local folder has no known release.
 		return ""
-	case strings.HasSuffix(m.Version, "+incompatible"): // client-go 12 came before 0.17
+	case strings.HasSuffix(m.Version, "+incompatible"):
+		// These numbers mislead: client-go 12 came before 0.17.
 		return ""
 	}
 	return m.Version

@@ -32,7 +32,7 @@ func Program(p *load.Project, isStandalone bool) string {
 		}
 		try.Check(os.Rename(built, program))
 	} else if p.IsForDebugger {
-		rewrite.CopyDependencies(p) // the debugger shows these copies
+		rewrite.CopyDependencies(p) // The debugger shows these copies.
 	}
 	workspace.Prune(program, 7*workspace.Day)
 	return program
@@ -52,7 +52,7 @@ func compile(p *load.Project, isStandalone bool) string {
 	program := filepath.Join(p.TempDir, "program")
 	if p.IsForDebugger {
 		for _, one := range p.Packages {
-			p.AddCompilerFlags(one.Path, "-N -l") // optimisation would hide variables
+			p.AddCompilerFlags(one.Path, "-N -l") // Optimisation would hide variables.
 		}
 	}
 	err := p.Build(rewrite.Program(p, isStandalone), program)

@@ -17,13 +17,13 @@ import (
 type block struct {
 	from, to   token.Pos
 	statements int
-	counter    token.Pos // the statement before which the counter goes, or the end of an empty list
+	counter    token.Pos // The counter goes before this statement, or at the end of an empty list.
 	function   *coveredFunction
 }
 
 type coveredFunction struct {
 	name     string
-	literals int // the number of function literals found in it so far
+	literals int // This many function literals have been found inside it so far.
 }
 
 type cutter struct {

@@ -22,7 +22,7 @@ var notOwn = regexp.MustCompile(`(?m)^// Code generated .* DO NOT EDIT\.\r?$|` +
 
 type coverage struct {
 	blockCount int
-	files      []string // a literal of the runtime's coverage.File for each file
+	files      []string // Each file has a literal of the runtime's coverage.File.
 }
 
 // wireFile and wireBlock are the JSON objects in the answer to the wire's request `blocks`.

@@ -66,7 +66,7 @@ func copyDependency(p *load.Project, one *load.ListedPackage) {
 		if strings.Contains(text, `// import "`) {
 			text = importComment.ReplaceAllString(text, "$1")
 		}
-		for written, resolved := range one.ImportMap { // for example, a GOPATH may drop a /v2
+		for written, resolved := range one.ImportMap { // For example, a GOPATH may drop a /v2.
 			other := p.Listed[resolved]
 			if other != nil && other.Path == importpath.WithoutVendor(resolved) {
 				text = strings.ReplaceAll(text, strconv.Quote(written), strconv.Quote(other.Path))
@@ -98,9 +98,9 @@ func copyDependency(p *load.Project, one *load.ListedPackage) {
 func withoutSystem(text, ownPath string) string {
 	parsed, err := parser.ParseFile(token.NewFileSet(), "", text, 0)
 	if err != nil {
-		return text // the compiler will report the error
+		return text // The compiler will report the error.
 	}
-	paths := map[string]string{} // maps the name of each import to its path
+	paths := map[string]string{} // The name of each import maps to its path.
 	for _, spec := range parsed.Imports {
 		imported := try.Must(strconv.Unquote(spec.Path.Value))
 		if spec.Name != nil {
@@ -137,7 +137,7 @@ func withoutSystem(text, ownPath string) string {
 		e, _ := n.(ast.Expr)
 		importPath, name := nameIn(e)
 		if name != "" && query.HasName(swapped[importPath], name) {
-			f.extra += fmt.Sprintf("var _ = %s\n", raw(n.Pos(), n.End())) // the import stays in use
+			f.extra += fmt.Sprintf("var _ = %s\n", raw(n.Pos(), n.End())) // The import stays in use.
 			return put(n, "%s.%s", f.standIn(importPath), name)
 		} else if name != "" && query.HasName(guarded[importPath], name) {
 			return put(n, "__hook.Guarded(%s, %q)", raw(n.Pos(), n.End()), fmt.Sprintf("%s runs as it "+

@@ -45,7 +45,7 @@ const newRand = "math/rand/v2"
 
 // options holds the settings that an example's conditions can change.
 type options struct {
-	goMod, toolchain    int // minor versions, independent of the Go that runs the test
+	goMod, toolchain    int // These minor versions do not depend on the Go that runs the test.
 	adapter             string
 	isOwn, isDependency bool
 	refused             map[string]string

@@ -33,7 +33,7 @@ const (
 // A rule refuses names of a package and of the packages below it. "Type.*" matches all methods.
 type rule struct {
 	path, why string
-	only      string // the refused names; "" refuses all
+	only      string // Only these names are refused. An empty list refuses all.
 	except    string
 }
 

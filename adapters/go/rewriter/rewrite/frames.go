@@ -19,16 +19,16 @@ import (
 
 // A hiddenVariable is a variable that the rewriter adds, and that belongs to the state.
 type hiddenVariable struct {
-	label string // its name in a dump of the state
-	text  string // an addressable expression
+	label string // A dump of the state shows the variable under this name.
+	text  string // The expression must be addressable.
 }
 
 type function struct {
 	kind      *ast.FuncType
 	body      *ast.BlockStmt
 	loops     []analyse.Loop
-	positions []hiddenVariable // the positions of the enclosing range loops
-	ranges    int              // the number of variables that newRange has added
+	positions []hiddenVariable // These variables say how far the enclosing range loops have come.
+	ranges    int              // The method newRange has added this many variables.
 	hasFrame  bool
 }
 

@@ -17,7 +17,8 @@ import (
 // An initialisation collects the generated code that starts one package again.
 type initialisation struct {
 	resets, globals, functions []string
-	values                     map[ast.Expr]string // the call that assigns each initial value
+	// Each initial value maps to the call that assigns it.
+	values map[ast.Expr]string
 }
 
 func hasEmbed(comments ...*ast.CommentGroup) bool {

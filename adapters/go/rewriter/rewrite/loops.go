@@ -198,7 +198,7 @@ func (r *rewriter) rangeLoop(n *ast.RangeStmt, label string) string {
 		over = fmt.Sprintf("__s.RangeMap(&%s, %s)", hidden, over)
 		variables, first = r.mapVariables(n, hidden, variables)
 	case hidden == "":
-	case givesOnlyLength || kind.Value != nil: // Keep would fix the type of an untyped constant
+	case givesOnlyLength || kind.Value != nil: // Keep would fix the type of an untyped constant.
 		before, first = hidden+".Turn = 0; ", hidden+".Turn++; "
 	default:
 		over, first = fmt.Sprintf("__s.Keep(&%s, %s)", hidden, over), hidden+".Turn++; "

@@ -28,10 +28,10 @@ type file struct {
 	// isGenerated is set for the output of protoc. Its messages can register themselves only once,
 	// and its globals never change, so it is not initialised again.
 	isGenerated bool
-	isUsed      map[string]bool   // the imports that are still needed, as "name path"
-	standIns    map[string]bool   // the real packages whose stand-ins the file uses
-	extra       string            // generated declarations for the end of the file
-	counters    map[token.Pos]int // maps block.counter to the block's number
+	isUsed      map[string]bool   // These imports, written as "name path", are still needed.
+	standIns    map[string]bool   // The file uses the stand-ins of these real packages.
+	extra       string            // These generated declarations go at the end of the file.
+	counters    map[token.Pos]int // Each block.counter maps to the block's number.
 }
 
 // standInName returns the name under which a file imports a stand-in.
@@ -122,7 +122,7 @@ func (r *rewriter) fileText(parsed *ast.File, steps *initialisation) string {
 		}
 		done = declaration.End()
 	}
-	text = strings.TrimLeft(text, "; \t") // a semicolon may have followed the last import
+	text = strings.TrimLeft(text, "; \t") // A semicolon may have followed the last import.
 	imports := r.importsText(parsed)
 	return fmt.Sprintf("%s\n//line %s:1:1\npackage %s; %s\n%s\n%s", above,
 		r.CompiledPath(source.Name()), r.packageName(), imports, text, r.file.extra)

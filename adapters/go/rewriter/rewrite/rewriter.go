@@ -19,16 +19,17 @@ import (
 
 type rewriter struct {
 	*analyse.Analysis
-	usedStandIns  map[string]bool // the real packages whose stand-ins are used
-	writesFiles   bool
-	coverage      coverage
-	sharing       *analyse.Sharing
-	hiddenMethods map[string][]*types.Func     // see refusedMethods
-	isUnawaited   map[ast.Expr]bool            // see Analysis.UnawaitedGroups
-	originals     map[*ast.SelectorExpr]string // see Analysis.FindOriginals
-	draws         *analyse.Draws               // computed on first use
+	usedStandIns map[string]bool // The keys are the paths of the real packages.
+	writesFiles  bool
+	coverage     coverage
+	sharing      *analyse.Sharing
+	// These refused or wrapped methods may hide behind an interface.
+	hiddenMethods map[string][]*types.Func
+	isUnawaited   map[ast.Expr]bool            // Analysis.UnawaitedGroups computes this set.
+	originals     map[*ast.SelectorExpr]string // Analysis.FindOriginals finds these selectors.
+	draws         *analyse.Draws               // The draws are analysed on first use.
 	siteCount     int
-	sitesPerLine  map[string]int // how many sites each line has
+	sitesPerLine  map[string]int
 
 	// The remaining fields describe the code that is being rewritten.
 	sites    []string
@@ -36,7 +37,7 @@ type rewriter struct {
 	file     *file
 	function *function
 	position token.Pos
-	kept     map[ast.Node]string // maps each temporary to the hidden variable that will hold it
+	kept     map[ast.Node]string // Each temporary maps to the hidden variable that will hold it.
 }
 
 func (r *rewriter) raw(from, to token.Pos) string {

@@ -250,7 +250,7 @@ func (r *rewriter) selection(n *ast.SelectStmt) string {
 	if names != nil {
 		first = strings.Join(names, ", ") + " := " + strings.Join(cases, ", ")
 	}
-	if !hasDefault { // only a switch with a default can be a function's final statement
+	if !hasDefault { // Only a switch with a default can be a function's final statement.
 		function, clauses = "Select", clauses+"default: for {}\n"
 	}
 	return fmt.Sprintf("switch %s; %s__s.%s(%s) {\n%s}", first, r.line(n.Pos()), function,

@@ -94,11 +94,11 @@ func (w *Workspace) Build(mainPath, program string) error {
 func (w *Workspace) ExportFiles(importPaths []string) map[string]string {
 	files, digest := map[string]string{}, Digest("exports", w.Env.Digest, string(w.written))
 	if text, isStored := w.ReadShared(digest); isStored && !w.HasCgo {
-		_ = json.Unmarshal([]byte(text), &files) // a damaged entry counts as empty
+		_ = json.Unmarshal([]byte(text), &files) // A damaged entry counts as empty.
 	}
 	isComplete := true
 	for _, importPath := range importPaths {
-		_, err := os.Stat(files[importPath]) // Go may have cleaned its cache
+		_, err := os.Stat(files[importPath]) // Go may have cleaned its cache.
 		isComplete = isComplete && (err == nil || importPath == "unsafe")
 	}
 	if isComplete {
@@ -152,7 +152,7 @@ func (w *Workspace) command(folder string, environment, words []string) *exec.Cm
 		command.Env = append(command.Env, "CGO_ENABLED=0")
 	}
 	if os.Getenv("GOGC") == "" {
-		command.Env = append(command.Env, "GOGC=400") // fewer collections speed up the compiler
+		command.Env = append(command.Env, "GOGC=400") // Fewer collections speed up the compiler.
 	}
 	command.Env = append(command.Env, environment...)
 	return command

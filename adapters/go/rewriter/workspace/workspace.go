@@ -27,20 +27,20 @@ import (
 type Workspace struct {
 	Dir           string
 	TempDir       string
-	RuntimeGopath string // the folder that contains src/scrutineer
-	TypedDir      string // the folder of the user's package, as the command line spells it
-	UserDir       string // the absolute path of that folder, without symbolic links
+	RuntimeGopath string // This folder contains src/scrutineer.
+	TypedDir      string // TypedDir is the user's folder, as the command line spells it.
+	UserDir       string // UserDir is that folder's absolute path, without symbolic links.
 	Env           Environment
-	Tags          string // the build tags, separated by commas
+	Tags          string // Commas separate the build tags.
 
 	IsForDebugger bool
-	HasCgo        bool // a dependency outside the standard library uses cgo
+	HasCgo        bool // A dependency outside the standard library uses cgo.
 
 	goCommand     string
-	lock          *os.File // closing this file would release the workspace
+	lock          *os.File // Closing this file would release the workspace.
 	compilerFlags []compilerFlags
-	overlay       map[string]string // maps a file outside the workspace to its replacement
-	written       Fingerprint       // covers all files written since Clear
+	overlay       map[string]string // Each file outside the workspace maps to its replacement.
+	written       Fingerprint       // This fingerprint covers all files written since Clear.
 }
 
 // Open locks the workspace for the package in typedDir until the process ends. It waits if another

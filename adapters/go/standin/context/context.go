@@ -17,7 +17,7 @@ type scope struct {
 	done       chan struct{}
 	err, cause error
 	timer      *sched.Timer
-	late       error // the cause, if the timer fires
+	late       error // This error becomes the cause if the timer fires.
 	// The state shows the timer instead. A timestamp would make old calls differ from new ones.
 	deadline time.Time `state:"-"`
 	// Each child points to its parent. This list would only add its order and leaked children to the

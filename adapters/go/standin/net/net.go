@@ -20,7 +20,7 @@ func (a address) String() string { return string(a) }
 type listener struct{ port *network.Port }
 
 func Listen(protocol, address string) (net.Listener, error) {
-	if !strings.HasPrefix(protocol, "tcp") { // a Unix socket can only be meant for net/rpc
+	if !strings.HasPrefix(protocol, "tcp") { // A Unix socket can only be meant for net/rpc.
 		return listener{network.ListenFrom(60000)}, nil
 	}
 	_, _, err := net.SplitHostPort(address)
@@ -70,7 +70,7 @@ func (dialer) Dial(protocol, peer string) (net.Conn, error) { return Dial(protoc
 func (dialer) DialContext(ctx context.Context, protocol, peer string) (net.Conn, error) {
 	if err := ctx.Err(); err != nil {
 		return nil, &net.OpError{Op: "dial", Net: protocol, Addr: address(peer), Err: ended{err}}
-	} else if strings.HasPrefix(protocol, "udp") { // a UDP dial sends nothing, so it cannot fail
+	} else if strings.HasPrefix(protocol, "udp") { // A UDP dial sends nothing, so it cannot fail.
 		return connection{address(peer)}, nil
 	} else if err := network.Dial(ctx, peer); err != nil {
 		return nil, err

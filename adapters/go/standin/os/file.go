@@ -21,9 +21,9 @@ import (
 
 type File struct {
 	name     string
-	inode    *disk.Inode // nil for the console
+	inode    *disk.Inode // The console has no inode.
 	flags    int
-	offset   int64 // for a folder, the number of names that it has listed
+	offset   int64 // For a folder, the offset counts the names that have been listed.
 	isClosed bool
 }
 
@@ -244,7 +244,7 @@ func (f *File) store(text string, offset int64) (isStored bool, _ error) {
 	}
 	if n == nil || n.IsLog {
 		if console.IsVerbose() && f.name != os.DevNull {
-			_, _ = Real(&File{name: f.name}).WriteString(text) // a lost line of a log does no harm
+			_, _ = Real(&File{name: f.name}).WriteString(text) // A lost line of a log does no harm.
 		}
 		return false, nil
 	}

@@ -27,7 +27,7 @@ var restorers []func() error
 func init() {
 	program.AtStart(func() {
 		for k := len(restorers) - 1; k >= 0; k-- {
-			_ = restorers[k]() // it fails only for a name that could not be set either
+			_ = restorers[k]() // Restoring fails only for a name that could not be set either.
 		}
 		restorers = nil
 	})

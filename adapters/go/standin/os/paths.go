@@ -127,7 +127,7 @@ func MkdirAll(name string, mode fs.FileMode) error {
 // freeName returns the first unused temporary name. A random one would make each start a new state.
 func freeName(operation, folder, pattern string) (string, error) {
 	if strings.Contains(pattern, "/") {
-		_, err := os.MkdirTemp("", pattern) // it fails before it touches anything
+		_, err := os.MkdirTemp("", pattern) // The real function fails before it touches anything.
 		return "", failure(operation, pattern, err.(*fs.PathError).Err)
 	}
 	if folder == "" {
@@ -176,7 +176,7 @@ func RemoveAll(name string) error {
 	if err == syscall.ENOENT {
 		return nil
 	}
-	var first error // like the real function, it goes on after an error
+	var first error // Like the real function, we go on after an error.
 	for k, names := 0, at.Names(); err == nil && k < len(names); k++ {
 		if failed := RemoveAll(name + "/" + names[k]); first == nil {
 			first = failed

@@ -21,7 +21,7 @@ type Pool struct {
 
 type slot struct {
 	value any
-	fresh string // the appearance of a new value; empty before the first one
+	fresh string // A new value has this appearance. It is empty before the first one.
 }
 
 func init() { state.Register((*slot).write) }

@@ -42,7 +42,7 @@ class Strand:
         self.thread: Any = None  # The threading.Thread may be created on demand.
         # Each threading.local has its values here.
         self.locals: list[tuple[Any, dict[str, Any]]] = []
-        self.loop: Any = None  # asyncio.get_event_loop returns this loop.
+        self.loop: Any = None  # The thread gets this loop from asyncio.get_event_loop.
         self.is_main = is_main  # A signal handler also counts as the main thread.
         self.is_handler = self.is_daemon = self.is_timer = False
         self.is_waiting = False

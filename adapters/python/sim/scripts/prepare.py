@@ -54,7 +54,7 @@ def require_modules(names: "list[str]") -> None:
 
 
 def main(adapter: str) -> None:
-    if sys.version_info < (3, 11):  # versions.py checks for a Python that is too new.
+    if sys.version_info < (3, 11):  # The check for a Python that is too new is in versions.py.
         sys.exit(f"{sys.executable} is Python {sys.version.split()[0]}; accepted: 3.11 or later, "
                  "first on the PATH or named by PYTHON")
     tree = parsed(adapter)

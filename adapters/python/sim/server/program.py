@@ -91,7 +91,7 @@ def main(name: str, start: Callable[[Host], Node], *, store: Store | None = None
     coverage.end_imports()
     adapter = Adapter(start, store, leave_out, list(own))
     if folder := os.environ.get("SCRUTINEER_DEBUG"):
-        from .debugger import Debugger  # pdb takes long to import.
+        from .debugger import Debugger  # Importing pdb is slow, so we do it on demand.
         debugger = Debugger(hello, adapter, folder)
         isolate()
         debugger.run()

@@ -52,7 +52,7 @@ def stack_of_task(task: Any) -> Stack:
     while frame := getattr(waiter, "cr_frame", None):
         stack.insert(0, frame)
         waiter = waiter.cr_await
-    if stack and stack[0].f_code is asyncio.wait_for.__code__:  # wait_for may have created a task.
+    if stack and stack[0].f_code is asyncio.wait_for.__code__:  # The call may have created a task.
         if hasattr(inner := stack[0].f_locals.get("fut"), "get_coro"):
             return stack_of_task(inner) + stack
     return stack

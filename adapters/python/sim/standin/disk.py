@@ -46,7 +46,7 @@ class StoredTime:
     def __init__(self, mark: str) -> None:
         self.mark = mark
 
-    __class__: Any = property(lambda self: KINDS[self.mark])  # isinstance also reads __class__.
+    __class__: Any = property(lambda self: KINDS[self.mark])  # Calls of isinstance read this.
 
     def __reduce_ex__(self, _: object) -> Any:
         return StoredTime, (self.mark,)

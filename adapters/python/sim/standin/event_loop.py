@@ -45,7 +45,7 @@ class Unread:
 
 
 class Future(PythonFuture):  # type: ignore[misc]
-    __class__: Any = asyncio.Future  # isinstance also reads __class__.
+    __class__: Any = asyncio.Future  # Calls of isinstance read this.
 
 
 class Task(PythonTask):  # type: ignore[misc]

@@ -72,7 +72,7 @@ class Dumper(wire.WireDumper):
                 id(value.__code__) in wrapper_codes):
             return self.tree(vars(value)["__wrapped__"], name)
         if shape is not VALUE:
-            address = object.__hash__(value)  # id() would call the audit hook.
+            address = object.__hash__(value)  # Calling id() would run the audit hook.
             if address in self.seen:
                 return {"same as": self.seen[address][0]}
             self.seen[address] = len(self.seen), value
@@ -146,7 +146,7 @@ class Dumper(wire.WireDumper):
         return super().contents(value, base, name)
 
     def pickled(self, value: Any, name: str) -> Any:
-        if type(value).__module__ == "itertools":  # standin/iterators.py has registered these.
+        if type(value).__module__ == "itertools":  # These are registered in standin/iterators.py.
             with contextlib.suppress(KeyError, ValueError):
                 return self.tree(copyreg.dispatch_table[type(value)](value)[1], name)
         return super().pickled(value, name)

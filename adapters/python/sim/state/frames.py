@@ -177,7 +177,7 @@ flows: dict[int, Flow] = {}
 def read_frame(frame: FrameType) -> tuple[str, dict[str, Any], list[Any]]:
     """Returns the place, the live variables and the stack of a frame that is not running."""
     code = frame.f_code
-    address = object.__hash__(code)  # id() would call the audit hook.
+    address = object.__hash__(code)  # Calling id() would run the audit hook.
     flow = flows.get(address) or flows.setdefault(address, Flow(code))
     place, variables, stack = flow.layout(frame.f_lasti)
     words = (ctypes.c_ssize_t * stack.stop).from_address(first_slot(frame))

@@ -27,13 +27,13 @@ type storeLink struct {
 
 	endpoints     []string
 	users         storeUsers
-	readsRenewals bool // somebody other than a session has called KeepAlive
+	readsRenewals bool // Somebody other than a session has called KeepAlive.
 }
 
 // storeUsers tracks the open calls or watches that Close must cancel.
 type storeUsers struct {
 	isClosed bool
-	cancels  []*context.CancelFunc `state:"-"` // the state has them in their goroutines
+	cancels  []*context.CancelFunc `state:"-"` // The state shows these in their goroutines.
 }
 
 func (u *storeUsers) join(ctx context.Context) (context.Context, *context.CancelFunc) {

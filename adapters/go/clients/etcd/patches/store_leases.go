@@ -59,10 +59,10 @@ type renewals struct {
 	grpc.ClientStream `state:"-"`
 
 	link    *storeLink
-	lessor  *lessor // nil for KeepAliveOnce
+	lessor  *lessor // KeepAliveOnce has no lessor.
 	ctx     context.Context
 	cancel  context.CancelFunc `state:"-"`
-	isOpen  map[int64]bool     // the leases with a call in flight
+	isOpen  map[int64]bool     // These leases have a call in flight.
 	replies chan *pb.LeaseKeepAliveResponse
 	err     error
 }

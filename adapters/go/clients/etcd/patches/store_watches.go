@@ -42,7 +42,7 @@ type storeWatch struct {
 	out    chan WatchResponse
 
 	span                         etcd.Span
-	next                         int64 // the first revision that has not been delivered
+	next                         int64 // Delivery continues at this revision.
 	withOld, noPuts, noDeletions bool
 }
 
@@ -138,7 +138,7 @@ func (w *storeWatch) resumes() bool {
 	} else if w.next > revision+1 || sim.Pick("watch_resumes", "watch_too_old") == "watch_resumes" {
 		return true
 	}
-	if revision <= w.next { // restarting there neither skips nor repeats an event
+	if revision <= w.next { // Restarting there neither skips nor repeats an event.
 		revision++
 	}
 	w.send(WatchResponse{Canceled: true, CompactRevision: revision}, 0)
@@ -170,8 +170,8 @@ func (w *storeWatch) deliver(events []etcd.Event) {
 }
 
 func (w *storeWatch) send(response WatchResponse, revision int64) {
-	if header, isPointer := interface{}(&response.Header).(**pb.ResponseHeader); isPointer { // 3.7
-		*header = &pb.ResponseHeader{}
+	if header, isPointer := interface{}(&response.Header).(**pb.ResponseHeader); isPointer {
+		*header = &pb.ResponseHeader{} // The header is a pointer since etcd 3.7.
 	}
 	response.Header.Revision = revision
 	select {

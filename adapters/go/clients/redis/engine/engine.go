@@ -17,7 +17,7 @@ var commands *server.Server
 
 func init() {
 	redis := miniredis.NewMiniRedis()
-	pipe, err := redis.Dial() // Dial starts miniredis without opening a port
+	pipe, err := redis.Dial() // Dial starts miniredis without opening a port.
 	if err != nil {
 		panic(err)
 	}

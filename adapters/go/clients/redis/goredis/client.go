@@ -28,7 +28,7 @@ func init() {
 }
 
 type simPool struct {
-	simPooler `state:"-"` // nil; it only supplies the methods
+	simPooler `state:"-"` // This nil interface only supplies the methods.
 	pool      *link.Pool
 	session   *link.Session
 }
@@ -42,7 +42,7 @@ func simBase(given *Options) *baseClient {
 		}
 	}
 	options := given.clone()
-	options.Addr = "127.0.0.1:6379" // init would resolve a host name
+	options.Addr = "127.0.0.1:6379" // The method init would resolve a host name.
 	options.init()
 	if options.Addr = given.Addr; given.Addr == "" {
 		options.Addr = "localhost:6379"
@@ -100,7 +100,7 @@ func (c *baseClient) processPipeline(ctx context.Context, cmds []Cmder) error {
 }
 
 func (c *baseClient) processTxPipeline(ctx context.Context, cmds []Cmder) error {
-	return c.simRun(ctx, cmds[1:len(cmds)-1], simTransaction) // without MULTI and EXEC
+	return c.simRun(ctx, cmds[1:len(cmds)-1], simTransaction) // Skip MULTI and EXEC.
 }
 
 func (c *baseClient) simRun(ctx context.Context, cmds []Cmder, batch simBatch) error {

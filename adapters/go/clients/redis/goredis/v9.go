@@ -49,6 +49,6 @@ func (o *Options) simHeeds() link.Heeds {
 }
 
 func (o *Options) simHasRESP3() bool {
-	protocol := reflect.ValueOf(o).Elem().FieldByName("Protocol") // the first versions lack it
+	protocol := reflect.ValueOf(o).Elem().FieldByName("Protocol") // Early versions lack this field.
 	return !protocol.IsValid() || protocol.Int() != 2
 }

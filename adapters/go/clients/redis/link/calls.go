@@ -23,7 +23,7 @@ type script struct {
 }
 
 var (
-	scripts      = map[string]*script{} // by digest; all incarnations share this cache
+	scripts      = map[string]*script{} // All incarnations share this cache. Its keys are digests.
 	callInScript = regexp.MustCompile(`redis\.p?call\(\s*["'](\w+)`)
 	ttlInScript  = regexp.MustCompile(`(?i)["']ttl["']`)
 )
@@ -47,8 +47,8 @@ func (s *script) in(name string, args []string) store.Command {
 // kept holds what all clients of a node share. A real server may forget its scripts at any time. So
 // each call carries its script, and the store has fewer states.
 type kept struct {
-	isLoaded map[string]bool // by digest
-	slots    uint64          // has a bit for each slot that a Session uses
+	isLoaded map[string]bool // The keys are the digests of scripts.
+	slots    uint64          // Each slot that a Session uses has its bit set.
 }
 
 func node() *kept { return datastore.Kept[kept]("redis") }
@@ -69,7 +69,8 @@ func Command(written string, seesRESP3 bool) store.Command {
 	}
 	c := store.Command{Name: strings.ToUpper(words[0]), Args: words[1:]}
 	switch {
-	case clock.HasTimestamp(written) && c.Refusal() == "": // datastore.Ask would miss one in hex
+	case clock.HasTimestamp(written) && c.Refusal() == "":
+		// Check before escaping, since datastore.Ask would miss a timestamp in hex.
 		sched.Refuse("a timestamp goes to Redis, but each node has a clock of its own; " +
 			store.Replace)
 	case c.Name == "EVAL" && len(c.Args) > 1:

@@ -27,20 +27,20 @@ type Heeds int
 const (
 	HeedsNothing Heeds = iota
 	HeedsDeadline
-	NamesDeadline // like HeedsDeadline, but the error is a deadlineError
+	NamesDeadline // NamesDeadline acts like HeedsDeadline, but fails with a deadlineError.
 	HeedsAll
 )
 
 // A Pool represents the connections of one client.
 type Pool struct {
-	Closed error // what each call returns after Close
+	Closed error // Each call returns this error after Close.
 }
 
 // An Exchange is one command, pipeline or transaction, with the options of its client.
 type Exchange struct {
 	Context                         context.Context
 	Pool                            *Pool
-	Session                         *Session // nil outside Watch
+	Session                         *Session // Only calls inside Watch have a session.
 	Server                          string
 	Heeds                           Heeds
 	Retries                         int
@@ -51,7 +51,7 @@ type Exchange struct {
 
 	calls   []store.Call
 	attempt int
-	values  []json.RawMessage // the replies that this attempt has received
+	values  []json.RawMessage // The current attempt has received these replies.
 }
 
 var (
@@ -85,7 +85,7 @@ func (e *Exchange) Run(commands []store.Command, isAtomic bool) (replies []strin
 		e.backOff()
 		err = e.try()
 	}
-	if err == sim.ErrLost { // code may treat a net.Error differently from EOF
+	if err == sim.ErrLost { // Code may treat a net.Error differently from EOF.
 		err = []error{io.EOF, errRefused}[random.AnyCase("the error EOF", "a refused connection")]
 		if e.Session != nil {
 			e.Session.broken = err
@@ -108,7 +108,7 @@ func (e *Exchange) try() error {
 	} else if s := e.Session; s != nil && s.broken != nil {
 		return s.broken
 	} else if e.Context.Err() != nil && (!s.hasConnection() || e.Heeds == HeedsAll) {
-		return e.Context.Err() // the real pool checks the context before it hands out a connection
+		return e.Context.Err() // The real pool checks the context before it hands out a connection.
 	}
 	ctx, cancel, isDeadline := e.limited()
 	defer cancel()
@@ -137,7 +137,7 @@ func (e *Exchange) limited() (_ context.Context, cancel func(), isDeadline bool)
 	if e.Heeds == HeedsAll {
 		ctx = e.Context
 	} else if deadline, hasOne := e.Context.Deadline(); hasOne && e.Heeds != HeedsNothing {
-		if left := deadline.Sub(sched.Now()); left <= 0 { // the context's timer is due
+		if left := deadline.Sub(sched.Now()); left <= 0 { // The context's timer is due.
 			ctx, limit, isDeadline = e.Context, 0, true
 		} else if limit == 0 || left <= limit {
 			limit, isDeadline = left, true
@@ -152,7 +152,7 @@ func (e *Exchange) limited() (_ context.Context, cancel func(), isDeadline bool)
 
 func (e *Exchange) failure(err error, isDeadline bool) error {
 	if err != sim.ErrLost && (e.Heeds != HeedsAll || e.Context.Err() == nil) {
-		if err = errTimeout; isDeadline { // the context must end at the same moment
+		if err = errTimeout; isDeadline { // The context must end at the same moment.
 			sleep(e.Context)
 		}
 		if isDeadline && e.Heeds == NamesDeadline {

@@ -12,9 +12,10 @@ func init() {
 	datastore.Offer(datastore.Client{Name: "Redis", NewBackend: store.New, Prepare: refuseFencing,
 		Hides: []string{"script", "server", "rounds", "slot", "watch", "extends"},
 		LeaveOut: []string{
-			"github.com/go-redsync/redsync/v4/redis.Script.Src", // its hash identifies it
-			"scrutineer/clients/redis/store.Command.Script",     // its digest identifies it
-			"github.com/bsm/redislock.Client.tmp"},              // it holds the last token
+			// The hash already identifies the script.
+			"github.com/go-redsync/redsync/v4/redis.Script.Src",
+			"scrutineer/clients/redis/store.Command.Script", // The digest already identifies the script.
+			"github.com/bsm/redislock.Client.tmp"},          // This buffer only holds the last token.
 		ErrorTexts: []string{"EOF", errTimeout.Error(), string(ReadOnly), string(Aborted)},
 		ServerErrors: "the only error of Redis itself is READONLY for a write, which may still have " +
 			"taken effect, as when go-redis has repeated it after a lost reply",

@@ -65,7 +65,7 @@ func (e *Exchange) afterFailure() (json.RawMessage, error) {
 		return nil, sim.ErrLost
 	} else if rejection == Aborted {
 		return nil, Aborted
-	} else if failsExchange && e.Session != nil { // go-redis drops a connection to a replica
+	} else if failsExchange && e.Session != nil { // The real client drops a connection to a replica.
 		e.Session.broken = rejection
 	}
 	return json.Marshal(store.Failure{Text: string(rejection)})

@@ -12,10 +12,10 @@ import (
 
 // A Session is the one connection that go-redis's Watch keeps.
 type Session struct {
-	Result error // what the user's function has returned, while the last UNWATCH is under way
+	Result error // Result keeps the result of the user's function during the last UNWATCH.
 
-	slot   int    // 0 before its first call
-	watch  string // a token; empty while it watches nothing
+	slot   int    // The slot is 0 before the session's first call.
+	watch  string // This token is empty while the session watches nothing.
 	broken error
 }
 
@@ -42,7 +42,7 @@ func (s *Session) mark(call *store.Call) {
 	case call.Name == "WATCH":
 		if call.Extends = s.watch != ""; !call.Extends {
 			token := make([]byte, 4)
-			_, _ = random.Draw{}.Fill(token) // it never fails
+			_, _ = random.Draw{}.Fill(token) // Fill never fails.
 			s.watch = hex.EncodeToString(token)
 		}
 		call.Slot, call.Watch = s.slot, s.watch

@@ -99,7 +99,7 @@ func (c Command) givesTime(reply any) bool {
 		return reply == int64(1)
 	case "SET", "GETEX":
 		hasWritten := reply != nil
-		if c.HasOption("GET") && !c.HasOption("XX") { // the reply is the old value
+		if c.HasOption("GET") && !c.HasOption("XX") { // The reply is the old value.
 			hasWritten = reply == nil || !c.HasOption("NX")
 		}
 		return hasWritten && c.HasOption("EX", "PX")

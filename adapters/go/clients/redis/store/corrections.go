@@ -12,7 +12,7 @@ func runAsRedis(c Command) string {
 	reply := Engine(append([]string{c.Name}, allUnescaped(c.Args)...), nil)
 	switch {
 	case strings.HasPrefix(reply, "-ERR invalid expire time"):
-		if c.Name == "GETEX" && read(c.Args[0]).Kind != "string" { // Redis looks at the key first
+		if c.Name == "GETEX" && read(c.Args[0]).Kind != "string" { // Redis looks at the key first.
 			return runAsRedis(Command{Name: "GET", Args: c.Args[:1]})
 		}
 		return "-ERR invalid expire time in '" + strings.ToLower(c.Name) + "' command\r\n"

@@ -21,15 +21,15 @@ var Engine func(words []string, inScript func(words []string) string) string
 type entry struct {
 	Kind    string   `json:"kind"`
 	Parts   []string `json:"parts"`
-	Left    int64    `json:"ms_left,omitempty"`     // 0 if it never expires
-	Ceiling int64    `json:"ttl_at_most,omitempty"` // see execution.ttl
+	Left    int64    `json:"ms_left,omitempty"`     // A key that never expires has 0.
+	Ceiling int64    `json:"ttl_at_most,omitempty"` // The method execution.ttl explains the ceiling.
 }
 
 // An outcome is the result of a call. Outcomes are cached and shared, so nobody may change one.
 type outcome struct {
 	keys    map[string]entry
-	values  []any           // the reply to each command
-	touched map[string]bool // says for each watched key whether the call has written it
+	values  []any           // Each command has one reply here.
+	touched map[string]bool // A watched key maps to true if the call has written it.
 	refusal string
 }
 
@@ -37,7 +37,7 @@ type execution struct {
 	outcome
 	rounds      *int
 	ceilings    map[string]int64
-	isFresh     map[string]bool // the key has got its ttl in this call
+	isFresh     map[string]bool // These keys have got their ttl in this call.
 	lastFailure string
 }
 
@@ -117,7 +117,7 @@ func read(key string) entry {
 		one.Parts = Texts(ask("SMEMBERS", key))
 	case "zset":
 		one.Parts = Texts(ask("ZRANGE", key, "0", "-1", "WITHSCORES"))
-		for i := 0; i < len(one.Parts); i += 2 { // ZADD takes the score first
+		for i := 0; i < len(one.Parts); i += 2 { // ZADD takes the score first.
 			one.Parts[i], one.Parts[i+1] = one.Parts[i+1], one.Parts[i]
 		}
 	}

@@ -14,25 +14,27 @@ import (
 
 // A Command is one command of Redis. Its name is in capitals, and its strings are Escaped.
 type Command struct {
-	Name   string   `json:"type"`
-	Calls  string   `json:"calls,omitempty"` // the commands of the script, for the reader of a trace
+	Name string `json:"type"`
+	// Calls lists the script's commands for the reader of a trace.
+	Calls  string   `json:"calls,omitempty"`
 	Args   []string `json:"args,omitempty"`
 	Script string   `json:"script,omitempty"`
-	Digest string   `json:"-"` // replaces the script in the state
+	Digest string   `json:"-"` // The digest replaces the script in the state.
 }
 
 // A Call is one command, or EXEC with the commands of its transaction.
 type Call struct {
 	Command
 	Commands []Command `json:"commands,omitempty"`
-	Server   string    `json:"server"`           // the address and the database
-	Rounds   *int      `json:"rounds,omitempty"` // -1, 0 or 1, if it reads TTL; see execution.ttl
+	Server   string    `json:"server"` // Server names the address and the database.
+	// Rounds is -1, 0 or 1 if the call reads TTL; see execution.ttl.
+	Rounds *int `json:"rounds,omitempty"`
 	// Slot and Watch identify a watch. A node reuses its few slots, so the watches that failed calls
 	// leave behind do not pile up. The token in Watch distinguishes a late call from the slot's
 	// present user.
 	Slot    int    `json:"slot,omitempty"`
 	Watch   string `json:"watch,omitempty"`
-	Extends bool   `json:"extends,omitempty"` // this WATCH adds keys to an existing watch
+	Extends bool   `json:"extends,omitempty"` // This WATCH adds keys to an existing watch.
 }
 
 // Parts returns the commands that the call runs.
@@ -69,7 +71,7 @@ func unescaped(text string) string {
 	if !strings.HasPrefix(text, inHex) {
 		return text
 	}
-	bytes, _ := hex.DecodeString(text[len(inHex):]) // Escaped has written it
+	bytes, _ := hex.DecodeString(text[len(inHex):]) // Escaped writes only valid hex.
 	return string(bytes)
 }
 
@@ -152,6 +154,6 @@ func decoded[T any](text []byte) (value T) {
 }
 
 func encoded(value any) []byte {
-	text, _ := json.Marshal(value) // it has only strings and numbers
+	text, _ := json.Marshal(value) // Strings and numbers always marshal.
 	return text
 }

@@ -37,7 +37,8 @@ func Digest(script string) string {
 }
 
 func (e *execution) evaluate(c Command) any {
-	const hasFailed = "ERR Error compiling script (new function): " // also for errors at run time
+	// Errors at run time have this prefix too.
+	const hasFailed = "ERR Error compiling script (new function): "
 	e.lastFailure = ""
 	words := append([]string{"EVAL", prelude + unescaped(c.Script)}, allUnescaped(c.Args)...)
 	reply := FromRESP(Engine(words, func(words []string) string {

@@ -20,8 +20,8 @@ type watch struct {
 }
 
 type server struct {
-	Name    string           `json:"name"` // the address that the first call has used
-	Keys    map[string]entry `json:"keys"` // shared with an outcome
+	Name    string           `json:"name"` // The first call has used this address.
+	Keys    map[string]entry `json:"keys"` // An outcome shares this map.
 	Watches map[string]watch `json:"watches,omitempty"`
 }
 
@@ -43,7 +43,7 @@ func (s *server) Tick() {
 		} else if one.Left > 0 {
 			one.Left -= tick
 		}
-		if most := inSeconds(one.Left + 500); one.Ceiling > most { // a higher ceiling has no effect
+		if most := inSeconds(one.Left + 500); one.Ceiling > most { // A higher ceiling has no effect.
 			one.Ceiling = most
 		}
 		kept[key] = one

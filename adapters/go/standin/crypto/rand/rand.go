@@ -26,7 +26,7 @@ var Reader io.Reader = reader{}
 func Read(bytes []byte) (int, error) { return Reader.Read(bytes) }
 
 func (d draw) Read(bytes []byte) (int, error) {
-	if _, isOurs := Reader.(reader); !isOurs { // the code has replaced Reader
+	if _, isOurs := Reader.(reader); !isOurs { // The code has replaced Reader.
 		return io.ReadFull(Reader, bytes)
 	}
 	return d.Fill(bytes)

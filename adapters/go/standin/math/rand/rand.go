@@ -77,7 +77,7 @@ func (d draw) Seed(seed int64) {
 
 func below[T random.Integer](d draw, n T, real func(*rand.Rand, T) T) T {
 	if n <= 0 {
-		return real(shared, n) // the real function panics
+		return real(shared, n) // The real function panics.
 	}
 	return whole(d, uint64(n), func(r *rand.Rand) T { return real(r, n) })
 }

@@ -29,7 +29,8 @@ func init() {
 // Routed diverts the requests of a real transport to the simulation. Packages that are not
 // rewritten need that.
 func Routed(t *http.Transport) *http.Transport {
-	t.TLSNextProto = map[string]func(string, *tls.Conn) http.RoundTripper{} // switches HTTP/2 off
+	// An empty map switches HTTP/2 off.
+	t.TLSNextProto = map[string]func(string, *tls.Conn) http.RoundTripper{}
 	t.RegisterProtocol("http", foreignTransport{})
 	t.RegisterProtocol("https", foreignTransport{})
 	return t

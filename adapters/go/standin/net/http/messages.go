@@ -25,10 +25,10 @@ type request struct {
 }
 
 type response struct {
-	Status int // 0 if the server has closed the connection
+	Status int // The status is 0 if the server has closed the connection.
 	Header http.Header
 	Body   string
-	IsCut  bool // the handler has flushed this much, and the rest does not arrive
+	IsCut  bool // The handler has flushed this much, and the rest does not arrive.
 }
 
 // name returns the name of the request's message: the last part of the path that has no digit. The
@@ -45,7 +45,8 @@ func (r request) name() string {
 	return r.Method
 }
 
-var decodedBodies = map[string]jsonbuf.Object{} // a cache, because the same few bodies recur
+// Decoded bodies are cached, because the same few recur.
+var decodedBodies = map[string]jsonbuf.Object{}
 
 // shown returns the members that a trace shows of a body. It adds the given member unless its value
 // is nil.
@@ -67,7 +68,7 @@ func decoded(body string) jsonbuf.Object {
 	var tree any = strings.ToValidUTF8(strings.TrimSpace(body), "?")
 	if reader := json.NewDecoder(strings.NewReader(body)); json.Valid([]byte(body)) {
 		reader.UseNumber()
-		_ = reader.Decode(&tree) // it is valid
+		_ = reader.Decode(&tree) // The body is valid JSON.
 	}
 	object, isObject := tree.(jsonbuf.Object)
 	if tree == "" {
@@ -77,7 +78,7 @@ func decoded(body string) jsonbuf.Object {
 	}
 	members := jsonbuf.Object{}
 	for name, value := range object {
-		if name == "type" || name == "service" || name == "in_reply_to" { // these names are ours
+		if name == "type" || name == "service" || name == "in_reply_to" { // These names are ours.
 			name += "_"
 		} else if name == "Term" && object["term"] == nil {
 			name = "term"

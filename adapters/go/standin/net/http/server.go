@@ -159,7 +159,7 @@ func hintOnPatterns() string {
 }
 
 func (r request) received(from int) *http.Request {
-	address, _ := url.ParseRequestURI(r.URI) // the client has made it from a URL
+	address, _ := url.ParseRequestURI(r.URI) // The client has made the URI from a valid URL.
 	made := &http.Request{Method: r.Method, URL: address, Proto: "HTTP/1.1", ProtoMajor: 1,
 		ProtoMinor: 1, Header: http.Header{"User-Agent": {"Go-http-client/1.1"}}, Body: http.NoBody,
 		Host: r.Host, RequestURI: r.URI, RemoteAddr: network.ClientAddress(from).String()}

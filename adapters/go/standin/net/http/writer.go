@@ -24,7 +24,7 @@ type writer struct {
 }
 
 const (
-	chunkSize  = 2048 // a longer body gets no Content-Length
+	chunkSize  = 2048 // A longer body gets no Content-Length.
 	bufferSize = 4096
 )
 

@@ -17,7 +17,7 @@ type Client struct {
 	peer     int
 	isClosed bool
 	isJSON   bool            `state:"omitzero"`
-	codec    rpc.ClientCodec `state:"omitzero"` // nil unless it comes from NewClientWithCodec
+	codec    rpc.ClientCodec `state:"omitzero"` // Only NewClientWithCodec sets a codec.
 }
 
 func Dial(protocol, address string) (*Client, error) {
@@ -85,7 +85,7 @@ func (c *Client) Go(method string, args, reply any, done chan *rpc.Call) *rpc.Ca
 		panic("rpc: done channel is unbuffered")
 	}
 	call := &rpc.Call{ServiceMethod: method, Args: args, Reply: reply, Done: done}
-	sent := codec.CopyPublic(args) // the real method encodes the arguments before it returns
+	sent := codec.CopyPublic(args) // The real method encodes the arguments before it returns.
 	sched.Spawn(site, func() {
 		frame := sched.Enter()
 		defer frame.Leave()

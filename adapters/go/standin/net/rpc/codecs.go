@@ -58,7 +58,7 @@ func refuseCodec() {
 // new state. Two open calls are never equal.
 func serialOf(method string, args any) uint64 {
 	hash := fnv.New32a()
-	text, _ := json.Marshal(args) // the innermost codec reports the error
+	text, _ := json.Marshal(args) // The innermost codec reports the error.
 	text = append(text, method...)
 	_, _ = hash.Write(text)
 	return uint64(hash.Sum32())
@@ -79,7 +79,7 @@ func callThrough(own rpc.ClientCodec, method string, args, reply any) error {
 	} else if !p.isWritten {
 		refuseCodec()
 	}
-	if reply != nil { // a reply may leave fields as they are, so it starts from a copy
+	if reply != nil { // A reply may leave fields as they are, so it starts from a copy.
 		p.reply = codec.CopyPublic(reply)
 	}
 	err := callWith(codec.PassJSON, p.peer, p.method, p.args, p.reply)
@@ -92,7 +92,7 @@ func callThrough(own rpc.ClientCodec, method string, args, reply any) error {
 	if err := own.ReadResponseHeader(&response); err != nil {
 		return err
 	} else if response.Error != "" {
-		_ = own.ReadResponseBody(nil) // the real client also drops this error
+		_ = own.ReadResponseBody(nil) // The real client also drops this error.
 		return rpc.ServerError(response.Error)
 	} else if err := own.ReadResponseBody(reply); err != nil {
 		return errors.New("reading body " + err.Error())

@@ -38,7 +38,7 @@ func callWith(pass encoding, peer int, method string, args, reply any) error {
 		}
 	}
 	if v := reflect.ValueOf(args); reflect.Indirect(v).IsValid() {
-		codec.AppendPublic(nil, v) // refuses a cycle, which gob would follow for ever
+		codec.AppendPublic(nil, v) // Refuse a cycle, which gob would follow for ever.
 		sent := reflect.New(v.Type())
 		mustPass(args, sent.Interface())
 		args = sent.Elem().Interface()

@@ -238,7 +238,7 @@ def describe_state() -> None:
         PARTS[module.LeaseLock] = parts_of_lease_lock
 
     patching.when_imported(LEASE_LOCK, describe_lock)
-    if HAS_PYDANTIC:  # pydantic also notes which members were set, which the client never asks.
+    if HAS_PYDANTIC:  # A model also notes which members were set, which the client never asks.
         for model in client.V1ObjectMeta, client.V1ConfigMap, client.V1Lease, client.V1LeaseSpec:
             PARTS[model] = vars
     ClientFrames.modules += CLIENT_MODULES

@@ -260,7 +260,7 @@ def describe_state(module: Any) -> None:
 def connect_clients(store_class: type[store.Store]) -> None:
     versions.uses("redis-py", redis.__version__)
     SimulatedConnection.store_class = store_class
-    patching.require(redis.backoff, "random")  # backoff.py replaces it while it computes waits.
+    patching.require(redis.backoff, "random")  # Our backoff.py replaces it to compute waits.
     for module, ours in (redis, Connection), (redis.asyncio, AsyncConnection):
         patching.require(module.Connection, "connect", "disconnect", "pack_command",
                          "pack_commands", "send_command", "send_packed_command", "read_response")

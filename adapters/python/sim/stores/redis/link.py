@@ -97,7 +97,7 @@ class Link:
         self.protocol = protocol
         self.bodies: list[Json] = []  # Each becomes a call once the client waits for its reply.
         self.replies: list[bytes] = []
-        self.watch = ""  # watches.py explains the name of a watch.
+        self.watch = ""  # The module watches.py explains the name of a watch.
 
     def next_call(self) -> Json | None:
         """Returns the call that brings the next reply, or None if that reply is there."""

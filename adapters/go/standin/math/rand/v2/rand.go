@@ -54,7 +54,7 @@ func seededBy[T any, Source interface {
 }](source Source) *random.Generator {
 	g, use, seeded := new(random.Generator), *state.Companion[random.Use]((*T)(source)), *source
 	if use.Purpose&random.Unpredictable == 0 {
-		seed, _ := source.MarshalBinary() // it never fails
+		seed, _ := source.MarshalBinary() // These sources always marshal.
 		g.Fix(fmt.Sprintf("%08x", crc32.ChecksumIEEE(seed)), use, func() first.Source64 {
 			fresh := seeded
 			return older{Source(&fresh)}
@@ -87,7 +87,7 @@ func (d draw) NewChaCha8(seed [32]byte) *rand.ChaCha8 {
 
 func below[T random.Integer](d draw, n T, real func(*rand.Rand, T) T) T {
 	if n <= 0 {
-		return real(shared, n) // the real function panics
+		return real(shared, n) // The real function panics.
 	}
 	return whole(d, uint64(n), func(r *rand.Rand) T { return real(r, n) })
 }
