@@ -28,8 +28,7 @@ enum class Purpose : std::uint8_t {
   failure,  // Open calls fail.
 };
 
-/// The state machine for one half of a sample: the walk with faults, or the fault-free run after
-/// it.
+/// The state machine for one half of a sample: the walk with faults, or the run after it.
 struct Stage {
   explicit Stage(const kit::Machine& plain);
 

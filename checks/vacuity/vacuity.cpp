@@ -25,19 +25,25 @@ namespace {
 class Alarm {
  public:
   explicit Alarm(const Deadline& deadline)
-      : watcher_([deadline, this](const std::stop_token& is_done) {
+      : deadline_(deadline), watcher_([this](const std::stop_token& is_done) {
           std::mutex mutex;
           std::unique_lock lock(mutex);
           std::condition_variable_any done;
           while (!is_done.stop_requested() && !has_rung_) {
-            has_rung_ = deadline.is_reached();
+            look();
             done.wait_for(lock, is_done, std::chrono::milliseconds(20), [] { return false; });
           }
         }) {}
   [[nodiscard]] const std::atomic<bool>& has_rung() const { return has_rung_; }
 
  private:
+  void look() {
+    if (deadline_.is_reached()) has_rung_ = true;
+  }
+
+  const Deadline deadline_;
   std::atomic<bool> has_rung_{false};
+  const WorkClock::Listening listening_{[this] { look(); }};
   std::jthread watcher_;
 };
 

@@ -45,4 +45,16 @@ TEST_CASE("deadline: a signal outranks the clock, and a late search still gets a
   CHECK(far.left() == 0s);
 }
 
+TEST_CASE("deadline: on a clock that counts work, a listener notices it at the very call") {
+  const WorkClock::Counting counting;
+  const Deadline deadline(WorkClock::now() + 3 * WorkClock::call);
+  std::string seen;
+  {
+    const WorkClock::Listening listening([&] { seen += deadline.is_reached() ? '!' : '.'; });
+    for (int k = 0; k < 3; ++k) WorkClock::charge(WorkClock::call);
+  }
+  WorkClock::charge(WorkClock::call);
+  CHECK(seen == "..!");
+}
+
 }  // namespace scrutineer::test
