@@ -261,7 +261,7 @@ async def fail():
 
 
 async def reads_later(host, seen):
-    task = asyncio.create_task(fail())
+    task = asyncio.create_task(fail(), name="on_message")  # The runtime uses this name too.
     for _ in range(5):
         await asyncio.sleep(1)
     seen.append(str(task.exception()))

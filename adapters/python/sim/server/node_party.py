@@ -19,7 +19,7 @@ from ..sched.scheduler import Scheduler
 from ..sched.workers import Workers
 from ..standin import shutdown, signals
 from ..standin.chance import lazy_ids
-from ..standin.event_loop import HANDLER_TASK, Unread
+from ..standin.event_loop import Unread, handler_tasks
 from ..standin.preemptions import TimeSlice
 from ..standin.signals import Signals
 from ..state.dump import Dumper
@@ -132,12 +132,13 @@ class NodeParty:
             workers.finish()  # A held thread may be about to start the loop.
         loop = scheduler.running_loop()
         waiting = sum(one.is_handler for one in Scheduler.strands.values())
-        waiting += sum(task.get_name() == HANDLER_TASK for task in loop.tasks) if loop else 0
+        waiting += sum(task in handler_tasks for task in loop.tasks) if loop else 0
         if waiting >= (most := Time.clock.waiting_handlers_max):
             Scheduler.abandons = True
             wire.bound(f"a message is lost if {most} handlers wait at its node")
         elif loop:
-            loop.create_task(handle_in_loop(handler, src, body), name=HANDLER_TASK)
+            task = loop.create_task(handle_in_loop(handler, src, body), name="on_message")
+            handler_tasks.add(task)
         elif not (Incarnation.is_ending and inspect.iscoroutinefunction(handler)):
             strand = scheduler.spawn(functools.partial(handle_in_thread, handler, src, body),
                                      "on_message")

@@ -7,6 +7,7 @@ import contextvars
 import functools
 import signal
 import sys
+import weakref
 from collections.abc import Callable
 from typing import Any
 
@@ -26,7 +27,8 @@ from ..state.registry import PARTS
 from ..versions import TESTED
 from . import signals
 
-HANDLER_TASK = "on_message"  # A task of this name handles a message, and nobody awaits it.
+# These tasks handle a message each, and nobody awaits them.
+handler_tasks: weakref.WeakSet[Any] = weakref.WeakSet()
 # These bases are Any, because the code needs private members that their stubs lack.
 BaseLoop: Any = asyncio.BaseEventLoop
 PythonTask: Any = getattr(asyncio.tasks, "_PyTask")  # The dump cannot read the C class.
@@ -184,7 +186,7 @@ class Loop(BaseLoop):  # type: ignore[misc]
     def forget_ended_tasks(self) -> None:
         for task in self.tasks:
             if task.done() and task._log_traceback and not describe_expected(task._exception):
-                if Quirks.panics_at_task_error or task.get_name() == HANDLER_TASK:
+                if Quirks.panics_at_task_error or task in handler_tasks:
                     panic(task._exception)
                 Unread.tasks.append(task)
         self.tasks = [task for task in self.tasks if not task.done()]
