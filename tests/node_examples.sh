@@ -105,7 +105,8 @@ lint_js() {
 lint_python_types() {
   export MYPY_CACHE_DIR="${SCRUTINEER_TEST_TOOLS:-$work}/mypy"
   mypy --config-file examples/nodes/setup.cfg examples/nodes/pysyncobj examples/nodes/starter \
-    examples/nodes/wire "$1/tests/nodes/wire_test.py" "$1"/bench/*.py "$1/tests/scripts" "$1/.ci/tidy.py"
+    examples/nodes/wire "$1/tests/nodes/wire_test.py" "$1"/bench/*.py "$1/tests/scripts" \
+    "$1/.ci/tidy.py"
   for example in redis-lock kubernetes sql peers heartbeats; do
     mypy --config-file examples/nodes/setup.cfg adapters/python "examples/nodes/$example"
   done

@@ -76,11 +76,11 @@ class Cases(unittest.TestCase):
     def test_mistakes_have_two_leaders(self):
         for case in "same_identity", "pid", "own_lease", "deaf", "worker_stays", "flag_stays":
             with self.subTest(case):
-                expect(self.check(case), 1, "VIOLATED: single_leader")
+                expect(self.check(case, max_failures=4), 1, "VIOLATED: single_leader")
 
     def test_a_callback_that_returns_at_once_leads_until_its_context_ends(self):
         expect(self.check("quick", max_failures=4), 0, "HOLDS")
-        expect(self.check("empty", "--full", lease=3), 1, "OnStartedLeading begins")
+        expect(self.check("empty", "--full", lease=3, max_failures=4), 1, "OnStartedLeading begins")
 
     def test_a_failed_call_may_be_a_429(self):
         expect(self.check("hopeful", "--full", store_errors="true", max_failures=4), 1,
@@ -92,7 +92,7 @@ class Cases(unittest.TestCase):
             expect(self.check(case, store_errors=errors, max_failures=4), 0, "HOLDS")
 
     def test_events_go_nowhere(self):
-        expect(self.check("events", lease=3), 1, "VIOLATED: single_leader")
+        expect(self.check("events", lease=3, max_failures=4), 1, "VIOLATED: single_leader")
 
     def test_calls_may_take_any_time_unless_the_client_has_a_timeout(self):
         expect(self.check("plain", max_delay="any", max_failures=0), 1, "VIOLATED: single_leader")

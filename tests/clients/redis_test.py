@@ -52,11 +52,8 @@ class Example(unittest.TestCase):
 
     def test_a_sweep_tries_a_signal_with_a_third_server(self):
         PROJECT.take(PROJECT.cases.with_name("redis_shutdown"))
-        for seconds in 15, 60, 240:  # a slow machine gets more time
-            done = run("sweep", "--go", PROJECT.folder, "--time-limit", f"{seconds}s",
-                       "--no-recovery", *sets(max_delay=0, max_pause=0, max_drift=0))
-            if done.returncode == 1:
-                break
+        done = run("sweep", "--go", PROJECT.folder, "--no-recovery",
+                   *sets(max_delay=0, max_pause=0, max_drift=0), calls="300k")
         expect(done, 1, "VIOLATED: single_leader", "(SIGTERM)", "and three servers, single_leader")
 
     def pretend_releases(self, *moves: tuple[str, str]) -> None:

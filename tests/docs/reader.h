@@ -146,13 +146,14 @@ inline std::string cache_for(const std::string& command, const std::string& fres
   return builds_go ? test_paths::artefacts() + "/go-cache" : fresh_folder;
 }
 
-/// The shell's line for a command of a document. A budget in calls replaces a sweep's --time-limit,
+/// The shell's line for a command of a document. A budget in calls replaces a sweep's time limit,
 /// except at full size. A first build of Go code could use up that limit, so a dry run comes first.
 inline std::string reader_line(const std::string& command, const std::string& fresh_folder) {
   static const std::regex swept(R"(^scrutineer sweep .*(--go \S+))");
   std::string line = "export XDG_CACHE_HOME='" + cache_for(command, fresh_folder) + "' && ";
-  if (!runs_all() && has(command, "--time-limit"))
-    return line + "SCRUTINEER_SWEEP_CALLS=150k timeout 1200 " + command;
+  // A sweep that holds uses up its budget, and its page sets --time-limit. The others end early.
+  const std::string calls = has(command, "--time-limit") ? "60k" : "600k";
+  if (!runs_all()) return line + "SCRUTINEER_SWEEP_CALLS=" + calls + " timeout 1200 " + command;
   for (const std::string& package : matches_in(command, swept)) {
     line += "scrutineer check --dry-run " + package + " >/dev/null && ";
   }

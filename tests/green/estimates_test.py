@@ -12,7 +12,8 @@ LONG = python(HERE / "estimates/long_lease.py")
 BLIND = python(HERE / "estimates/blind_renewal.py")
 PUNCTUAL = {"servers": 2, "max_delay": 0, "max_pause": 0, "max_drift": 0}
 # With `hoards`, memory ends each exhaustive search.
-NO_PROOFS = ["--no-recovery", "--max-memory", "24M"]
+NO_PROOFS = ["--no-recovery", "--max-memory", "12M"]
+CALLS = "70k"
 
 
 def search(command, program, *more, **settings):
@@ -22,12 +23,12 @@ def search(command, program, *more, **settings):
 
 def sweep(**settings):
     result = result_of("sweep", *LONG, *NO_PROOFS,
-                       *sets(hoards="true", servers=2, max_orphans=0, **settings))
+                       *sets(hoards="true", servers=2, max_orphans=0, **settings), calls=CALLS)
     return result, {one["setting"]: one for one in result["margins"]}
 
 
 def violated_margin(key, *words):
-    result = result_of("sweep", *words, "--no-recovery")
+    result = result_of("sweep", *words, "--no-recovery", calls=CALLS)
     for one in result.get("margins", ()):
         if one["setting"] == key and one["command"]:
             return one
@@ -105,7 +106,7 @@ class Gates(unittest.TestCase):
     def sweep(self, option, **settings):
         return run("sweep", *LONG, *NO_PROOFS, option, self.gate,
                    *sets(**PUNCTUAL, max_orphans=0, max_crashes=0, lease=4, deadline=3, jitter=0,
-                         **settings))
+                         **settings), calls="25k")
 
     def gate_with(self, line, options=("--strict",)):
         self.gate.write_text(self.gate.read_text().replace("[[run]]", "[[run]]\n" + line))

@@ -12,13 +12,10 @@ class Gates(unittest.TestCase):
         self.gate = folder_of(self) / "gate.toml"
 
     def test_an_incomplete_sweep_writes_no_gate(self):
-        # One term is proved in a moment, and two take hours. A slow machine gets more time.
-        for seconds in (1, 4, 16, 64):
-            done = run("sweep", "raft", "--servers", 4, *sets(max_entries=2), "--time-limit",
-                       f"{seconds}s", "--write-suite", self.gate)
-            self.assertFalse(self.gate.exists())
-            if "nothing is proved" not in done.stdout:
-                break
+        # This budget is enough to prove one term, but not two.
+        done = run("sweep", "raft", "--servers", 4, *sets(max_entries=2),
+                   "--write-suite", self.gate, calls="10k")
+        self.assertFalse(self.gate.exists())
         expect(done, 2, "proved with servers 4, max_term 1", "would make a weak gate")
 
     def test_a_sweep_raises_the_memory(self):
