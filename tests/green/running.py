@@ -26,7 +26,7 @@ def folder_of(case):
     return pathlib.Path(folder.name)
 
 
-def environment(words, calls="200k", **variables):
+def environment(words, calls="3M" if RUNS_ALL else "200k", **variables):
     """Gives a sweep a budget in calls, unless the test is about its time limit."""
     budget = "" if "--time-limit" in words else calls
     return {**os.environ, "SCRUTINEER_SWEEP_CALLS": budget, **variables}
