@@ -4,6 +4,7 @@
 
 #include "model/kit/condition.h"
 #include "model/kit/texts.h"
+#include "model/kit/why.h"
 #include "model/lua/declarations.h"
 #include "model/user_text.h"
 
