@@ -7,6 +7,8 @@
 //   - ticks: Scrutineer moves the clocks of the nodes and of their store in whole ticks.
 //   - real: Scrutineer names the time of each event, and stores no states.
 //
+// The file simulated.go adapts the last two to a simulation.
+//
 // No other package can ask which one is in use. Whatever depends on that is a method of Clock.
 package clock
 
@@ -60,6 +62,9 @@ type driver interface {
 	WithoutPauses(f func()) bool
 	// NewRealTime prepares the switch to real time, or says why that is impossible.
 	NewRealTime(random *rand.Rand) (RealTime, error)
+	// Simulate switches a new incarnation to the clock of a simulation. It returns nil if that
+	// clock has ticks instead of real timers.
+	Simulate(random *rand.Rand) RealTimers
 }
 
 // An advisor answers the questions that come up while the user's code runs.

@@ -2,6 +2,7 @@ package clock
 
 import (
 	"fmt"
+	"math"
 	"math/rand"
 	"time"
 
@@ -25,8 +26,8 @@ type RealTime interface {
 
 // An Outlook tells Scrutineer when the node needs its next request.
 type Outlook struct {
-	HasNext bool
-	Next    time.Duration // The next timer fires this long after Begin.
+	Timer   *Timer        // This timer fires next, unless it is nil.
+	Next    time.Duration // It fires this long after Begin.
 	Longest time.Duration // Longest is the length of the longest timer, ignoring timers over an hour.
 }
 
@@ -66,12 +67,16 @@ func (r *real) PassUntil(elapsed time.Duration, settle func() bool) {
 		} else if firings == firingsMax {
 			step.Bound(fmt.Sprint(t, " fires too often to follow it in real time"))
 		}
-		// No real timer is punctual, and code may rely on that: time.Since(start) > timeout.
-		advanceTo(t.when + 1 + time.Duration(r.random.Intn(999)))
-		t.Fire()
+		r.Fire(t)
 		settle()
 	}
 	advanceTo(end)
+}
+
+// Fire is a little late, as each real timer is. Code may rely on that: time.Since(start) > timeout.
+func (r *real) Fire(t *Timer) {
+	advanceTo(t.when + 1 + time.Duration(r.random.Intn(999)))
+	t.Fire()
 }
 
 func advanceTo(when time.Duration) {
@@ -91,15 +96,18 @@ func (*real) FireLongTimers(settle func() bool) (fired []string) {
 	return fired
 }
 
-func (r *real) Outlook() (o Outlook) {
+func (r *real) Outlook() Outlook { return r.outlookUpTo(math.MaxInt64) }
+
+func (r *real) outlookUpTo(lengthMax time.Duration) (o Outlook) {
 	for _, t := range running {
 		when := t.when - r.begin
-		isNext, isLongest := !o.HasNext || when < o.Next, t.length > o.Longest
-		if isLongest = isLongest && t.length <= LongestTimer; !isNext && !isLongest || !t.IsAwaited() {
+		isNext := (o.Timer == nil || when < o.Next) && t.length <= lengthMax
+		isLongest := t.length > o.Longest && t.length <= LongestTimer
+		if !isNext && !isLongest || !t.IsAwaited() {
 			continue
 		}
 		if isNext {
-			o.HasNext, o.Next = true, when
+			o.Timer, o.Next = t, when
 		}
 		if isLongest {
 			o.Longest = t.length

@@ -28,6 +28,8 @@ type Alarm interface {
 	Ring()
 	// IsAwaited reports whether Ring would let a goroutine run.
 	IsAwaited() bool
+	// Key names an awaited timer in a simulation.
+	Key() int
 }
 
 // A Timer rings its Alarm after some time.

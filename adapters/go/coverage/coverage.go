@@ -25,6 +25,7 @@ var (
 	isMarked  []bool // This slice grows on demand, because code runs before Files is set.
 	marked    []int  // With this list of marked blocks, a step need not scan isMarked.
 	ranAtLoad []int
+	collected = map[int]bool{}
 )
 
 // Ran is called at the beginning of each block. It is small enough for the compiler to inline.
@@ -69,9 +70,31 @@ func AppendRan(text []byte) []byte {
 	if len(marked) == 0 {
 		return text
 	}
-	sort.Ints(marked)
-	text = append(text, `,"ran":{`...)
-	for blocks := marked; len(blocks) > 0; {
+	return appendBlocks(append(text, ','), marked)
+}
+
+// Collect removes all marks, and keeps their blocks for TakeCollected.
+func Collect() {
+	for _, block := range marked {
+		collected[block] = true
+	}
+	Rewind(0)
+}
+
+// TakeCollected answers the request `ran`.
+func TakeCollected() []byte {
+	var blocks []int
+	for block := range collected {
+		blocks = append(blocks, block)
+		delete(collected, block)
+	}
+	return append(appendBlocks([]byte("{"), blocks), '}')
+}
+
+func appendBlocks(text []byte, blocks []int) []byte {
+	sort.Ints(blocks)
+	text = append(text, `"ran":{`...)
+	for len(blocks) > 0 {
 		next := sort.Search(len(Files), func(i int) bool { return Files[i].First > blocks[0] })
 		file, count := Files[next-1], len(blocks)
 		if next < len(Files) {

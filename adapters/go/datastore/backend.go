@@ -23,6 +23,14 @@ type Backend interface {
 // NewBackend returns an empty store of the kind that the adapter has chosen.
 func NewBackend() Backend { return active.NewBackend() }
 
+// NewSimulatedBackend is like NewBackend, for a store whose states need not repeat.
+func NewSimulatedBackend() Backend {
+	if active.NewSimulatedBackend != nil {
+		return active.NewSimulatedBackend()
+	}
+	return NewBackend()
+}
+
 // Unsupported is the reply to a call that a Backend cannot simulate. The caller then refuses the
 // code, so that the message has the user's line.
 type Unsupported struct {

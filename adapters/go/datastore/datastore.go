@@ -51,6 +51,8 @@ type Client struct {
 	Remembers  bool     // The client calls Remember, so the default of Options.Memory is 0.
 	CallsLead  bool     // The client runs the leader's callback with Lead.
 
+	// NewSimulatedBackend, if set, replaces NewBackend in a simulation.
+	NewSimulatedBackend func() Backend
 	// CallLetters gives the background calls of some types a letter in their names. Otherwise states
 	// would differ in whether a background call or another call has begun first.
 	CallLetters map[string]string

@@ -6,6 +6,7 @@ import (
 	"bytes"
 	"encoding/hex"
 	"encoding/json"
+	"strconv"
 	"unicode/utf8"
 )
 
@@ -19,6 +20,14 @@ func Key(text []byte, name string) []byte { return append(String(text, name), ':
 func Member(text []byte, name string, value any) []byte {
 	quoted, _ := json.Marshal(value)
 	return append(Key(text, name), quoted...)
+}
+
+// Positive appends a comma and a member, if its number is above 0.
+func Positive[T int | int64](text []byte, name string, number T) []byte {
+	if number <= 0 {
+		return text
+	}
+	return strconv.AppendInt(Key(append(text, ','), name), int64(number), 10)
 }
 
 // Close appends a closing bracket. Writers end each element with a comma, and Close removes the

@@ -5,10 +5,11 @@ import (
 	"errors"
 
 	"scrutineer/clock"
+	"scrutineer/jsonbuf"
 	"scrutineer/lists"
+	"scrutineer/node"
 	"scrutineer/program"
 	"scrutineer/sched"
-	"scrutineer/step"
 	"scrutineer/trail"
 )
 
@@ -19,6 +20,7 @@ var ErrLost = errors.New("the call has failed")
 type OpenCall struct {
 	peer      int
 	key       string // Message.Key computes the key.
+	id        int    // A numbered call has an id instead of a key.
 	goroutine *sched.Goroutine
 	context   context.Context // The context is nil if it can never end.
 	// Closing this channel ends the call. If it is nil, only the search can.
@@ -30,33 +32,35 @@ type OpenCall struct {
 var WaitsForReply = &program.Site{Where: "a call", Names: []string{"context"}}
 
 // exchange sends a call, and waits for its end.
-func exchange(ctx context.Context, peer int, body []byte) (*Message, error) {
+func exchange(ctx context.Context, peer int, method string, body []byte) (*Message, error) {
 	if err := ctx.Err(); err != nil {
 		return nil, err
 	}
-	body = forPeer(body)
-	call := Parse(body).callWith(peer)
-	c := &OpenCall{peer: peer, key: call.Key, goroutine: sched.Me()}
+	message := Outgoing{dest: peer, body: forPeer(body)}
+	c := &OpenCall{peer: peer, goroutine: sched.Me()}
 	if done := ctx.Done(); done != nil {
 		c.context, c.end = ctx, clock.Current().CallEnd(done)
 		frame := sched.Enter()
 		defer frame.Leave()
 		frame.At(WaitsForReply, &ctx)
 	}
-	if older := findCall(live.calls, c.key); older != nil &&
-		older.goroutine.Drop("an equal "+call.Method+" is open, so the older call never returns") {
-		live.calls = lists.Without(live.calls, older)
-	}
+	call := live.matching.open(c, method, &message)
 	c.goroutine.Calls, live.calls = call, append(live.calls, c)
 	what := ""
 	if trail.Watching {
 		what = trail.DidHere("calls "+call.Method+" at "+call.Peer, trail.ChangesNetwork)
 	}
-	if send(peer, body, what); c.end != nil {
+	if send(message, what); c.end != nil && c.reply == nil {
 		c.goroutine.WakeAt(c.end)
 	}
-	sched.Park(nil)
-	live.calls = lists.Without(live.calls, c) // A call that its context has ended is still listed.
+	if c.reply == nil { // The node itself refuses a call at once.
+		sched.Park(nil)
+	}
+	if lists.Has(live.calls, c) { // The context has ended the call.
+		if c.close(); c.id > 0 && peer != node.Index {
+			live.givenUp = append(live.givenUp, c.id)
+		}
+	}
 	// A late reply can replace a preemption right after the reply, unless a context may drop it.
 	if c.goroutine.Calls = nil; c.context == nil {
 		c.goroutine.Refresh()
@@ -111,8 +115,23 @@ func AppendAwaitedKeys(keys []string) []string {
 	return keys
 }
 
+func (c *OpenCall) close() { live.calls = lists.Without(live.calls, c) }
+
+func takeReply(src int, reply *Message) {
+	for _, c := range live.calls {
+		if live.matching.belongs(src, reply, c) && c.ended() == nil {
+			if reply.members == nil {
+				reply = nil
+			}
+			endCall(c, reply)
+			return
+		}
+	}
+}
+
 func endCall(c *OpenCall, reply *Message) {
-	c.reply, live.calls = reply, lists.Without(live.calls, c)
+	c.reply = reply
+	c.close()
 	if err := c.ended(); err != nil {
 		c.goroutine.Wake("whose call ends with " + err.Error())
 	} else if reply == nil {
@@ -127,7 +146,19 @@ func sendReply(dest int, call *Message, body []byte) {
 	if trail.Watching {
 		what = "replies"
 	}
-	send(dest, call.replyWith(body), what)
+	send(live.matching.reply(dest, call, body), what)
+}
+
+// sendFailure answers a call with the failure of its connection. `route` has a hidden member.
+func sendFailure(dest int, call *Message, route, text string) {
+	failure := Packet{Name: call.method + "Reply", Shown: jsonbuf.Object{"error": text}}
+	sendReply(dest, call, failure.body(route))
+}
+
+func refuse(src int, m *Message) {
+	if !m.isOneWay {
+		sendFailure(src, m, `"refused":true,`, "connection refused")
+	}
 }
 
 var handlers = &program.Site{Where: "a handler", Names: []string{"reply"}}
@@ -135,13 +166,11 @@ var handlers = &program.Site{Where: "a handler", Names: []string{"reply"}}
 // Deliver hands a message to the node. For a call, it returns the goroutine of the handler.
 func Deliver(src int, m *Message) *sched.Goroutine {
 	if m.isReply {
-		if c := AwaitedCall(m.Key(src)); c != nil {
-			endCall(c, m)
-		}
+		takeReply(src, m)
 		return nil
 	}
 	if len(live.services) == 0 && m.route == nil {
-		step.Abandon("a call is lost, since its receiver has registered no service (sim.Register)")
+		live.matching.turnAway(src, m)
 		return nil
 	}
 	g := sched.Spawn(handlers, func() {

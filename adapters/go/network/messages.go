@@ -20,24 +20,31 @@ const oneWay = " (one way)"
 type Message struct {
 	service, method string
 	members         jsonbuf.Object
-	route           jsonbuf.Object      // A message to or from a port has these hidden members.
-	call            string              // The call's body is kept with its members sorted.
-	calls           map[int]*sched.Call // The method callWith caches its results here.
+	route           jsonbuf.Object // A message to or from a port has these hidden members.
+	call            string         // The call's body is kept with its members sorted.
+	calls           []*sched.Call  // The method callWith caches its results here.
+	id              int            // A numbered call and its reply have this id instead of `call`.
 	isReply         bool
 	isOneWay        bool
 }
 
-func messageOf(tree any) *Message {
-	m := &Message{members: tree.(map[string]any)}
-	call := m.members
-	if repeated, isReply := m.members["in_reply_to"]; isReply {
-		m.isReply, call = true, repeated.(map[string]any)
-	}
-	text, _ := json.Marshal(call) // Marshal sorts the members.
-	m.method, m.call = call["type"].(string), string(text)
+func newMessage(members, call jsonbuf.Object) *Message {
+	m := &Message{members: members}
+	m.method, _ = call["type"].(string)
 	m.service, _ = call["service"].(string)
 	m.service, _, m.isOneWay = strings.Cut(m.service, oneWay)
-	m.route, _ = m.members["service"].(map[string]any)
+	m.route, _ = members["service"].(map[string]any)
+	return m
+}
+
+func messageOf(members jsonbuf.Object) *Message {
+	call, isReply := members["in_reply_to"].(jsonbuf.Object)
+	if !isReply {
+		call = members
+	}
+	text, _ := json.Marshal(call) // Marshal sorts the members.
+	m := newMessage(members, call)
+	m.call, m.isReply = string(text), isReply
 	return m
 }
 
@@ -45,7 +52,7 @@ func messageOf(tree any) *Message {
 func Parse(body []byte) *Message {
 	m := live.parsed[string(body)]
 	if m == nil {
-		m = messageOf(jsonbuf.Parse(body))
+		m = messageOf(jsonbuf.Parse(body).(jsonbuf.Object))
 		live.parsed[string(body)] = m
 	}
 	return m
@@ -58,15 +65,14 @@ func (m *Message) IsReply() bool { return m != nil && m.isReply }
 func (m *Message) Key(peer int) string { return m.callWith(peer).Key }
 
 func (m *Message) callWith(peer int) *sched.Call {
-	call := m.calls[peer]
-	if call == nil {
-		name := node.Name(peer)
-		call = &sched.Call{Method: m.method, Peer: name, Key: m.method + " " + name + " " + m.call}
-		if m.calls == nil {
-			m.calls = map[int]*sched.Call{}
+	name := node.Name(peer)
+	for _, call := range m.calls {
+		if call.Peer == name {
+			return call
 		}
-		m.calls[peer] = call
 	}
+	call := &sched.Call{Method: m.method, Peer: name, Key: m.method + " " + name + " " + m.call}
+	m.calls = append(m.calls, call)
 	return call
 }
 
@@ -74,11 +80,6 @@ func forPeer(body []byte) []byte {
 	body, err := clock.Current().ForPeer(body)
 	sched.RefuseIf(err)
 	return body
-}
-
-// replyWith completes the body of a reply to this call.
-func (m *Message) replyWith(body []byte) []byte {
-	return append(append(append(forPeer(body), `"in_reply_to":`...), m.call...), '}')
 }
 
 // bodyOf begins a body. The caller adds more members, and closes it.

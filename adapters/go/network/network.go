@@ -2,7 +2,7 @@
 //
 // A call has no serial number, because that would make each heartbeat a new message. Instead, a
 // reply repeats its call. So a node has finitely many messages, but a search can keep only one of
-// two equal calls open.
+// two equal calls open. Only a simulation numbers its calls; see matching.go.
 package network
 
 import (
@@ -18,6 +18,8 @@ type incarnation struct {
 	calls     []*OpenCall // The oldest call comes first.
 	outbox    []Outgoing  // The current step has sent these messages.
 	postponed []Outgoing  // Postpone keeps these messages for a later step.
+	givenUp   []int       // The contexts of the calls with these ids have ended in the current step.
+	matching  matching
 	parsed    map[string]*Message
 }
 
@@ -29,7 +31,7 @@ var live = newIncarnation([]string{"127.0.0.1:40000"})
 
 func newIncarnation(addresses []string) *incarnation {
 	return &incarnation{addresses: addresses, services: map[string]any{}, ports: map[int]*Port{},
-		parsed: parsedBodies}
+		matching: byContent{}, parsed: parsedBodies}
 }
 
 // Restart forgets all services and calls, and gives the nodes their usual addresses.

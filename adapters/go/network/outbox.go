@@ -20,27 +20,34 @@ type Outgoing struct {
 	dest int
 	body []byte
 	call string // Only a call to the store has a name.
+
+	id, thread, replyTo int `state:"-"` // Numbered calls and their replies have these members.
 }
 
+func (o Outgoing) parsed() *Message { return Incoming(o.body, o.id, o.replyTo) }
+
 // BeginStep empties the outbox.
-func BeginStep() { live.outbox = nil }
+func BeginStep() { live.outbox, live.givenUp = nil, nil }
+
+// GivenUp returns the ids of the calls that the current step has stopped waiting for.
+func GivenUp() []int { return live.givenUp }
 
 // Sent returns the messages of the current step.
 func Sent() []Outgoing { return live.outbox }
 
 // send delivers a message to the node itself at once. `what` describes the send for a trace.
-func send(dest int, body []byte, what string) {
-	if sched.Touch(); dest == node.Index {
-		Deliver(dest, Parse(body))
+func send(message Outgoing, what string) {
+	if sched.Touch(); message.dest == node.Index {
+		Deliver(node.Index, message.parsed())
 		return
 	}
-	live.outbox = append(live.outbox, Outgoing{dest: dest, body: body})
+	live.outbox = append(live.outbox, message)
 	step.CrashPoint(what)
 }
 
 // SendToStore sends the call with this name.
 func SendToStore(call string, body []byte, what string) {
-	live.outbox = append(live.outbox, Outgoing{storeIndex, body, call})
+	live.outbox = append(live.outbox, Outgoing{dest: storeIndex, body: body, call: call})
 	step.CrashPoint(what)
 }
 
@@ -82,11 +89,14 @@ func AppendSent(text []byte, sent []Outgoing) []byte {
 	text = append(text, `,"send":[`...)
 	for _, one := range sent {
 		if one.dest == storeIndex {
-			text = fmt.Appendf(text, `{"dest":"%s","call":"%s",`, StoreName, one.call)
+			text = fmt.Appendf(text, `{"dest":"%s","call":"%s"`, StoreName, one.call)
 		} else {
-			text = fmt.Appendf(text, `{"dest":"%s",`, node.Name(one.dest))
+			text = jsonbuf.String(append(text, `{"dest":`...), node.Name(one.dest))
 		}
-		text = fmt.Appendf(text, `"body":%s},`, one.body)
+		text = jsonbuf.Positive(text, "id", one.id)
+		text = jsonbuf.Positive(text, "thread", one.thread)
+		text = jsonbuf.Positive(text, "reply_to", one.replyTo)
+		text = append(append(append(text, `,"body":`...), one.body...), "},"...)
 	}
 	return jsonbuf.Close(text, ']')
 }

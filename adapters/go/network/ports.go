@@ -184,7 +184,7 @@ func Exchange(ctx context.Context, protocol, address string, request Packet) (Re
 	peer := Number(address)
 	_, port := split(address)
 	body := request.body(fmt.Sprintf(`"protocol":%q,"port":%d,`, protocol, port))
-	reply, err := exchange(ctx, peer, jsonbuf.Close(body, '}'))
+	reply, err := exchange(ctx, peer, request.Name, jsonbuf.Close(body, '}'))
 	failure := func(operation, call string, number syscall.Errno) error {
 		return &net.OpError{Op: operation, Net: "tcp", Err: os.NewSyscallError(call, number),
 			Addr: &net.TCPAddr{IP: TCPAddress(peer).IP, Port: port}}
@@ -205,13 +205,10 @@ func answer(src int, m *Message) {
 	for port != nil && port.IsOpen() && port.server == nil {
 		sched.Park(&port.mark)
 	}
-	failure := func(route, text string) []byte {
-		return Packet{Name: m.method + "Reply", Shown: jsonbuf.Object{"error": text}}.body(route)
-	}
 	if port == nil || !port.IsOpen() || port.server.Protocol() != m.route["protocol"] {
 		sched.Remark(fmt.Sprintf("a call is refused, since its receiver serves no %s on port %d",
 			m.route["protocol"], number))
-		sendReply(src, m, failure(`"refused":true,`, "connection refused"))
+		refuse(src, m)
 		return
 	}
 	s := port.server.serving()
@@ -219,16 +216,18 @@ func answer(src int, m *Message) {
 	defer cancel()
 	s.handlers = append(s.handlers, &cancel)
 	var own *OpenCall
-	if src == node.Index {
-		own = findCall(live.calls, m.Key(src))
+	for _, c := range live.calls {
+		if own == nil && src == node.Index && live.matching.belongs(src, m, c) {
+			own = c
+		}
 	}
 	sched.ForgetTouches()
 	port.server.Answer(ctx, Received{src, m}, func(p Packet) {
 		if s.isCut {
-			sendReply(src, m, failure(`"cut":true,`, "connection reset"))
+			sendFailure(src, m, `"cut":true,`, "connection reset")
 		} else if own != nil && own.reply != nil {
 			// No network lies between a node and itself, so the rest of a flushed reply arrives.
-			own.reply = Parse(m.replyWith(p.body("")))
+			own.reply = live.matching.reply(src, m, p.body("")).parsed()
 		} else {
 			sendReply(src, m, p.body(""))
 		}

@@ -29,9 +29,12 @@ func callBody(peer int, method string, args any, suffix string) []byte {
 
 // Call calls "Service.Method" at a peer, and waits for the reply or the end of the context.
 func Call(ctx context.Context, peer int, method string, args, reply any, d codec.Decoder) error {
-	m, err := exchange(ctx, peer, callBody(peer, method, args, ""))
+	name := method[strings.LastIndexByte(method, '.')+1:]
+	m, err := exchange(ctx, peer, name, callBody(peer, method, args, ""))
 	if err != nil {
 		return err
+	} else if m.route["refused"] != nil {
+		return ErrLost
 	} else if text, hasFailed := m.members["error"]; hasFailed {
 		return errors.New(jsonbuf.StringIn(text))
 	} else if reply != nil {
@@ -46,7 +49,7 @@ func Send(peer int, method string, args any) {
 	if trail.Watching {
 		what = trail.DidHere("sends "+Parse(body).method+" to "+node.Name(peer), trail.ChangesNetwork)
 	}
-	send(peer, body, what)
+	send(Outgoing{dest: peer, body: body}, what)
 }
 
 // handle runs the method of a call, and begins the body of its reply. It returns nil if the sender

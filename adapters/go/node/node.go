@@ -63,7 +63,13 @@ var (
 func Restart() { Current = Incarnation{Observer: Unobserved{}} }
 
 // Name returns the name of a node on the wire.
-func Name(index int) string { return "n" + string(rune('1'+index)) }
+func Name(index int) string {
+	const names = "n1n2n3n4n5n6n7n8n9" // A part of a constant needs no allocation.
+	if 0 <= index && 2*index < len(names) {
+		return names[2*index : 2*index+2]
+	}
+	return "n" + string(rune('1'+index))
+}
 
 // IsOver reports whether the incarnation has ended by itself.
 func IsOver() bool {

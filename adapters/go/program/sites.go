@@ -11,6 +11,7 @@ import (
 type Site struct {
 	Where   string   // Where is a line such as "node.go:37", or describes a site of the runtime.
 	Order   int      // Order numbers all sites of the program. A site of the runtime has 0.
+	Key     uint32   // Key identifies a site of the source even after most edits of its file.
 	Name    string   // Only a line's later sites have a name, such as "node.go:37#2".
 	Names   []string // Names lists the live variables. A leading & marks one that may change.
 	Starts  string   // A go statement here calls this function.

@@ -9,7 +9,7 @@
 //     with a fixed seed gives its real numbers for these; see generators.go.
 //   - Any other draw is the same at all nodes.
 //
-// After Sample, all draws are really random.
+// After Sample, all draws are really random, except for the jitter beside a store.
 package random
 
 import (
@@ -45,6 +45,22 @@ type Use struct {
 }
 
 func (u Use) has(p Purpose) bool { return u.Purpose&p != 0 }
+func (u Use) isLetter() bool     { return u.has(ForLetter) && !u.has(ForTime) }
+func (u Use) isShown() bool      { return u.has(ForText) && !u.has(ForTime) }
+
+func (u Use) isID(values uint64) bool {
+	const valuesMin = 10_000 // Ids from a smaller range often collide in production.
+	// One function may make both ids and timeouts, but no timeout has that many milliseconds.
+	return values >= valuesMin && (!u.has(ForTime) || u.has(ForText) && u.Unit >= 1e6)
+}
+
+// valuesBelow returns how many values the code can make of a draw below n.
+func (u Use) valuesBelow(n uint64) uint64 {
+	if u.Modulus >= 1 && u.Modulus < float64(n) {
+		return uint64(u.Modulus)
+	}
+	return n
+}
 
 // Integer lists the types that a draw may have.
 type Integer interface {
@@ -60,7 +76,7 @@ type Draw struct {
 	From *Generator // From is nil if the function has no seed.
 }
 
-// A mode gives draws their values. It is `repeatable` in a search, and `sampled` in real time. Each
+// A mode gives draws their values. It is `repeatable` in a search, and `sampled` otherwise. Each
 // argument `real` runs the real function on a source.
 type mode interface {
 	below(d Draw, n uint64, real func(rand.Source64) uint64) uint64
@@ -75,6 +91,9 @@ type mode interface {
 
 var chosenMode mode = repeatable{}
 
+// Restart ends the effect of Sample.
+func Restart() { chosenMode = repeatable{} }
+
 // currentMode never samples for a view, because reading the view must not change the run.
 func currentMode() mode {
 	if sched.IsOutside() {
@@ -84,7 +103,7 @@ func currentMode() mode {
 }
 
 func init() {
-	program.AtStart(func() { chosenMode, drawnTokens = repeatable{}, nil })
+	program.AtStart(func() { drawnTokens = nil })
 	state.PinFunction(Draw{}.NormFloat64, "scrutineer/sched.Draw.NormFloat64-fm")
 	state.PinFunction(Draw{}.ExpFloat64, "scrutineer/sched.Draw.ExpFloat64-fm")
 }

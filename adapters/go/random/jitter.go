@@ -37,6 +37,8 @@ type jitter interface {
 	snap(value float64) float64
 	// wrap returns the remainder of a draw that equals its modulus.
 	wrap(end uint64) uint64
+	// sampling returns the mode for Sample.
+	sampling(s sampled) mode
 }
 
 var chosenJitter jitter = fixedJitter{}
@@ -70,6 +72,7 @@ func (fixedJitter) below(Draw, uint64) (uint64, bool) { return 0, false }
 func (fixedJitter) fraction(Draw) (float64, bool)     { return 0, false }
 func (fixedJitter) refuse(Draw, string)               {}
 func (fixedJitter) noteFixedDraw()                    {}
+func (fixedJitter) sampling(s sampled) mode           { return s }
 func (fixedJitter) snap(value float64) float64        { return value }
 
 // An end of 0 panics, as in Go.
@@ -113,6 +116,8 @@ func (exploredJitter) snap(value float64) float64 {
 }
 
 func (exploredJitter) wrap(end uint64) uint64 { return end }
+
+func (e exploredJitter) sampling(s sampled) mode { return sampledWithTicks{s, e} }
 
 func isWhole(x float64) bool { return math.Abs(x-math.Round(x)) < 1e-6 }
 

@@ -73,14 +73,8 @@ func (repeatable) below(d Draw, n uint64, real func(rand.Source64) uint64) uint6
 }
 
 func (d Draw) belowByUse(n uint64, real func(rand.Source64) uint64) uint64 {
-	const idValuesMin = 10_000 // Ids from a smaller range often collide in production.
-	if d.Modulus >= 1 && d.Modulus < float64(n) {
-		n = uint64(d.Modulus)
-	}
-	// One function may make both ids and timeouts, but no timeout has that many milliseconds.
-	isID := n >= idValuesMin && (!d.has(ForTime) || d.has(ForText) && d.Unit >= 1e6)
-	isLetter := d.has(ForLetter) && !d.has(ForTime)
-	isShown := d.has(ForText) && !d.has(ForTime)
+	n = d.valuesBelow(n)
+	isID, isLetter, isShown := d.isID(n), d.isLetter(), d.isShown()
 	switch {
 	case (isID || isLetter || isShown) && d.From.isPredictable():
 		return real(d.From.real())

@@ -12,11 +12,16 @@ type sampled struct{ source *rand.Rand }
 
 // NewSource returns the node's source for the run with this seed.
 func NewSource(seed int64) *rand.Rand {
-	return rand.New(&splitMix{uint64(seed)<<4 + uint64(node.Index)})
+	source := rand.New(&splitMix{})
+	SeedSource(source, seed)
+	return source
 }
 
-// Sample takes all unpredictable numbers from the source, until the node starts again.
-func Sample(source *rand.Rand) { chosenMode = sampled{source} }
+// SeedSource gives that source another seed. Two nodes get different numbers from the same seed.
+func SeedSource(source *rand.Rand, seed int64) { source.Seed(seed<<4 + int64(node.Index)) }
+
+// Sample takes all unpredictable numbers from the source, until Restart.
+func Sample(source *rand.Rand) { chosenMode = chosenJitter.sampling(sampled{source}) }
 
 func (s sampled) below(d Draw, n uint64, real func(rand.Source64) uint64) uint64 {
 	source := s.rawSource(d.From)
@@ -59,6 +64,39 @@ func (s sampled) rawSource(g *Generator) rand.Source64 {
 }
 
 func (s sampled) entropy(uint64) uint64 { return s.source.Uint64() }
+
+// sampledWithTicks leaves each jitter to an input, as a search does, because a timer must last
+// whole ticks.
+type sampledWithTicks struct {
+	sampled
+	jitter exploredJitter
+}
+
+func (s sampledWithTicks) below(d Draw, n uint64, real func(rand.Source64) uint64) uint64 {
+	values := d.valuesBelow(n)
+	if !d.isID(values) && !d.isLetter() && !(d.isShown() && d.From.isPredictable()) {
+		if value, isExplored := s.jitter.below(d, values); isExplored {
+			return value
+		}
+	}
+	// Reports assume that ids never collide, but short ones would in thousands of runs. So each node
+	// draws them from its own part of the range.
+	isShort := d.isID(values) && values < 1<<30 && !d.has(ForBranch) && !d.From.isPredictable()
+	for {
+		value := s.sampled.below(d, n, real)
+		if !isShort || value%values*uint64(node.Count)/values == uint64(node.Index) {
+			return value
+		}
+	}
+}
+
+func (s sampledWithTicks) fraction(d Draw, middle float64, real func(rand.Source64) float64,
+) float64 {
+	if value, isExplored := s.jitter.fraction(d); isExplored {
+		return value
+	}
+	return s.sampled.fraction(d, middle, real)
+}
 
 // splitMix is the generator of Steele, Lea and Flood. It takes no time to seed, and gives the same
 // numbers with each version of Go.

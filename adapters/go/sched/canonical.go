@@ -14,6 +14,8 @@ import (
 // oldest for good, so that the search can end. The report says so.
 type canonical struct{}
 
+func (c canonical) next() *Goroutine { return c.first(candidates{test: canRun}) }
+
 // first serves a queue in its order, and goroutines outside the queue afterwards. The state lacks
 // their age, so their origins decide, and then their variables.
 func (canonical) first(among candidates) (best *Goroutine) {
@@ -64,6 +66,7 @@ func (canonical) orderEntries(entries []state.Entry) {
 
 func (canonical) isPromised(*RWMutex, bool) bool { return false }
 func (canonical) wakeWaiters(m *RWMutex)         { WakeAll(&m.point) }
+func (canonical) hidesPrinting() bool            { return false }
 func (canonical) remark(text string)             { step.Bound(text) }
 
 func (canonical) cutsEndlessStep(g *Goroutine, switches int) bool {

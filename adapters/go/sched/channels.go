@@ -235,6 +235,7 @@ func selectAmong(cases []*Case, hasDefault bool) int {
 		}
 		Park(nil)
 		chosen = g.chosen
+		g.afterWait()
 	}
 	if cases[chosen].isSend && !cases[chosen].ok {
 		panic(runtimeError("send on closed channel"))

@@ -21,17 +21,18 @@ func ScheduleFairly(source *rand.Rand) {
 	}
 }
 
+func (fair) next() *Goroutine                  { return longestWaiting(canRun) }
 func (fair) first(among candidates) *Goroutine { return longestWaiting(among.has) }
 
 func (f fair) selectCase(ready int) int {
-	if me == outside { // A view must not use up random numbers.
+	if me == outside || me.isHidden() { // A view must not use up random numbers.
 		return 0
 	}
 	return f.random.Intn(ready)
 }
 
 func (f fair) orderEntries(all []state.Entry) {
-	if me != outside {
+	if me != outside && !me.isHidden() {
 		f.random.Shuffle(len(all), func(i, j int) { all[i], all[j] = all[j], all[i] })
 	}
 }
@@ -66,6 +67,7 @@ func (fair) cutsEndlessStep(g *Goroutine, switches int) bool {
 	return true
 }
 
+func (fair) hidesPrinting() bool          { return false }
 func (fair) prune(int)                    {}
 func (fair) drop(*Goroutine, string) bool { return false }
 func (fair) remark(string)                {}

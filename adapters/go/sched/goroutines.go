@@ -68,6 +68,9 @@ type Goroutine struct {
 	shares    []share // The file groups.go explains the shares of a WaitGroup.
 	cause     string  // The trail names this cause for the latest wake-up.
 
+	lineage     lineage
+	preemptedAs int // A simulation resumes the goroutine by this number.
+
 	visits     []visit // The goroutine has met these choices in one step.
 	visitsStep int     // The visits belong to this step.
 	repeatsIn  int     // In this step, the goroutine is just one of many runs of a timer's function.
@@ -149,12 +152,13 @@ func Go(f func(), site *program.Site, variables ...any) {
 		f()
 	})
 	g.thread.enter().At(site, variables...)
-	g.Leads = me.Leads
+	place := mix(me.placeHash(), uint64(site.Key))
+	g.Leads, g.lineage = me.Leads, me.lineage.nextChild(place)
 	me.handSharesTo(g)
 	if trail.Watching {
 		trail.Did("starts " + g.name())
 	}
-	if me.hasJustLocked = false; me.startsLate(site) {
+	if me.hasJustLocked = false; me.startsLate(site) || live.plan.stopsNew(g, place) {
 		g.preempt(g.name() + " is preempted before it begins")
 	}
 }
@@ -247,6 +251,9 @@ func Park(on *state.WaitPoint) {
 	}
 	if live.isEnding {
 		panic(killed{})
+	}
+	if !g.isParked && g.lock == nil { // Neither a preemption nor a busy lock may change a key.
+		g.lineage.noteWait()
 	}
 	g.isParked, g.on, g.iterations, g.polls, g.isFresh = true, on, 0, 0, false
 	g.hasJustLocked = false

@@ -37,7 +37,7 @@ func (m *RWMutex) Take(reads bool) {
 	if g == outside {
 		noteLockOfView(m)
 		return
-	} else if live.isEnding {
+	} else if live.isEnding || g.isHidden() {
 		return
 	}
 	isUntouched := g.isFresh && !g.hasTouched
@@ -54,7 +54,7 @@ func (m *RWMutex) Take(reads bool) {
 // Try implements TryLock and TryRLock.
 func (m *RWMutex) Try(reads bool) bool {
 	g := me
-	if g == outside {
+	if g == outside || g.isHidden() {
 		return true
 	}
 	Poll()
@@ -70,7 +70,7 @@ func (m *RWMutex) Try(reads bool) bool {
 
 // Release implements Unlock and RUnlock. As in Go, any goroutine may call it.
 func (m *RWMutex) Release(reads bool) {
-	if me == outside || live.isEnding {
+	if me == outside || live.isEnding || me.isHidden() {
 		return
 	}
 	if len(m.owners) == 0 || m.isWritten == reads {

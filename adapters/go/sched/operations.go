@@ -44,7 +44,11 @@ type operation struct {
 }
 
 func (o operation) begin() {
-	if o.g != outside && o.g != loader && o.g.printing == 0 && !live.isEnding {
+	switch {
+	case o.g == outside || o.g == loader || o.g.printing != 0 || live.isEnding:
+	case live.plan != nil:
+		live.plan.before(o)
+	default:
 		compat.BeforeOperation(o)
 	}
 }
@@ -169,7 +173,7 @@ func (g *Goroutine) isAlone() bool {
 
 // beforeSelect may preempt the goroutine before any use of channels.
 func (g *Goroutine) beforeSelect(cases []*Case, hasDefault bool) {
-	if step.Current.Options.SkipsChoices && !step.Current.Choices.Stalls {
+	if step.Current.Options.SkipsChoices && !step.Current.Choices.Stalls && live.plan == nil {
 		return
 	}
 	g.pending = append(g.pending[:0], cases...)

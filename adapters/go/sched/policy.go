@@ -3,8 +3,10 @@ package sched
 import "scrutineer/state"
 
 // A policy decides the orders that Go leaves open, and what happens when goroutines pile up. A
-// search uses `canonical`, and a run in real time uses `fair`.
+// search uses `canonical`, a run in real time uses `fair`, and a simulation uses `seeded`.
 type policy interface {
+	// next returns the goroutine that runs next, or nil if all wait.
+	next() *Goroutine
 	// first returns the candidate that is served next, or nil if there is none.
 	first(among candidates) *Goroutine
 	// selectCase returns the index of one of the ready cases of the running goroutine's select.
@@ -18,6 +20,8 @@ type policy interface {
 	// cutsEndlessStep is called before g runs. If the step has gone on for too long, it records
 	// that, and returns true.
 	cutsEndlessStep(g *Goroutine, switches int) bool
+	// hidesPrinting reports whether isHidden applies.
+	hidesPrinting() bool
 	// prune is called at the end of each step.
 	prune(duplicatesMax int)
 	// drop implements Goroutine.Drop.
@@ -31,8 +35,12 @@ type policy interface {
 func (g *Goroutine) Drop(why string) bool { return live.policy.drop(g, why) }
 
 // Remark reports something that real code does too, though hardly on purpose. Unlike step.Bound, it
-// does not make a run in real time void.
+// does not make a run in real time or a simulation void.
 func Remark(text string) { live.policy.remark(text) }
+
+// isHidden reports whether the goroutine formats a line that only a trace may show. That must not
+// change a simulation, so the goroutine passes through locks, and uses up no random numbers.
+func (g *Goroutine) isHidden() bool { return g.printing > 0 && live.policy.hidesPrinting() }
 
 // candidates describes a set of goroutines: the waiters of a channel, the waiters of a sync.Cond,
 // or all that pass a test. It is a plain value, because a closure for each channel operation would

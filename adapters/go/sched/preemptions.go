@@ -82,17 +82,21 @@ func GoLater(site *program.Site, f func()) *Goroutine {
 		f()
 	})
 	g.thread.enter().At(ofCallbacks, &f)
+	isLate := false
 	if countOf(site, live.callbacks) == callbacksMax {
 		g.repeatsIn = step.Current.Number
-	} else if live.callbacks = append(live.callbacks, site); g.isLate(choice.Callback) {
+	} else {
+		live.callbacks, isLate = append(live.callbacks, site), g.isLate(choice.Callback)
+	}
+	if isLate || live.plan.stopsNew(g, uint64(site.Key)) {
 		g.preempt(g.name() + " is preempted before it begins, though it is too late to stop it")
 	}
 	return g
 }
 
-func countOf(site *program.Site, all []*program.Site) (count int) {
+func countOf[T comparable](wanted T, all []T) (count int) {
 	for _, one := range all {
-		if one == site {
+		if one == wanted {
 			count++
 		}
 	}

@@ -19,9 +19,10 @@ type stepData struct {
 	starts      []*program.Site // These go statements have started a goroutine in the step.
 	callbacks   []*program.Site // GoLater records its sites here.
 	seen        observation
-	yielder     *Goroutine // This goroutine goes on once all others wait; see yield.
-	iterations  int        // Each call of Spins adds 1.
-	switchesMax int        // Settle may run a goroutine this often; 0 means no limit.
+	plan        *Preemption // A step of a simulation may still take this preemption.
+	yielder     *Goroutine  // This goroutine goes on once all others wait; see yield.
+	iterations  int         // Each call of Spins adds 1.
+	switchesMax int         // Settle may run a goroutine this often; 0 means no limit.
 }
 
 // BeginStep is called before each event of a node.
@@ -77,7 +78,7 @@ func canRun(g *Goroutine) bool { return !g.isParked && g != loader }
 // go statement has done so, nor for a resting one, which runs again after the others anyway.
 func nextToRun() *Goroutine {
 	runnable := candidates{test: canRun}
-	g := runnable.first()
+	g := live.policy.next()
 	if g == nil && live.yielder != nil {
 		g, live.yielder = live.yielder, nil
 		g.Wake("after its preemption")

@@ -26,6 +26,10 @@ type Timer struct {
 	channel *channel
 	f       func()
 	context Expiring
+
+	// The file keys.go needs these fields for a timer with a function.
+	startStep int
+	ordinal   uint64
 }
 
 // Expiring is a context with a deadline. Its timer is in the state only while the context is.
@@ -58,6 +62,7 @@ func NewTimer(purpose clock.Purpose) (*Timer, chan time.Time) {
 // AfterFunc implements time.AfterFunc.
 func AfterFunc(length time.Duration, f func()) *Timer {
 	t := newTimer(clock.StartsFunction, &Timer{f: f})
+	t.setOrdinal()
 	t.Reset(length)
 	return t
 }
@@ -70,6 +75,7 @@ func Sleep(length time.Duration) {
 	}
 	if length > 0 {
 		sleep(length)
+		me.afterWait()
 	} else {
 		Poll()
 	}
@@ -110,6 +116,7 @@ func (a alarm) Ring() {
 	g := t.waiter()
 	if t.f != nil {
 		g = GoLater(t.Site(), t.f)
+		g.lineage = lineage{ordinal: t.ordinal, inherited: t.ordinal}
 	} else if t.context != nil {
 		t.context.Expire()
 	} else if t.sleeper != nil {

@@ -110,9 +110,7 @@ func appendRefusal(text []byte) []byte {
 }
 
 func (s *server) appendExplanation(text []byte, r *request, done *effects) []byte {
-	if notes := done.trail.Notes(); notes != nil {
-		text = jsonbuf.Member(append(text, ','), "note", notes)
-	}
+	text = appendNotes(text, done.trail)
 	if done.isKept && s.history.exact != nil {
 		if why := s.pauseIn(r, done.sent); why != "" {
 			text = jsonbuf.Member(append(text, ','), "pause", why)
@@ -154,7 +152,7 @@ func (s *server) appendEffects(text []byte, done *effects) []byte {
 		text = jsonbuf.Strings(append(text, `,"fixed":`...), done.Choices.Fixed)
 	}
 	if done.Writes+done.Dials > 0 {
-		text = fmt.Appendf(text, `,"faults":{"write":%d,"dial":%d}`, done.Writes, done.Dials)
+		text = appendFaults(text, &done.Record)
 	}
 	if done.Abandons {
 		text = append(text, `,"abandons":true`...)
@@ -164,6 +162,25 @@ func (s *server) appendEffects(text []byte, done *effects) []byte {
 		bounds = lists.WithLast(bounds, one)
 	}
 	return appendBounds(text, append(bounds, ofCrashes...))
+}
+
+func appendNotes(text []byte, of trail.Record) []byte {
+	if notes := of.Notes(); notes != nil {
+		return jsonbuf.Member(append(text, ','), "note", notes)
+	}
+	return text
+}
+
+func appendFaults(text []byte, of *step.Record) []byte {
+	return fmt.Appendf(text, `,"faults":{"write":%d,"dial":%d}`, of.Writes, of.Dials)
+}
+
+// appendNames adds a member with a list of names, unless the list is empty.
+func appendNames(text []byte, member string, names []string) []byte {
+	if len(names) == 0 {
+		return text
+	}
+	return jsonbuf.Strings(jsonbuf.Key(append(text, ','), member), names)
 }
 
 func appendBounds(text []byte, bounds []string) []byte {

@@ -86,7 +86,8 @@ func (s *server) hello(r *request) []byte {
 	answer := jsonbuf.Object{"version": 1, "name": s.adapter.Name, "sentence": "ordinary Go",
 		"settings": declared, "assumes": s.assumptions(),
 		"hides":   append([]string{"in_reply_to", "service"}, datastore.Hides()...),
-		"edition": compat.Newest, "coverage": "go", "events": true, "waits": true, "digests": true}
+		"edition": compat.Newest, "coverage": "go", "events": true, "waits": true, "digests": true,
+		"simulation": true}
 	clock.Current().Announce(answer)
 	datastore.Announce(answer)
 	text, _ := json.Marshal(answer)

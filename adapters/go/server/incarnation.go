@@ -3,6 +3,8 @@
 package server
 
 import (
+	"time"
+
 	"scrutineer/choice"
 	"scrutineer/clock"
 	"scrutineer/console"
@@ -52,6 +54,7 @@ func restart(r *request) {
 	sched.Restart()
 	node.Index = r.node
 	clock.Skip(r.startTime)
+	random.Restart()
 	network.Restart()
 	datastore.Restart()
 	live = &incarnation{start: r, Storage: crash.Mount(r.disk)}
@@ -103,23 +106,17 @@ func (s *server) apply(r *request, level detail) (handler *sched.Goroutine) {
 	if beginStep(options, r.Taken); node.IsOver() || !l.hasBegun && !begins {
 		return nil
 	} else if r.Type == "tick" {
-		l.tick()
+		datastore.FitMemory(l.tick())
 		s.refuseInertCluster()
 		return nil
 	} else if !begins {
 		l.prepareStep()
 	}
-	console.SetVerbose(level == forTrace || isDebugged)
-	if level == forTrace && r.Type == "start" && r.Choice == 0 { // The usual start needs no trail.
-		level = forAnswer
-	} else if level == forTrace {
-		trail.Watch(nodeview.Watcher(l.View))
-	}
+	isWatched := r.Type != "start" || r.Choice > 0 // The usual start needs no trail.
+	beginTrail(level == forTrace || isDebugged, level == forTrace && isWatched)
 	handler = s.runEvent(r)
-	if console.SetVerbose(false); level == forTrace {
-		trail.Unwatch()
-	} else if step.Current.Failure != "" && s.explains {
-		trail.Summarise(step.Current.Failure)
+	if s.endTrail(); level == forTrace && !isWatched {
+		level = forAnswer
 	}
 	if begins && l.start.disk == nil && s.needsProbe() {
 		if s.probeCluster(); r != l.start {
@@ -130,10 +127,24 @@ func (s *server) apply(r *request, level detail) (handler *sched.Goroutine) {
 	return handler
 }
 
+func beginTrail(showsLogs, isWatched bool) {
+	if console.SetVerbose(showsLogs); isWatched {
+		trail.Watch(nodeview.Watcher(live.View))
+	}
+}
+
+func (s *server) endTrail() {
+	if console.SetVerbose(false); trail.Watching {
+		trail.Unwatch()
+	} else if step.Current.Failure != "" && s.explains {
+		trail.Summarise(step.Current.Failure)
+	}
+}
+
 func (s *server) runEvent(r *request) (handler *sched.Goroutine) {
 	switch {
 	case !live.hasBegun:
-		s.begin()
+		s.begin(func() { step.Current.Choices.Stalls = true })
 	case r.Src == network.StoreName:
 		datastore.Deliver(r.Call, r.Body)
 	case r.Type == "deliver":
@@ -173,7 +184,7 @@ func (l *incarnation) prepareStep() {
 
 // tick moves the clock. A draw takes no time, and a pause at the draw would add to the pause at the
 // timer that it sets. So each open draw first takes its greatest value.
-func (l *incarnation) tick() {
+func (l *incarnation) tick() (passed time.Duration) {
 	const drawsMax = 100 // The code may draw again until it accepts the value.
 	if sched.DrawValues() > 0 {
 		l.prepareStep()
@@ -185,7 +196,7 @@ func (l *incarnation) tick() {
 		l.ForgetPoints()
 		network.Postpone()
 	}
-	passed := clock.Current().Tick()
+	passed = clock.Current().Tick()
 	sched.Outside(sched.SkipIdleRounds)
-	datastore.FitMemory(passed)
+	return passed
 }

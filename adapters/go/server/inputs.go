@@ -22,10 +22,28 @@ type written struct {
 	count int
 }
 
+// value returns the value of the latest write: in term 3, w3a to w3z, then w3a1 and so on.
+func (w written) value() string {
+	const letters = 26
+	text := fmt.Sprintf("w%s%c", w.term, 'a'+(w.count-1)%letters)
+	if w.count > letters {
+		text += fmt.Sprint((w.count - 1) / letters)
+	}
+	return text
+}
+
 var writes = &program.Site{Where: "the client's write"}
 
 // inputs returns the members `inputs` and `due` of an answer.
 func (s *server) inputs(v nodeview.View, dueTimers int) (inputs, due []string) {
+	if inputs, due = ownInputs(v, dueTimers); s.takesWrite(v) {
+		inputs = append(inputs, "write")
+	}
+	return inputs, due
+}
+
+// ownInputs is like inputs, without a client's write.
+func ownInputs(v nodeview.View, dueTimers int) (inputs, due []string) {
 	pending := clock.Pending{Leads: v.Leads(),
 		DueTimers: step.NumberedInputs("wake", choice.DueTimer.Inputs(dueTimers)),
 		Resumes:   step.NumberedInputs("resume", len(sched.Preempted())),
@@ -39,10 +57,7 @@ func (s *server) inputs(v nodeview.View, dueTimers int) (inputs, due []string) {
 	if network.HasPostponed() { // Each step sends these messages, and this input does nothing else.
 		pending.Draws = append(pending.Draws, "send")
 	}
-	if inputs, due = clock.Current().Offer(pending); s.takesWrite(v) {
-		inputs = append(inputs, "write")
-	}
-	return inputs, due
+	return clock.Current().Offer(pending)
 }
 
 func (s *server) takesWrite(v nodeview.View) bool {
@@ -78,7 +93,7 @@ func (l *incarnation) take(input string) {
 	case "write":
 		term := l.view().Term
 		l.written = written{term, l.writtenIn(term) + 1}
-		value := fmt.Sprintf("w%s%c", term, 'a'+l.written.count-1)
+		value := l.written.value()
 		sched.Spawn(writes, func() { l.Write(value) })
 	}
 }

@@ -31,7 +31,7 @@ type realTimeRun struct {
 }
 
 func (s *server) beginRealTime(r *request) []byte {
-	source := random.NewSource(r.Seed)
+	source := random.NewSource(r.seed())
 	timers, err := clock.Current().NewRealTime(source)
 	if err != nil {
 		return append(jsonbuf.Member([]byte("{"), "unsupported", err.Error()), '}')
@@ -118,7 +118,7 @@ func appendOutlook(text []byte, o clock.Outlook) []byte {
 		microseconds := int64((length + time.Microsecond - 1) / time.Microsecond)
 		text = strconv.AppendInt(jsonbuf.Key(append(text, ','), name), microseconds, 10)
 	}
-	if o.HasNext && !step.IsVoid() {
+	if o.Timer != nil && !step.IsVoid() {
 		add("next", o.Next)
 	}
 	if o.Longest > 0 {

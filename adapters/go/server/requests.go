@@ -24,8 +24,14 @@ type request struct {
 	Replay, Explain, Digest     bool
 	Stay                        bool
 	Debug                       int // The header cli/launch/debugger.h explains the values.
-	Seed                        int64
+	Seed                        *int64
 	Now                         *int64 // Now gives the real time in microseconds.
+
+	// Only a simulation has these members.
+	ID, Timer, Thread, Preempt int
+	ReplyTo                    int  `json:"reply_to"`
+	OneIn                      int  `json:"one_in"`
+	MayCrash                   bool `json:"may_crash"`
 
 	node    int // This node starts, or has sent the message.
 	disk    any // Disk is parsed into this field.
@@ -43,12 +49,18 @@ type request struct {
 }
 
 func (s *server) parse(line []byte) *request {
-	r := s.parsed[string(line)]
-	if r == nil {
-		// A request of real time hardly ever recurs, so it would only fill the cache.
-		if r = parseRequest(line); r.Now == nil && r.Type != "real_time" {
-			s.parsed[string(line)] = r
+	if !s.isSimulation {
+		if r := s.parsed[string(line)]; r != nil {
+			return r
 		}
+	}
+	r := parseRequest(line)
+	if r.Type == "start" && r.Seed != nil || r.Type != "start" && s.isSimulation {
+		return r
+	}
+	// A request of real time hardly ever recurs, so it would only fill the cache.
+	if r.prepareForSearch(); r.Now == nil && r.Type != "real_time" {
+		s.parsed[string(line)] = r
 	}
 	return r
 }
@@ -64,6 +76,11 @@ func parseRequest(line []byte) *request {
 	if r.Disk != nil {
 		r.disk = jsonbuf.Parse(r.Disk)
 	}
+	return r
+}
+
+// prepareForSearch sets the fields that a history and an undo need.
+func (r *request) prepareForSearch() {
 	if r.Body != nil && r.Src != network.StoreName {
 		r.message = network.Parse(r.Body)
 		r.key = r.message.Key(r.node)
@@ -74,7 +91,13 @@ func parseRequest(line []byte) *request {
 	r.usualHash = hash.Sum64()
 	fmt.Fprint(hash, r.Choice)
 	r.hash = hash.Sum64()
-	return r
+}
+
+func (r *request) seed() int64 {
+	if r.Seed == nil {
+		return 0
+	}
+	return *r.Seed
 }
 
 // is reports whether the request has this type, or is the input with this name.

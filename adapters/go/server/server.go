@@ -9,7 +9,6 @@ package server
 
 import (
 	"bufio"
-	"encoding/json"
 	"io"
 	"runtime"
 	"runtime/debug"
@@ -41,9 +40,11 @@ type Node struct {
 type server struct {
 	adapter Adapter
 	session
-	// respond answers events. It depends on what the process simulates now: a node, a node in real
-	// time, or the store.
-	respond func(*request) []byte
+	// respond answers events. It depends on whether the process is a node or the store now, and on
+	// whether it serves a search, real time or a simulation.
+	respond      func(*request) []byte
+	isSimulation bool // The last start had a seed.
+	isNode       bool // The last start was not the store's.
 
 	history history
 	isAhead bool // The live node has taken a step that the history lacks.
@@ -116,20 +117,43 @@ func (s *server) answer(r *request) []byte {
 		return s.hello(r)
 	case r.Type == "blocks":
 		return coverage.Describe()
+	case r.Type == "ran":
+		s.collectCoverage()
+		return coverage.TakeCollected()
 	case r.Type == "waits":
 		return s.waits()
 	case node.Intrusion != "":
 		return append(appendRefusal([]byte("{")), '}')
 	case r.Type == "real_time":
 		return s.beginRealTime(r)
-	case r.Type == "start" && r.Node == network.StoreName:
-		s.history, s.isAhead = history{requests: s.history.requests[:0]}, false
-		s.respond = storeServer{datastore.NewBackend()}.answer
 	case r.Type == "start":
-		s.history, s.isAhead = history{requests: s.history.requests[:0], exact: []*request{}}, false
-		s.respond = s.answerAsNode
+		s.chooseParty(r)
 	}
 	return s.respond(r)
+}
+
+// chooseParty decides who answers this start and the events after it.
+func (s *server) chooseParty(start *request) {
+	s.collectCoverage()
+	coverage.Rewind(0)
+	s.history, s.isAhead = history{requests: s.history.requests[:0], exact: []*request{}}, false
+	switch s.isNode, s.isSimulation = start.Node != network.StoreName, start.Seed != nil; {
+	case !s.isNode && s.isSimulation:
+		s.respond = (&simulatedStore{Backend: datastore.NewSimulatedBackend()}).answer
+	case !s.isNode:
+		s.respond = searchedStore{datastore.NewBackend()}.answer
+	case s.isSimulation:
+		s.respond = s.newSimulation(start).answer
+	default:
+		s.respond = s.answerAsNode
+	}
+}
+
+// collectCoverage keeps the blocks that a simulation has run. A search has reported its own.
+func (s *server) collectCoverage() {
+	if s.isSimulation {
+		coverage.Collect()
+	}
 }
 
 func (s *server) answerAsNode(r *request) []byte {
@@ -142,36 +166,10 @@ func (s *server) answerAsNode(r *request) []byte {
 
 func (s *server) waits() []byte {
 	waits := []string{}
-	if len(s.history.requests) > 0 && node.Intrusion == "" { // The store has no history.
+	if s.isNode && node.Intrusion == "" {
 		if s.goBack(); !node.IsOver() {
 			waits = sched.Waits()
 		}
 	}
 	return append(jsonbuf.Member([]byte("{"), "waits", waits), '}')
-}
-
-type storeServer struct{ datastore.Backend }
-
-func (s storeServer) answer(r *request) []byte {
-	answer := jsonbuf.Object{}
-	switch r.Type {
-	case "start":
-		answer["renews"] = false
-	case "tick":
-		s.Tick()
-	case "deliver":
-		reply, renews := s.Serve(r.Src, r.Body)
-		if answer["send"] = []jsonbuf.Object{{"dest": r.Src, "body": reply}}; renews {
-			answer["renews"] = true
-		}
-	}
-	if r.Replay {
-		return []byte("{}")
-	}
-	answer["state"], answer["view"] = s.State(), s.View()
-	text, err := json.Marshal(answer)
-	if err != nil {
-		panic(err)
-	}
-	return text
 }

@@ -14,13 +14,13 @@ import (
 	"scrutineer/random"
 	"scrutineer/sched"
 	"scrutineer/state"
-	"scrutineer/step"
 )
 
 var starts = &program.Site{Where: "the start"}
 
-// begin initialises the user's packages, and runs the adapter's start.
-func (s *server) begin() {
+// begin initialises the user's packages, and runs the adapter's start. If the setting
+// preempt_start is on, it calls `allowPreemptions` when that start has returned.
+func (s *server) begin(allowPreemptions func()) {
 	const sleepsMax = 512
 	l := live
 	l.hasBegun = true
@@ -32,7 +32,7 @@ func (s *server) begin() {
 		l.Node = s.adapter.Start()
 		l.Source, l.starter = l.Disk, nil
 		if datastore.EndStart(); s.options.PreemptsStart {
-			step.Current.Choices.Stalls = true
+			allowPreemptions()
 		}
 	})
 	sched.Settle()

@@ -4,12 +4,16 @@
 // store keeps one bit for each node, which is that node's name for the current version. A write
 // clears all bits. A node's next call then gets the opposite of the bit that the node holds, so it
 // sees a change even if a reply was lost. Python's runtime does the same.
+//
+// A late orphan may carry the right bit by chance. So a simulation also has real version numbers.
 package kubernetes
 
 import (
 	"encoding/json"
 	"sort"
+	"strconv"
 
+	"scrutineer/datastore"
 	"scrutineer/sim"
 )
 
@@ -28,7 +32,8 @@ func (r record) holder() string {
 	return *r.Holder
 }
 
-// A versionKind says which resourceVersion a write carries.
+// A versionKind says which resourceVersion a write carries. In a simulation, the number of a
+// version replaces lastSeenVersion.
 type versionKind string
 
 const (
@@ -46,8 +51,9 @@ type call struct {
 }
 
 type reply struct {
-	Type string `json:"type"` // The type is OK, or the reason of an error.
-	Bit  bool   `json:"bit,omitempty"`
+	Type    string      `json:"type"` // The type is OK, or the reason of an error.
+	Bit     bool        `json:"bit,omitempty"`
+	Version versionKind `json:"version,omitempty"` // Only a simulation has this number.
 	record
 }
 
@@ -61,11 +67,16 @@ type backend map[string]*storedLease
 func (b backend) Tick()      {}
 func (b backend) State() any { return b }
 
-func (b backend) Serve(src string, body []byte) (any, bool) {
-	var c call
+func (b backend) Serve(src string, body []byte) (any, bool) { return b.serve(src, callIn(body)) }
+
+func callIn(body []byte) (c call) {
 	if err := json.Unmarshal(body, &c); err != nil {
 		panic(err)
 	}
+	return c
+}
+
+func (b backend) serve(src string, c call) (reply, bool) {
 	old := b[c.Name]
 	if reason := old.rejection(src, c); reason != "" {
 		return reply{Type: reason}, false
@@ -77,7 +88,7 @@ func (b backend) Serve(src string, body []byte) (any, bool) {
 		now.Bits[src] = !c.Bit
 	}
 	renews := old != nil && old != now && now.holder() != "" && now.holder() == old.holder()
-	return reply{"OK", now.Bits[src], now.record}, renews
+	return reply{Type: "OK", Bit: now.Bits[src], record: now.record}, renews
 }
 
 // rejection returns the reason of an error, or "" if the server accepts the call. An Update may
@@ -116,4 +127,29 @@ func (b backend) View() sim.Object {
 		return sim.Object{"holder": nil}
 	}
 	return sim.Object{"holder": b[names[0]].holder()}
+}
+
+// numbered is the backend of a simulation.
+type numbered struct {
+	backend
+	writes map[string]int // The keys are the names of Leases.
+}
+
+func newNumbered() datastore.Backend { return numbered{backend{}, map[string]int{}} }
+
+func (n numbered) version(name string) versionKind {
+	return versionKind(strconv.Itoa(n.writes[name]))
+}
+
+func (n numbered) Serve(src string, body []byte) (any, bool) {
+	c := callIn(body)
+	if c.Version == n.version(c.Name) {
+		c.Version = lastSeenVersion
+	}
+	answer, renews := n.serve(src, c)
+	if answer.Type == "OK" && c.Type != "Get" {
+		n.writes[c.Name]++
+	}
+	answer.Version = n.version(c.Name)
+	return answer, renews
 }

@@ -39,6 +39,8 @@ func init() {
 		CallsLead:  true,
 		Reads:      []string{"Get"},
 		Hides:      []string{"name", "bit", "version", "labels", "annotations"},
+
+		NewSimulatedBackend: newNumbered,
 		// Only client-go may use these fields; the rewriter refuses any other code that does.
 		LeaveOut: []string{spec + "AcquireTime", spec + "RenewTime", spec + "LeaseTransitions",
 			lock + "AcquireTime", lock + "RenewTime", lock + "LeaderTransitions"},
@@ -72,6 +74,7 @@ type Leases struct {
 type seen struct {
 	bit, isAsking bool
 	version       state.Version
+	number        versionKind `state:"-"` // Only the store of a simulation sends a number.
 }
 
 // Get reads a Lease.
@@ -93,8 +96,10 @@ func (l Leases) Write(ctx context.Context, verb string, lease *coordination.Leas
 		lease.Spec.LeaseDurationSeconds, lease.Labels, lease.Annotations}}
 	if lease.ResourceVersion == "" {
 		c.Version = noVersion
-	} else if lease.ResourceVersion == l.seen(lease.Name).version.Text {
-		c.Version = lastSeenVersion
+	} else if last := l.seen(lease.Name); lease.ResourceVersion == last.version.Text {
+		if c.Version = last.number; c.Version == "" {
+			c.Version = lastSeenVersion
+		}
 	}
 	return l.ask(ctx, c, lease.Name)
 }
@@ -128,8 +133,8 @@ func (l Leases) ask(ctx context.Context, c call, name string) (*coordination.Lea
 	} else if answer.Type != "OK" {
 		return &coordination.Lease{}, statusError(answer.Type, name)
 	}
-	if answer.Bit != last.bit || last.version.Text == "" {
-		last.bit = answer.Bit
+	if answer.Bit != last.bit || answer.Version != last.number || last.version.Text == "" {
+		last.bit, last.number = answer.Bit, answer.Version
 		last.version.Renew()
 	}
 	if answer.Seconds != nil {

@@ -10,11 +10,14 @@ import (
 	"go/ast"
 	"go/token"
 	"go/types"
+	"hash/fnv"
 	"path/filepath"
+	"regexp"
 	"sort"
 	"strings"
 
 	"scrutineer/rewriter/analyse"
+	"scrutineer/rewriter/query"
 )
 
 // A hiddenVariable is a variable that the rewriter adds, and that belongs to the state.
@@ -49,7 +52,7 @@ func (r *rewriter) nameAt(name string, declared token.Pos) string {
 //
 //	x++; c <- x
 //	=> __f.At(&__sites[0], &c, &x)
-//	=> {Where: "node.go:4", Order: 1, Names: []__program.Name{"c", "&x"}}
+//	=> {Where: "node.go:4", Order: 1, Key: ..., Names: []__program.Name{"c", "&x"}}
 //
 //	use(n.run)
 //	=> &__sites[0], &*__state.Held(n)
@@ -83,9 +86,39 @@ func (r *rewriter) site(at token.Pos, variables []types.Object, more string,
 	if r.sitesPerLine[where]++; r.sitesPerLine[where] > 1 {
 		more += fmt.Sprintf(", Name: %q", fmt.Sprint(where, "#", r.sitesPerLine[where]))
 	}
-	r.sites = append(r.sites, fmt.Sprintf("{Where: %q, Order: %d, Names: []__program.Name{%s}%s}",
-		where, r.siteCount, strings.Join(names, ", "), more))
+	r.sites = append(r.sites, fmt.Sprintf(
+		"{Where: %q, Order: %d, Key: %d, Names: []__program.Name{%s}%s}",
+		where, r.siteCount, r.siteKey(at), strings.Join(names, ", "), more))
 	return strings.Join(arguments, ", ")
+}
+
+// leadingName finds Lock in `n.mutex.Lock()`, and select in `select {`.
+var leadingName = regexp.MustCompile(`^(?:\w+\.)*(\w*)`)
+
+// siteKey hashes the site's function, the name with which its code begins, and its ordinal among
+// the sites that share both. So a fix that adds a lock does not change the key of a select.
+//
+//	c <- x
+//	=> Key: 2935884874,
+//
+//	work(ask())
+//	c <- x
+//	=> Key: 2935884874,
+func (r *rewriter) siteKey(at token.Pos) uint32 {
+	name := ""
+	for _, parsed := range r.source.Files {
+		for i := 0; parsed.Pos() <= at && at < parsed.End() && i < len(parsed.Decls); i++ {
+			if f, ok := parsed.Decls[i].(*ast.FuncDecl); ok && f.Pos() <= at && at < f.End() {
+				name = parsed.Name.Name + "." + query.DeclaredName(f)
+			}
+		}
+	}
+	file := r.Fset.File(at)
+	name += " " + string(leadingName.FindSubmatch(r.Texts[file][file.Offset(at):])[1])
+	r.sitesPerName[name]++
+	hash := fnv.New32a()
+	fmt.Fprint(hash, name, " ", r.sitesPerName[name])
+	return hash.Sum32()
 }
 
 // frameUpdate returns the call that records a place and its live variables in the frame. The given

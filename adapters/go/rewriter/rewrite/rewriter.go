@@ -30,6 +30,7 @@ type rewriter struct {
 	draws         *analyse.Draws               // The draws are analysed on first use.
 	siteCount     int
 	sitesPerLine  map[string]int
+	sitesPerName  map[string]int // The method siteKey makes these names.
 
 	// The remaining fields describe the code that is being rewritten.
 	sites    []string
@@ -77,7 +78,7 @@ func (r *rewriter) splice(n ast.Node, child func(ast.Node) string) string {
 //	=> func ScrutineerMain() { __s.Run(__main) }
 func Program(p *load.Project, isStandalone bool) (mainPath string) {
 	r := &rewriter{Analysis: analyse.Project(p), usedStandIns: map[string]bool{},
-		sitesPerLine: map[string]int{}, kept: map[ast.Node]string{}}
+		sitesPerLine: map[string]int{}, sitesPerName: map[string]int{}, kept: map[ast.Node]string{}}
 	r.hiddenMethods = r.refusedMethods()
 	r.sharing = analyse.NewSharing(r.Analysis)
 	entry := "__s.Run(__main)"

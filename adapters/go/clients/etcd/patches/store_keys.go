@@ -12,7 +12,7 @@ import (
 	"google.golang.org/grpc"
 
 	"scrutineer/clients/etcd"
-	"scrutineer/step"
+	"scrutineer/sched"
 )
 
 func (l *storeLink) Range(ctx context.Context, r *pb.RangeRequest, _ ...grpc.CallOption,
@@ -45,7 +45,7 @@ func spanOf(key, end []byte) etcd.Span {
 
 func rangeCall(r *pb.RangeRequest) etcd.Call {
 	if r.Serializable {
-		step.Bound("a serializable read is never stale here, as it may be in a cluster of etcd")
+		sched.Remark("a serializable read is never stale here, as it may be in a cluster of etcd")
 	}
 	call := etcd.Call{Type: "Get", Span: spanOf(r.Key, r.RangeEnd), Revision: r.Revision,
 		Limit: r.Limit, KeysOnly: r.KeysOnly, CountOnly: r.CountOnly,

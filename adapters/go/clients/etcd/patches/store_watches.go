@@ -11,10 +11,10 @@ import (
 	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
 	"go.etcd.io/etcd/api/v3/mvccpb"
 	"go.etcd.io/etcd/api/v3/v3rpc/rpctypes"
+
 	"scrutineer/clients/etcd"
 	"scrutineer/sched"
 	"scrutineer/sim"
-	"scrutineer/step"
 )
 
 type storeWatcher struct {
@@ -50,7 +50,7 @@ type storeWatch struct {
 func (w *storeWatcher) Watch(ctx context.Context, key string, options ...OpOption) WatchChan {
 	op := opWatch(key, options...)
 	if op.progressNotify {
-		step.Bound("a watch gets no notice of progress, which etcd sends every ten minutes")
+		sched.Remark("a watch gets no notice of progress, which etcd sends every ten minutes")
 	}
 	one := &storeWatch{owner: w, out: make(chan WatchResponse, 1), span: spanOf(op.key, op.end),
 		next: op.rev, withOld: op.prevKV, noPuts: op.filterPut, noDeletions: op.filterDelete}

@@ -13,6 +13,7 @@ import (
 	"unicode"
 
 	"scrutineer/jsonbuf"
+	"scrutineer/network"
 )
 
 const protocol = "HTTP"
@@ -101,6 +102,7 @@ func (b *body) Read(into []byte) (int, error) {
 	} else if b.isClosed {
 		return 0, http.ErrBodyReadAfterClose
 	} else if b.rest == "" && b.isCut {
+		network.NoteCutReply()
 		return 0, io.ErrUnexpectedEOF
 	} else if b.rest == "" {
 		return 0, io.EOF
