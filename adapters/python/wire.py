@@ -175,6 +175,9 @@ class WireServer:
             self.running[1].on_message(request["src"], request["body"])
         return {} if WireStep.is_replay else self.report(*self.running)
 
+    def encode(self, answer: Json) -> str:
+        return json.dumps(answer)
+
     def greet(self, request: Json) -> Json:
         self.nodes = request["nodes"]
         defaults = {name: one["default"] for name, one in self.hello.get("settings", {}).items()}
@@ -235,7 +238,7 @@ def serve(hello: Program | Json,
     for line in sys.stdin.buffer:
         try:
             result = server.answer(json.loads(line.decode()))
-            answer = json.dumps(result) if result else "{}"
+            answer = server.encode(result) if result else "{}"
         except Exception as error:
             traceback.print_exc()
             answer = json.dumps({"panic": f"{type(error).__name__}: {error}"})

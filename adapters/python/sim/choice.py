@@ -73,10 +73,14 @@ class Kind(enum.Enum):
         self.text, self.treatment, self.assumes = text, treatment, assumes
 
 
+FIXED_KINDS = [kind for kind in Kind if kind.treatment == FIXED]
+
+
 class Step:
     host: wire.Host
     untried: Sequence[Kind] = ()  # These kinds take their usual way, and are not reported.
     is_start = False
+    may_preempt = False  # The request asks for a preemption.
     fixed: list[tuple[str, object]] = []  # Each fixed choice has a text, and a key for `withdraw`.
 
 
@@ -86,11 +90,6 @@ def explore(kind: Kind, candidates: Iterable[Candidate]) -> Iterable[Candidate]:
     return candidates
 
 
-def is_idle() -> bool:
-    """Says whether this step is a replay without a preemption, whose choices need no counting."""
-    return WireStep.is_replay and not WireStep.choice and not Step.is_start
-
-
 def begin_incarnation(host: wire.Host) -> None:
     Step.host, Step.untried = host, [Kind[name] for name in editions.Selected.untried_choices]
 
@@ -98,6 +97,11 @@ def begin_incarnation(host: wire.Host) -> None:
 def stop_choosing() -> None:
     """Lets every choice take its usual way until the next start."""
     Step.untried = list(Kind)
+
+
+def stop_noting_fixed() -> None:
+    """Saves the work of noting fixed choices until the next start."""
+    Step.untried = [*FIXED_KINDS, *Step.untried]
 
 
 def is_tried(kind: Kind) -> bool:
@@ -127,7 +131,7 @@ def explain(text: str) -> None:
 def note_fixed(kind: Kind, place: str = "") -> None:
     """Notes that a fixed choice has several candidates, by default at the running line."""
     assert kind.treatment == FIXED
-    if not WireStep.is_replay:
+    if not WireStep.is_replay and kind not in Step.untried:
         place = place or line_of(sys._getframe(1))
         Step.fixed.append((f"{kind.text} at {place}" if place else kind.text, None))
 
@@ -149,4 +153,4 @@ def report() -> list[str]:
 def assumptions() -> list[str]:
     usual = [kind.assumes for kind in Kind if kind.treatment == PREEMPTION and kind.assumes]
     return [f"but for preemptions, {', '.join(usual[:-1])}, and {usual[-1]}",
-            *(kind.assumes for kind in Kind if kind.treatment == FIXED)]
+            *(kind.assumes for kind in FIXED_KINDS)]

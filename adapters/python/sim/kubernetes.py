@@ -9,10 +9,13 @@ That is exact while a node makes one call at a time, and a second call is refuse
 failed call that still reaches the store later. Its bit is outdated, so it may succeed where
 Kubernetes would refuse it. That adds runs and removes none. A Read leaves no orphan, because its
 bit would make the client take an old copy for the current one.
+
+A simulation needs no finite states. Its "bits" never repeat, so it refuses a stale orphan too.
 """
 from wire import Json
 
 from . import store
+from .standin.chance.sources import Draws
 from .stores import calls
 from .stores.kubernetes.connection import connect_clients
 from .stores.kubernetes.requests import LAST_SEEN, NO_VERSION, STALE, holder_in
@@ -50,8 +53,9 @@ class Store(store.Store):
         renews = bool(found and "record" in body and is_renewal(found["record"], body["record"]))
         if body["type"] != "Read":
             found = self.data[body["name"]] = {"record": body["record"], "bits": {}}
+        bit = found["bits"].setdefault(src, Draws.source.other_than(body["bit"]))
         return {"type": "OK", "holder": holder_in(found["record"]), "record": found["record"],
-                "bit": found["bits"].setdefault(src, int(not body["bit"])), "renews": renews}
+                "bit": bit, "renews": renews}
 
     def view(self) -> Json:
         holders = (holder_in(found["record"]) for _, found in sorted(self.data.items()))

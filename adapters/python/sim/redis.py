@@ -39,6 +39,10 @@ class Store(store.Store):
     def start(self) -> None:
         self.data = {"keys": (), "holder": None}
 
+    def trim_caches(self) -> None:
+        if execute.cache_info().currsize > store.TRIMMED_CACHE_MAX:
+            execute.cache_clear()
+
     def entry(self) -> Key | None:
         return next((key for key in self.data["keys"] if key[0] == self.lease), None)
 

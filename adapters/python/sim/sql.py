@@ -14,7 +14,7 @@ from .base import patching
 from .base.failures import refuse
 from .clock.interface import Time, duration_text, tick_ms
 from .compat.editions import Quirks
-from .store import Unsupported
+from .store import TRIMMED_CACHE_MAX, Unsupported
 from .stores.sql import driver, times
 from .stores.sql.database import Database, Result, Rows
 from .stores.sql.driver import AsyncConnection, Connection, Cursor, connect, each, packed, unpacked
@@ -72,6 +72,13 @@ class Store(driver.Store):
     def start(self) -> None:
         self.data = {"phase_ms": 0, "second_will_turn": None}
         self.keep(self.database.first_rows, offset_ms=0)
+
+    def trim_caches(self) -> None:
+        if len(self.results) > TRIMMED_CACHE_MAX:
+            self.results.clear()
+        for cache in Store.may_round, Store.counts_milliseconds:
+            if cache.cache_info().currsize > TRIMMED_CACHE_MAX:
+                cache.cache_clear()
 
     def keep(self, rows: Rows, offset_ms: int) -> None:
         self.data["rows"] = {table: [[from_database(one, offset_ms) for one in row] for row in some]

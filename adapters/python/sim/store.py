@@ -6,6 +6,8 @@ from wire import Json
 
 from .state.registry import make_opaque
 
+TRIMMED_CACHE_MAX = 2000
+
 
 class CallFailed(ConnectionError):
     """The call has failed. It may have taken effect, or may still do so."""
@@ -59,6 +61,9 @@ class Store:
 
     def end_step(self) -> None:
         """Runs after each step of a node, and may refuse what the client has left unfinished."""
+
+    def trim_caches(self) -> None:
+        """Runs at each start of a simulation, whose ids never repeat and would fill any cache."""
 
     def view(self) -> Json:
         return {}

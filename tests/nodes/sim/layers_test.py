@@ -29,7 +29,7 @@ LAYERS = [
 ]
 LEVELS = {part: level for level, parts in enumerate(LAYERS) for part in parts}
 # Only their own part may import these, so no other part can depend on the kind of clock.
-PRIVATE = [["clock", "ticking"], ["clock", "jumping"], ["clock", "real"]]
+PRIVATE = [["clock", name] for name in ("ticking", "jumping", "real", "simulated")]
 
 
 def imports_in(path, source):

@@ -6,7 +6,7 @@ import sys
 import traceback
 from collections.abc import Iterable, Iterator
 from types import FrameType, ModuleType
-from typing import Literal
+from typing import Any, Literal
 
 import wire
 
@@ -34,6 +34,15 @@ def outward(frame: FrameType | None) -> Iterator[FrameType]:
     while frame:
         yield frame
         frame = frame.f_back
+
+
+def stack_of_coroutine(waiter: Any) -> list[FrameType]:
+    """Returns the frames of a suspended coroutine, the innermost first."""
+    stack: list[FrameType] = []
+    while frame := getattr(waiter, "cr_frame", None):
+        stack.insert(0, frame)
+        waiter = waiter.cr_await
+    return stack
 
 
 def package_of(frame: FrameType) -> str:

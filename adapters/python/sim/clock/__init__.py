@@ -1,14 +1,15 @@
 """Simulates time. Other packages use the interface in interface.py, and never ask for its kind.
 
 ticking.py serves nodes with a store, jumping.py serves peers, and real.py serves the runs in which
-recovery waits for a leader.
+recovery waits for a leader. simulated.py adapts the first and the last to a simulation.
 """
 from .interface import Time
 from .jumping import JUMP_S, JumpingClock
 from .real import RealClock
+from .simulated import LeaseClock, PeerClock
 from .ticking import TickingClock
 
-__all__ = ["RealClock", "begin_real_time", "configure", "restart"]
+__all__ = ["LeaseClock", "PeerClock", "RealClock", "begin_real_time", "configure", "restart"]
 
 
 def configure(tick_s: float | None, rounds_up: bool = False) -> None:

@@ -6,6 +6,8 @@ from typing import Any
 
 from wire import Json
 
+MICROSECOND_S = 1e-6
+
 
 class Time:
     """Holds the time of the node or store that runs now."""
@@ -22,11 +24,18 @@ class Time:
 class Alarm:
     """An alarm is a running timer. An event loop's alarm has the `handle` of its callback."""
 
+    # A simulation among peers makes the timer's key from these members.
+    place = ordinal = 0
+    owner: Any = None
+
     def __init__(self, seconds: float, handle: Any = None) -> None:
         clock = Time.clock
         self.tick = Time.ticks + clock.whole_ticks(max(seconds, 0), "a wait", may_round_up=True)
         self.handle, self.seconds = handle, max(seconds, clock.shortest_wait_s)
         self.due_s = clock.elapsed_s() + self.seconds
+
+    def due_us(self) -> int:
+        return microseconds(self.due_s)
 
 
 class LongWait(list[Alarm]):
@@ -45,6 +54,8 @@ class Clock(abc.ABC):
     settings: Json  # The clock adds these to the program's settings.
     abilities: Json = {}  # The clock adds these members to the answer to hello.
     shortest_wait_s: float = 0
+    # The clock runs on across restarts, and a timestamp means the same on all nodes.
+    has_shared_epoch = False
     # A search needs these limits to keep the states finite.
     threads_max = 32
     waiting_handlers_max: float = 3
@@ -120,6 +131,10 @@ def alarms_after(seconds: float | None, handle: Any = None) -> list[Alarm]:
     if seconds is None or seconds == math.inf:
         return []
     return Time.clock.set_timer(seconds, handle)
+
+
+def microseconds(seconds: float) -> int:
+    return math.ceil(seconds / MICROSECOND_S - 0.01)  # The 0.01 absorbs rounding errors.
 
 
 def tick_ms() -> int:

@@ -5,6 +5,7 @@ from collections.abc import Callable, Iterable, Sequence
 import wire
 from wire import Json
 
+from ..base import remarks
 from ..base.failures import refuse
 from ..base.places import here
 from .interface import Alarm, Clock, Time, duration_text
@@ -29,7 +30,7 @@ class TickingClock(Clock):
                    "give sim.main a tick that divides it" +
                    (", or round_up=True if waits may be longer" if may_round_up else ""))
         if not wire.WireStep.is_replay:
-            wire.bound(f"{what}{here()} is rounded up to whole ticks of {tick}")
+            remarks.omit_runs(f"{what}{here()} is rounded up to whole ticks of {tick}")
         return math.ceil(seconds / Time.tick_s)
 
     def is_between_ticks(self, seconds: float) -> bool:

@@ -83,18 +83,18 @@ def cycle_in(value: Any, outer: list[Any], path: str) -> str:
 
 
 def copy_of(value: Any, allows_timestamps: bool, where: str) -> Any:
-    if value is None or value is True or value is False:
+    if value is None or value is True or value is False or type(value) is int and value < 10**9:
         return value
     if isinstance(value, dict):
         return {key: copy_of(part, allows_timestamps, where) for key, part in value.items()}
     if isinstance(value, (list, tuple)):
         return [copy_of(part, allows_timestamps, where) for part in value]
     if isinstance(value, str):
-        if len(value) > 9 and IN_TEXT.search(value):
+        if len(value) > 9 and IN_TEXT.search(value) and not Time.clock.has_shared_epoch:
             refuse(f"{where} has a timestamp inside a text",
                    "only a number or a datetime can be made relative to now")
         return value
-    distance = distance_of(value)
+    distance = None if Time.clock.has_shared_epoch else distance_of(value)
     if distance is None:
         if not issubclass(type(value), (int, float)):
             refuse(f"{where} has an object of the class {type(value).__name__}",

@@ -123,6 +123,7 @@ class Coverage:
     tries_locks = False  # Some file tests a lock, or acquires one with a timeout.
     counted: dict[str, File] = {}  # Coverage reports these files, under these names.
     imported: frozenset[int] = frozenset()  # These blocks have run during the imports.
+    gathered: set[int] = set()  # Simulations have run these blocks since the last request `ran`.
 
 
 def file_at(path: str) -> File:
@@ -176,6 +177,15 @@ def end_imports() -> None:
 
 def report(is_start: bool) -> Json:
     return ranges_of(frozenset(RAN) | Coverage.imported if is_start else frozenset(RAN))
+
+
+def gather(is_start: bool) -> None:
+    Coverage.gathered.update(RAN, Coverage.imported if is_start else ())
+
+
+def take_gathered() -> Json:
+    marks, Coverage.gathered = frozenset(Coverage.gathered), set()
+    return ranges_of.__wrapped__(marks)  # These sets are large and seldom repeat.
 
 
 @functools.lru_cache(maxsize=10_000)

@@ -4,6 +4,7 @@ Each thread is a Strand, which is running, ready, waiting or held. A held strand
 scheduler delays it until the search picks its input. A time slice lasts from a switch to a strand
 until that strand waits or ends.
 """
+import abc
 import asyncio
 import collections
 import itertools
@@ -16,6 +17,7 @@ import greenlet
 import wire
 
 from .. import choice
+from ..base.code_keys import name_of
 from ..base.failures import Failure, Stop, refuse
 from ..base.pins import pinned
 from ..base.places import line_of, line_of_function, place_of
@@ -34,6 +36,8 @@ def lowest_free(taken: Iterable[int]) -> int:
 
 class Strand:
     """The scheduler's record of a thread. States have these attributes, so keep their names."""
+
+    ordinal = 0  # A simulation tells the threads of one function apart by this.
 
     def __init__(self, number: int, label: str, is_main: bool = False) -> None:
         self.number, self.label = number, label
@@ -67,9 +71,40 @@ class Strand:
         functions = (getattr(self.thread, name, None) for name in ("_target", "function", "run"))
         return line_of(self.green.gr_frame) or max(map(line_of_function, functions))
 
+    def function_name(self) -> str:
+        """Names what the thread runs. The label that the user gives it may contain a term."""
+        function = getattr(self.thread, "function" if self.is_timer else "_target", None)
+        if function is not None:
+            return name_of(function)
+        # Even a line of logging may create a plain Thread on demand, so that must change nothing.
+        return "Thread" if self.thread is None else type(self.thread).__qualname__
+
+
+class Policy(abc.ABC):
+    """Decides which thread runs next, and where a thread is preempted."""
+
+    limits_delays: bool  # Only a few events may pass a held thread.
+
+    @abc.abstractmethod
+    def is_idle(self) -> bool:
+        """Says whether this step neither takes a preemption nor counts the possible ones."""
+
+    @abc.abstractmethod
+    def is_preempted(self, kind: Kind, place: str) -> bool:
+        """Says whether the running thread should stop here."""
+
+    @abc.abstractmethod
+    def note_preemption(self, strand: Strand) -> None:
+        """Is called when a thread does stop."""
+
+    @abc.abstractmethod
+    def take_next(self) -> tuple[Strand, Any] | None:
+        """Removes at least one entry of `Scheduler.ready`. Returns it, unless it is held."""
+
 
 class Scheduler:
     host: wire.Host
+    policy: Policy
     main = greenlet.getcurrent()
     # Imports, the view and the store run in this strand, which cannot wait.
     outside = Strand(0, "main", True)
@@ -161,6 +196,13 @@ def wake(strand: Strand, value: Any = None) -> None:
             Scheduler.woken.append(strand)
 
 
+def end_wait(strand: Strand, value: Any) -> None:
+    """Gives a strand one of its alarms or inputs."""
+    if strand.preempted:  # Only an event loop keeps its timers while it is preempted.
+        value.handle._loop.fire(value)
+    wake(strand, value)
+
+
 def resume(strand: Strand) -> None:
     if strand.held:
         Scheduler.ready.append((strand, strand.held.pop()))
@@ -178,30 +220,31 @@ def races() -> bool:
     return len(Scheduler.strands) > 1 or Scheduler.takes_messages and not running_loop()
 
 
-def is_preempted(kind: Kind, place: str = "") -> bool:
+def may_hold(kind: Kind) -> bool:
     # Without a main thread to interrupt, a held signal handler would get no input to resume it.
-    if Scheduler.is_draining or Scheduler.is_dropping or not choice.is_tried(kind) or (
-            Scheduler.interrupted not in (None, Scheduler.main_strand)):
-        return False
-    if choice.Step.is_start and (Scheduler.preempts_start or not Scheduler.ready):
-        return bool(Scheduler.ready)
-    # Scrutineer enumerates a node's states regardless of max_preemptions, so we limit the nesting.
-    if Scheduler.overtakers >= Scheduler.host.settings["preempt_depth"]:
-        kind, place = Kind.LONG_DELAY, Scheduler.ready[0][0].line() if Scheduler.ready else ""
-    return choice.choose(kind, 2, place) == 1
+    return not (Scheduler.is_draining or Scheduler.is_dropping) and choice.is_tried(kind) and (
+        Scheduler.interrupted in (None, Scheduler.main_strand))
 
 
-def hold_ready() -> None:
+def is_preempted(kind: Kind) -> bool:
+    return Scheduler.policy.is_preempted(kind, "")
+
+
+def hold(strand: Strand, value: Any) -> None:
+    """Preempts a strand that was ready."""
+    strand.held, strand.preempted, strand.must_be_held = [value], True, False
     Scheduler.has_held = True
-    while Scheduler.ready:
-        strand, value = Scheduler.ready.popleft()
-        strand.held, strand.preempted, strand.must_be_held = [value], True, False
+
+
+def note_preemption() -> None:
+    """`preempt` cannot do this itself, since it must keep its number of instructions."""
+    Scheduler.policy.note_preemption(Scheduler.current)
 
 
 @pinned("preempt:220")
 def preempt(pending: object = True, alarms: Sequence[Alarm] = ()) -> None:
-    """Holds the running strand and all that are ready, which ends the step."""
-    hold_ready()
+    """Holds the running strand until a later step resumes it."""
+    note_preemption()
     Scheduler.current.preempted = pending
     block(alarms, is_held=True)
 
@@ -221,20 +264,23 @@ def count_switch() -> None:
         refuse("threads or tasks wake each other without end", "let them sleep for some time")
 
 
+def take_ready(place: str) -> tuple[Strand, Any]:
+    if len(Scheduler.ready) == 1:
+        return Scheduler.ready.pop()
+    first = choice.choose(Kind.NEXT_THREAD, len(Scheduler.ready), place)
+    strand, value = Scheduler.ready[first]
+    del Scheduler.ready[first]
+    if first:
+        choice.explain(f"thread {strand.label} overtakes thread {Scheduler.ready[0][0].label}")
+    return strand, value
+
+
 def run_ready() -> None:
-    is_named = choice.Step.is_start and not wire.WireStep.is_replay
     while Scheduler.ready and not Failure.answer and not Incarnation.exit:
         count_switch()
-        place = Scheduler.ready[-1][0].line() if is_named else ""
-        # The first strand of a step needs no delay, since its event may come later.
-        if Scheduler.ran and races() and not all(one.must_be_held for one, _ in Scheduler.ready):
-            if is_preempted(Kind.LATE_THREAD, place):
-                return hold_ready()
-        first = choice.choose(Kind.NEXT_THREAD, len(Scheduler.ready), place)
-        strand, value = Scheduler.ready[first]
-        del Scheduler.ready[first]
-        if first:
-            choice.explain(f"thread {strand.label} overtakes thread {Scheduler.ready[0][0].label}")
+        if not (taken := Scheduler.policy.take_next()):
+            continue
+        strand, value = taken
         if strand.must_be_held or strand is Scheduler.interrupted is Scheduler.main_strand:
             strand.held, strand.must_be_held, Scheduler.has_held = [value], False, True
             continue

@@ -77,7 +77,7 @@ def overtake() -> None:
     """Counts an event that passes the held threads. If too many have, the threads finish first."""
     if is_delay_used_up():
         finish()
-    elif Scheduler.has_held and held():
+    elif Scheduler.has_held and Scheduler.policy.limits_delays and held():
         Scheduler.overtakers += 1
 
 

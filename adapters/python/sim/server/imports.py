@@ -7,6 +7,8 @@ library that has drawn, if it can be imported twice.
 
 If the import starts a thread, each start imports again. A copy of the thread would be cheaper, but
 its closures would still refer to the objects of an earlier incarnation.
+
+In a simulation, each start imports again if the import draws, or among peers if it reads the clock.
 """
 import os
 import sys
@@ -25,6 +27,7 @@ from ..compat import editions
 from ..compat.editions import Quirks
 from ..instrument import coverage
 from ..sched.exits import Incarnation
+from ..sched.scheduler import Scheduler
 from ..standin import isolation
 from ..standin.chance import import_draws
 from ..standin.chance.generators import SHARED
@@ -56,7 +59,8 @@ class Import:
 
     def __init__(self, start: Callable[[Any], Any]) -> None:
         self.start, self.threads = start, EarlyThreads.take()
-        self.globals = ModuleGlobals(is_used_once=bool(self.threads))
+        self.is_used_once = bool(self.threads) or not Draws.source.repeats
+        self.globals = ModuleGlobals(self.is_used_once)
         self.modules = own_modules(self.globals.modules)
         self.libraries = import_draws.libraries()
         self.handlers, self.at_exit = dict(Signals.handlers), list(Incarnation.at_exit)
@@ -117,6 +121,7 @@ class Imports:
         self.again: dict[tuple[Any, ...], Import] = {}
         self.token_count = 0  # No import has drawn more tokens than this.
         self.can_repeat_libraries = bool(self.first.libraries)
+        self.has_read_clock = Time.readings > 0
 
     def repeats_libraries(self) -> bool:
         return self.can_repeat_libraries and not Quirks.shares_library_imports
@@ -138,8 +143,8 @@ class Imports:
     def for_node(self) -> Import:
         has_drawn = ImportDraws.by_user and not Quirks.shares_user_imports
         if has_drawn or self.repeats_libraries() or self.first.threads:
-            return self.again.get(self.key()) or self.repeat()
-        return self.first
+            return Draws.source.repeats and self.again.get(self.key()) or self.repeat()
+        return self.repeat() if self.has_read_clock and Time.clock.has_shared_epoch else self.first
 
     def key(self) -> tuple[Any, ...]:
         return editions.Selected.quirks, Tokens.node, *Tokens.free()[:self.token_count]
@@ -148,7 +153,7 @@ class Imports:
         if len(made.threads) < len(self.first.threads):
             refuse("a library starts a thread at its first import only",
                    "replace that library in the adapter, or the function that starts the thread")
-        if not made.threads:
+        if not made.is_used_once:
             self.again[self.key()] = made
         # These caches would keep the classes of every import alive.
         elif shape_of.cache_info().currsize > CLASSES_MAX:
@@ -167,7 +172,7 @@ class Imports:
         SHARED.setstate(None)
         set_environment(INHERITED)
         Import.is_repeating = Draws.is_importing = True
-        EarlyThreads.waiting = []
+        EarlyThreads.waiting, thread_locals = [], list(Scheduler.outside.locals)
         # Later starts report this import's fixed choices, so record them even in a replay.
         is_replay, wire.WireStep.is_replay = wire.WireStep.is_replay, False
         try:
@@ -178,6 +183,9 @@ class Imports:
             self.token_count = max(self.token_count, len({number for number, _ in made.tokens}))
             Tokens.begin_step(Tokens.taken)
             self.keep(made)
+            if made.is_used_once:  # Each threading.local of the import would stay for ever.
+                Scheduler.cleanups.append(
+                    lambda: setattr(Scheduler.outside, "locals", thread_locals))
             return made
         except Stop:
             raise
@@ -191,10 +199,13 @@ class Imports:
             sys.modules.update(self.current.modules | libraries)
         if libraries:
             self.can_repeat_libraries, self.again, choice.Step.fixed = False, {}, []
-            Tokens.begin_step(Tokens.taken)
+            Draws.source.rewind()
             return self.for_node()
         if self.first.threads:
             refuse(f"an import starts a thread, so each start needs its own, but a second one "
                    f"fails ({failure})", "start the thread in a function that the adapter calls")
+        if not ImportDraws.by_user:
+            refuse(f"an import reads the clock, so each start needs its own, but a second one "
+                   f"fails ({failure})", "read the clock in a function that the adapter calls")
         refuse(f"an import draws an id, so each node needs its own, but a second one fails "
                f"({failure})", "draw the id in the adapter's start, or in a function that it calls")

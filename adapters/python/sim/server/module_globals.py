@@ -62,6 +62,7 @@ class ModuleGlobals:
         self.caches = list(dict.fromkeys(
             one for one in members if type(one) is CACHE and hasattr(one, "__name__")
             and line_of_function(one.__wrapped__)))
+        self.unused_caches = [one for one in self.caches if not one.cache_info().currsize]
         self.mutable: list[tuple[Any, str, Any]] = []
         # All starts share the values that cannot be copied.
         self.shared: list[tuple[Any, str]] = []
@@ -93,13 +94,21 @@ class ModuleGlobals:
         for owner, name, original in self.mutable:
             setattr(owner, name, copy.deepcopy(original, copies))
 
-    def state(self, leave_out: Collection[str]) -> wire.Json:
+    def empty_caches(self) -> None:
+        """Spares the caches that the import has used, since we could not fill them again."""
+        for cache in self.unused_caches:
+            cache.cache_clear()
+
+    def refuse_late_imports(self) -> None:
         if len(sys.modules) != self.module_count:
             for module in user_modules():
                 if module not in self.modules:
                     refuse(f"{module.__name__} is imported while a node runs",
                            "import it in the adapter, so that each start resets its globals")
             self.module_count = len(sys.modules)
+
+    def state(self, leave_out: Collection[str]) -> wire.Json:
+        self.refuse_late_imports()
         names = [(owner, name) for owner, name, _ in self.changed()] + self.shared
         return {f"{self.labels[owner]}.{name}": vars(owner)[name] for owner, name in names
                 if name not in leave_out}

@@ -118,9 +118,7 @@ class NodeParty:
             workers.overtake()
         if isinstance(value, Alarm):
             Time.clock.before_timer()
-        if strand.preempted:  # Only an event loop keeps its timers while it is preempted.
-            value.handle._loop.fire(value)
-        scheduler.wake(strand, value)
+        scheduler.end_wait(strand, value)
 
     def take_message(self, src: str, body: Json) -> None:
         if self.node is None or Incarnation.exit:
@@ -129,6 +127,8 @@ class NodeParty:
         if handler is None:
             refuse("a message arrives", "give sim.Node an on_message")
         if inspect.iscoroutinefunction(handler) and not scheduler.running_loop() and workers.held():
+            if not Scheduler.policy.limits_delays:
+                return  # The node does not listen yet, so the message is lost.
             workers.finish()  # A held thread may be about to start the loop.
         loop = scheduler.running_loop()
         waiting = sum(one.is_handler for one in Scheduler.strands.values())

@@ -11,7 +11,7 @@ import greenlet
 from wire import Json, WireStep
 
 from ..base.failures import Failure
-from ..base.places import owner_of, place_in, place_of
+from ..base.places import owner_of, place_in, place_of, stack_of_coroutine
 from ..sched.scheduler import Scheduler, Strand
 from ..state.registry import ClientFrames
 from ..stores import calls
@@ -31,12 +31,13 @@ def status_of(runner: Any) -> str:
         # asyncio.wait_for has created this task, not the user.
         if getattr(runner.get_coro(), "cr_code", None) is calls.acall.__code__:
             return ""
-        stack, waiter = [], runner.get_coro()
-        while frame := getattr(waiter, "cr_frame", None):
-            stack.append((frame, frame.f_lineno))
-            waiter = waiter.cr_await
-        place = place_in(reversed(stack))
+        place = place_in((one, one.f_lineno) for one in stack_of_coroutine(runner.get_coro()))
     return f"{who} ends" if has_ended else place and f"{who} waits at {place}"
+
+
+def explain_preemption(strand: Strand) -> None:
+    is_noted = strand in Scheduler.ran
+    WireStep.places.append({"text": status_of(strand), "why": True, "quiet": is_noted})
 
 
 class Narrator:
@@ -106,9 +107,9 @@ class Narrator:
         if self.lines and not self.events:
             self.events.append(event_at(self.lines, "the step ends here"))
         WireStep.places += users_events(self.events)
-        WireStep.places += [{"text": status_of(one), "why": True, "quiet": one in Scheduler.ran}
-                            for one in Scheduler.strands.values()
-                            if one.preempted and WireStep.choice]
+        for strand in Scheduler.strands.values():
+            if strand.preempted and WireStep.choice:
+                explain_preemption(strand)
         runners = {id(one): one for one in Scheduler.ran}.values()
         WireStep.notes[:0] = filter(None, map(status_of, runners))
 

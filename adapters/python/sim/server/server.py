@@ -6,6 +6,7 @@ older ones, and refuses the program if the outcome differs.
 import dataclasses
 import gc
 import io
+import json
 import logging
 import marshal
 import math
@@ -18,6 +19,7 @@ import wire
 from wire import Json, WireStep
 
 from .. import choice, clock, versions
+from ..base import remarks
 from ..base.failures import Failure, Stop, panic
 from ..clock import timestamps
 from ..clock.interface import Time, duration_text
@@ -28,6 +30,7 @@ from ..instrument import coverage
 from ..sched import scheduler
 from ..sched.exits import Incarnation, Writes
 from ..sched.scheduler import Scheduler
+from ..sched.search_policy import SEARCH_POLICY
 from ..standin.chance.sources import Draws, SearchSource
 from ..standin.chance.tokens import Tokens
 from ..standin.event_loop import Unread
@@ -41,10 +44,12 @@ from .node import Host, Node
 from .node_party import NodeParty
 from .notes import Narrator, with_place
 from .real_time import RealTime
+from .simulation import SimulatedHost, Simulation, simulate
 from .store_party import StoreParty
 
 ANCIENT_S = 100_000
 STARTS_PER_COLLECTION = 100
+COMPACT = json.JSONEncoder(separators=(",", ":"))
 ASSUMES = [
     *choice.assumptions(),
     "the code does not depend on the globals of libraries, what imports have put into closures, "
@@ -83,6 +88,7 @@ class Server(wire.WireServer):
         self.party: NodeParty | StoreParty | None = None
         self.narrator: Narrator | None = None
         self.real_time: RealTime | None = None
+        self.simulation: Simulation | None = None
         self.explains = False
         self.memory = 0  # Timestamps stop ageing after this many ticks.
         self.starts = 0
@@ -105,7 +111,7 @@ class Server(wire.WireServer):
         PlainTokens.cycle_length = self.settings["tokens"]
         editions.select(request)
         answer: Json = {"version": 1, **self.hello, "events": True, "edition": editions.CURRENT,
-                        "waits": True, "coverage": "lcov",
+                        "waits": True, "coverage": "lcov", "simulation": True,
                         "assumes": [*self.hello["assumes"], *ASSUMES]}
         if warns := versions.warnings(self.settings):
             answer["warns"] = warns
@@ -137,6 +143,9 @@ class Server(wire.WireServer):
             return self.memory
         return self.memory * (2 if store.has_stamps else 1) + store.extra_span_ticks()
 
+    def encode(self, answer: Json) -> str:
+        return COMPACT.encode(answer) if self.simulation else json.dumps(answer)
+
     def answer(self, request: Json) -> Json:
         if request["type"] == "hello":
             return self.greet(request)
@@ -144,6 +153,10 @@ class Server(wire.WireServer):
             return coverage.blocks()
         if request["type"] == "waits":
             return {"waits": [] if Incarnation.exit else waits.all_waits()}
+        if request["type"] == "ran":
+            return {"ran": coverage.take_gathered()}
+        if "seed" in request if request["type"] == "start" else self.simulation:
+            return self.answer_in_simulation(request)
         if request["type"] == "real_time" or self.real_time and request["type"] != "start":
             return self.answer_in_real_time(request)
         try:
@@ -162,14 +175,53 @@ class Server(wire.WireServer):
                 self.take(request, is_replay=False)
                 answer = self.full_report(request["type"] == "start")
             if Unread.tasks and "state" in answer and request["type"] != "tick":
-                self.look_for_reader()
+                self.look_for_reader(self.take)
             return answer
         except Stop:
             pass
         except Exception as error:
             panic(error)
+        return self.failure()
+
+    def failure(self) -> Json:
         failure = Failure.answer or {}
         return with_place(failure) if self.explains else failure
+
+    def answer_in_simulation(self, request: Json) -> Json:
+        is_start, is_replay = request["type"] == "start", request.get("replay", False)
+        if self.simulation and not is_start:
+            if self.simulation.ending:
+                return self.simulation.ending
+            if not self.simulation.is_possible(request):
+                return {"skipped": True}
+        try:
+            try:
+                answer, has_unread_error = self.simulate_step(request, is_replay)
+            finally:
+                coverage.gather(is_start)
+            if self.explains:
+                answer.update(self.notes())
+            if has_unread_error:
+                self.look_for_reader(self.simulate_step)
+            return {} if is_replay else answer
+        except Stop:
+            pass
+        except Exception as error:
+            panic(error)
+        if self.simulation:
+            self.simulation.ending = Failure.answer or {}
+        return self.failure()
+
+    def simulate_step(self, request: Json, is_replay: bool) -> tuple[Json, bool]:
+        """Returns the answer, and whether a task has failed whose exception needs a reader."""
+        self.run_step(request, is_replay)
+        self.history.append(request)  # Only `look_for_reader` needs it.
+        assert self.simulation
+        answer = self.simulation.report()
+        if Failure.answer:  # The view has caught its refusal.
+            raise Stop
+        may_read = bool(Unread.tasks) and not self.simulation.ending
+        return answer, may_read and self.simulation.has_new_unread_error()
 
     def answer_in_real_time(self, request: Json) -> Json:
         if self.real_time is None:
@@ -180,8 +232,8 @@ class Server(wire.WireServer):
         begin_step({}, is_replay=False)
         return self.real_time.answer(request)
 
-    def look_for_reader(self) -> None:
-        """A task's exception is a panic unless the node will read it."""
+    def look_for_reader(self, take: Callable[[Json, bool], object]) -> None:
+        """A task's exception is a panic unless the node will read it. `take` replays a step."""
         if isinstance(self.party, NodeParty) and Unread.remaining():
             history = list(self.history)
             error = unread_errors.unread_error(
@@ -191,7 +243,19 @@ class Server(wire.WireServer):
                 self.set_logging(self.explains)
                 panic(error)
                 raise Stop
-            self.replay(history)
+            for request in history:
+                take(request, True)
+
+    def explain_store(self) -> None:
+        """A store notes only surprising behaviour, so each note helps to explain the trace."""
+        if self.explains and isinstance(self.party, StoreParty):
+            WireStep.places += [{"text": one, "why": True, "quiet": True} for one in WireStep.notes]
+
+    def notes(self) -> Json:
+        self.explain_store()
+        node: Any = types.SimpleNamespace(report=dict)
+        report = self.report(Scheduler.host, node)
+        return {"note": report["note"]} if "note" in report else {}
 
     def full_report(self, is_start: bool = False) -> Json:
         assert self.party
@@ -206,9 +270,7 @@ class Server(wire.WireServer):
         members.update((name, one) for name, one in more.items() if one)
         if Failure.answer:  # The view has caught its refusal.
             raise Stop
-        # A store notes only surprising behaviour, so each note helps to explain the trace.
-        if self.explains and isinstance(self.party, StoreParty):
-            WireStep.places += [{"text": one, "why": True, "quiet": True} for one in WireStep.notes]
+        self.explain_store()
         # wire.py adds the sends, the disk and the remarks; it needs only `report` of a node.
         node: Any = types.SimpleNamespace(report=lambda: members)
         return self.report(Scheduler.host, node)
@@ -221,28 +283,34 @@ class Server(wire.WireServer):
         state = self.party.state(dumper)
         return state, timestamps.wide_gaps(list(dumper.timestamps.values()), self.span_ticks())
 
-    def start_party(self, name: str, disk: Any) -> None:
+    def start_party(self, name: str, disk: Any, is_simulated: bool) -> None:
         self.set_logging(False)
         scheduler.drop_all()
-        self.party = self.narrator = None
+        self.party = self.narrator = self.simulation = None
         Failure.stack = []
         self.starts += 1
         if self.starts % STARTS_PER_COLLECTION == 0:
             gc.collect()  # Collect between incarnations, where finalizers cannot affect a step.
+        elif is_simulated:
+            gc.collect(0)  # One long run leaves as much garbage as many short replays.
         timestamps.Moved.restore()
         clock.restart()
         Draws.source, PlainTokens.position, self.real_time = SearchSource(), 0, None
         Incarnation.begin()
         Calls.open, Calls.heard, Calls.kept = {}, 0, {}
-        Scheduler.host = host = wire.Host(name, self.nodes, self.settings, disk)
+        host = (SimulatedHost if is_simulated else wire.Host)(name, self.nodes, self.settings, disk)
+        Scheduler.host, Scheduler.policy = host, SEARCH_POLICY
         choice.begin_incarnation(host)
         self.history = []
         if self.adapter.store and name == "store":
-            Tokens.node, self.party = 0, StoreParty(self.adapter.store)
+            Tokens.node = 0
+            self.party = StoreParty(self.adapter.store)
         else:
             Tokens.node = self.nodes.index(name) + 1
             self.party = NodeParty(host, self.imports)
             self.narrator = Narrator(self.party) if self.explains else None
+        if isinstance(host, SimulatedHost):
+            self.simulation = simulate(self.party, host)
 
     def set_logging(self, is_on: bool) -> None:
         """Only traces show what the code prints or logs."""
@@ -252,7 +320,7 @@ class Server(wire.WireServer):
 
     def run_step(self, request: Json, is_replay: bool, is_trial: bool = False) -> None:
         if request["type"] == "start":
-            self.start_party(request["node"], request.get("disk"))
+            self.start_party(request["node"], request.get("disk"), "seed" in request)
         if self.party is None:
             raise ValueError("no node has been started")
         begin_step(request, is_replay)
@@ -263,12 +331,12 @@ class Server(wire.WireServer):
         if request["type"] == "tick":
             Time.ticks += 1
         if request.get("age", 0) >= self.memory:
-            wire.bound(f"a call that takes more than {self.memory_text()} counts as that long for "
-                       "its time stamps; raise `memory` to go further")
+            remarks.omit_runs(f"a call that takes more than {self.memory_text()} counts as that "
+                              "long for its time stamps; raise `memory` to go further")
         if self.narrator:
             self.narrator.begin_step()
         try:
-            self.party.handle(request)
+            (self.simulation or self.party).handle(request)
         finally:
             if self.narrator:
                 self.narrator.end_step()
@@ -381,4 +449,5 @@ def begin_step(request: Json, is_replay: bool) -> None:
     Time.readings = Scheduler.switches = PlainTokens.drawn_in_step = Writes.count = 0
     Scheduler.abandons = Scheduler.has_resumed = False
     choice.Step.is_start, choice.Step.fixed = request.get("type") == "start", []
+    choice.Step.may_preempt = WireStep.choice > 0
     Writes.failing = request["at"] if request.get("fail") == "write" else 0

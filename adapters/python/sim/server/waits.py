@@ -7,7 +7,7 @@ from collections.abc import Iterator
 from types import FrameType
 from typing import Any
 
-from ..base.places import line_of_function, outward, owner_of
+from ..base.places import line_of_function, outward, owner_of, stack_of_coroutine
 from ..clock.interface import Alarm, LongWait, duration_text
 from ..sched.scheduler import Scheduler, Strand
 from ..standin import threads
@@ -47,11 +47,7 @@ def stack_of_strand(strand: Strand) -> Stack:
 
 
 def stack_of_task(task: Any) -> Stack:
-    stack: Stack = []
-    waiter = task.get_coro()
-    while frame := getattr(waiter, "cr_frame", None):
-        stack.insert(0, frame)
-        waiter = waiter.cr_await
+    stack = stack_of_coroutine(task.get_coro())
     if stack and stack[0].f_code is asyncio.wait_for.__code__:  # The call may have created a task.
         if hasattr(inner := stack[0].f_locals.get("fut"), "get_coro"):
             return stack_of_task(inner) + stack

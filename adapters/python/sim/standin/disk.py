@@ -6,6 +6,8 @@ again. Whatever needs its value is refused.
 
 The code itself parses a timestamp inside a text, as in a line of JSON, so that cannot be a mark. It
 becomes one fixed time, long before any start.
+
+Simulated peers need neither, because their clocks run on across restarts.
 """
 import contextlib
 import functools
@@ -23,6 +25,7 @@ from ..base import patching
 from ..base.failures import refuse
 from ..base.places import package_of
 from ..clock import timestamps
+from ..clock.interface import Time
 from ..clock.readings import WALL_EPOCH, Datetime, RealDatetime
 from ..compat.editions import Quirks
 from ..state.registry import PARTS, hide_wrapper
@@ -142,8 +145,9 @@ def with_marks(value: Any) -> Any:
 def marks_times(real: Method) -> Method:
     @functools.wraps(real)
     def store(self: Any, value: Any) -> None:
-        with contextlib.suppress(RecursionError):  # `real` will report the cycle.
-            value = with_marks(value)
+        if not Time.clock.has_shared_epoch:
+            with contextlib.suppress(RecursionError):  # `real` will report the cycle.
+                value = with_marks(value)
         real(self, value)
     return cast(Method, hide_wrapper(store))
 

@@ -12,6 +12,7 @@ from collections.abc import Callable
 from typing import Any
 
 from ..base import patching
+from ..base.code_keys import name_of
 from ..base.failures import Stop, panic
 from ..base.patching import Patch
 from ..base.pins import pinned
@@ -54,6 +55,7 @@ class Task(PythonTask):  # type: ignore[misc]
     __class__: Any = asyncio.Task
     _log_destroy_pending = False
     number: int
+    ordinal = 0  # A simulation tells the tasks of one function apart by this.
 
     @pinned("__init__:49")
     def __init__(self, coroutine: Any, loop: "Loop", name: str | None, **options: Any) -> None:
@@ -64,6 +66,9 @@ class Task(PythonTask):  # type: ignore[misc]
 
     def __hash__(self) -> int:
         return self.number  # With addresses, a set's order would differ between processes.
+
+    def function_name(self) -> str:
+        return name_of(self.get_coro())
 
 
 class Loop(BaseLoop):  # type: ignore[misc]

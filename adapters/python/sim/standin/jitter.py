@@ -15,9 +15,8 @@ import sys
 from collections.abc import Callable
 from typing import Any, TypeVar
 
-import wire
-
 from .. import choice
+from ..base import remarks
 from ..base.failures import refuse
 from ..base.patching import Patch
 from ..base.pins import pinned
@@ -173,8 +172,8 @@ def in_ticks(value: Drawn, per_second: float, is_wait: bool = False) -> Any:
     if last - first > TICKS_MAX:
         refuse(f"{what} has more than {TICKS_MAX} ticks of {tick}", "give sim.main a longer tick")
     if max(abs(first * Time.tick_s - low), abs(last * Time.tick_s - high)) > 1.5e-3:
-        wire.bound(f"{what}{here()} " + ("is rounded up to whole ticks" if rounds_up else
-                                         "takes only the whole ticks") + f" of {tick}")
+        remarks.omit_runs(f"{what}{here()} " + ("is rounded up to whole ticks" if rounds_up else
+                                                "takes only the whole ticks") + f" of {tick}")
     ticks = first
     if first < last:
         ticks = ticks_of(pick(*map(name_of, range(first, last + 1))), first)

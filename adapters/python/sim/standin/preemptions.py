@@ -98,28 +98,30 @@ class TimeSlice:
     @classmethod
     def begin(cls) -> None:
         cls.was_settled, cls.last, cls.marks = [], None, len(coverage.RAN)
-        if WireStep.choice or choice.Step.is_start and Scheduler.preempts_start:
+        if choice.Step.may_preempt or choice.Step.is_start and Scheduler.preempts_start:
             cls.settled = cls.read_view()
 
     @classmethod
     def take_lock(cls, strand: Strand, is_with: bool) -> None:
         cls.find_plain_write(strand)
         strand.locks, strand.withs = strand.locks + 1, strand.withs + is_with
-        if WireStep.choice:
+        if choice.Step.may_preempt:
             cls.was_settled.append(cls.is_settled())
 
     @classmethod
     def free_lock(cls, strand: Strand, is_with: bool) -> None:
         cls.find_plain_write(strand)
         strand.locks, strand.withs = max(strand.locks - 1, 0), strand.withs - is_with
-        if WireStep.choice and not strand.withs and cls.was_settled in ([], [True]):
+        if choice.Step.may_preempt and not strand.withs and cls.was_settled in ([], [True]):
             cls.settled = cls.read_view()
         del cls.was_settled[-1:]
 
     @classmethod
     def find_plain_write(cls, strand: Strand) -> None:
         first, cls.marks = cls.marks, len(coverage.RAN)
-        if not (WireStep.is_replay or strand.locks or choice.Step.is_start) and scheduler.races():
+        if WireStep.is_replay or strand.locks or choice.Step.is_start:
+            return
+        if choice.is_tried(Kind.PLAIN_WRITE) and scheduler.races():
             marks = itertools.islice(coverage.RAN, first, None)
             if place := next(filter(None, map(coverage.WRITES.get, marks)), ""):
                 choice.note_fixed(Kind.PLAIN_WRITE, place)
@@ -151,7 +153,7 @@ def is_needless(caller: FrameType, side: int) -> bool:
 
 def offer(caller: FrameType, pending: object, side: int = 0) -> None:
     """Offers a preemption. The state omits the operation's frame, and has `pending` instead."""
-    if choice.is_idle() or not scheduler.races():
+    if Scheduler.policy.is_idle() or not scheduler.races():
         return
     if side and is_needless(caller, side) or is_in_service(caller):
         return

@@ -8,12 +8,14 @@ same values.
 import _random
 import abc
 import hashlib
+import itertools
 import random
 import sys
 import uuid
 from collections.abc import Sequence
 from typing import Any
 
+from ...base.stream import Stream
 from ...choice import Kind, choose, may_withdraw, note_fixed
 from ...clock import timestamps
 from ...clock.interface import Time
@@ -27,10 +29,13 @@ from .tokens import Tokens, stable_hash
 
 NARROW = 16  # A wider range may serve for ids, so each node draws a different number from it.
 SEEDED_TOKENS = 4  # A generator with a fixed seed cycles through this many tokens.
+SERIALS = itertools.count(1)
 
 
 class Source(abc.ABC):
     """Each `generator` is the random.Random that draws, or None for the operating system."""
+
+    repeats = False  # Each start of a node draws the same values, so an import can be used again.
 
     def __init__(self) -> None:
         # Real time continues a fixed seed's sequence after the draws of the search. Their count
@@ -39,6 +44,22 @@ class Source(abc.ABC):
 
     def reseed(self, generator: object) -> None:
         self.counted_draws.pop(object.__hash__(generator), None)
+
+    def rewind(self) -> None:
+        """Takes back the draws of an import that has failed."""
+        Tokens.begin_step(Tokens.taken)
+
+    def serial(self) -> int:
+        """Returns a new number for a placeholder."""
+        return next(SERIALS)
+
+    def other_than(self, version: int | None) -> int:
+        """Returns a name for the version that follows this one."""
+        return self.serial()
+
+    def unique_bytes(self, count: int) -> bytes:
+        """Draws an id for the runtime's own use."""
+        return self.system_bytes(count)
 
     @abc.abstractmethod
     def fraction(self, generator: object) -> Any:
@@ -70,6 +91,14 @@ class Source(abc.ABC):
 
 
 class SearchSource(Source):
+    repeats = True
+
+    def other_than(self, version: int | None) -> int:
+        return int(not version)
+
+    def unique_bytes(self, count: int) -> bytes:
+        return tokens.new_bytes(count)
+
     def count_draw(self, generator: object) -> None:
         if getattr(generator, "_fixed", None):
             address = object.__hash__(generator)
@@ -129,16 +158,16 @@ class SearchSource(Source):
 
 
 class RealSource(Source):
-    def __init__(self, seed: int, node: str, counted_draws: dict[int, tuple[object, int]]) -> None:
-        self.counted_draws = counted_draws
-        self.unseeded = _random.Random(stable_hash(seed, node))
+    def __init__(self, unseeded: _random.Random | Stream,
+                 counted_draws: dict[int, tuple[object, int]]) -> None:
+        self.unseeded, self.counted_draws = unseeded, counted_draws
         self.seeded: dict[int, _random.Random] = {}
 
     def reseed(self, generator: object) -> None:
         super().reseed(generator)
         self.seeded.pop(object.__hash__(generator), None)
 
-    def sequence_of(self, generator: object) -> _random.Random:
+    def sequence_of(self, generator: object) -> _random.Random | Stream:
         seed, address = seed_of(generator), object.__hash__(generator)
         if seed is None:
             return self.unseeded

@@ -16,6 +16,7 @@ from ...base.failures import refuse
 from ...base.unsupported import refuse_options
 from ...clock.readings import Datetime
 from ...compat.editions import Quirks
+from ...standin.chance.sources import Draws
 from ...state.dump import DATE
 from ..calls import Calls
 
@@ -51,18 +52,14 @@ def with_texts(value: Any, change: Any) -> Any:
 class MadeUp:
     """Makes placeholders. The state records only which are equal, so it omits the counter."""
 
-    count = 0
-
     @classmethod
     def text(cls, what: str) -> str:
-        cls.count += 1
-        return f"(made-up {what} {cls.count})"
+        return f"(made-up {what} {Draws.source.serial()})"
 
     @classmethod
     def time(cls) -> str:
         """Returns a time that can be parsed, but is too old to count as a timestamp."""
-        cls.count += 1
-        return Datetime.fromtimestamp(cls.count, datetime.timezone.utc).isoformat()
+        return Datetime.fromtimestamp(Draws.source.serial(), datetime.timezone.utc).isoformat()
 
 
 def time_of(text: Any) -> datetime.datetime:

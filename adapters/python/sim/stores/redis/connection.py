@@ -14,11 +14,10 @@ from typing import Any
 import redis
 import redis.asyncio
 
-import wire
 from wire import Json
 
 from ... import store, versions
-from ...base import patching
+from ...base import patching, remarks
 from ...base.failures import refuse
 from ...base.pins import pinned
 from ...base.unsupported import refusal
@@ -113,8 +112,9 @@ class SimulatedConnection:
     def note_slow_connect(self) -> None:
         limit = getattr(self, "socket_connect_timeout", None)
         if self.retry._retries and limit and self.socket_timeout and limit > self.socket_timeout:
-            wire.bound(f"redis-py connects again at once after a timeout, but a real connect may "
-                       f"take {limit:g}s; let socket_connect_timeout be at most socket_timeout")
+            remarks.omit_runs(
+                f"redis-py connects again at once after a timeout, but a real connect may "
+                f"take {limit:g}s; let socket_connect_timeout be at most socket_timeout")
 
     def next_reply(self, disable_decoding: bool) -> Any:
         reply = self.link.replies.pop(0)

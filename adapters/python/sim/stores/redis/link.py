@@ -16,7 +16,7 @@ from ...compat.editions import Quirks
 from ...redis_commands import SEE_LIST, SHAPES
 from ...sched.scheduler import Scheduler
 from ...standin import jitter
-from ...standin.chance import tokens
+from ...standin.chance.sources import Draws
 from .. import calls
 from ..calls import Calls
 from .replies import replies_to
@@ -121,7 +121,7 @@ class Link:
         if body["type"] == "WATCH":
             if self.watch:
                 return {**body, "watch": self.watch, "extends": True}
-            return {**body, "watch": f"{owner_name()} {tokens.new_bytes(4).hex()}"}
+            return {**body, "watch": f"{owner_name()} {Draws.source.unique_bytes(4).hex()}"}
         if not self.watch or body["type"] not in ("EXEC", "UNWATCH"):
             return body
         if body["type"] == "EXEC" and Calls.kept.get(self.owner()) != self.watch:

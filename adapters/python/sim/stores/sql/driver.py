@@ -10,10 +10,10 @@ import sqlite3
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from typing import Any
 
-import wire
 from wire import Json
 
 from ... import store
+from ...base import remarks
 from ...base.failures import refuse
 from ...base.pins import pinned
 from ...base.places import PACKAGE, here
@@ -98,7 +98,8 @@ def adapted(value: Any) -> Any:
         refuse(f"SQLite cannot take a parameter of the type {type(value).__name__}",
                "pass a number, a text or bytes")
     if type(value) is int and (timestamps.scale_of(value) or (0, ""))[1] == "s":
-        wire.bound("a client sends a time in whole seconds, and its own clock is never rounded")
+        remarks.omit_runs(
+            "a client sends a time in whole seconds, and its own clock is never rounded")
     return None if isinstance(value, float) and math.isnan(value) else value
 
 

@@ -1,0 +1,45 @@
+"""Has the clocks of a simulation, which stores no states and so needs few limits."""
+from collections.abc import Callable, Iterable
+from typing import Any
+
+from .interface import MICROSECOND_S, Alarm
+from .real import RealClock
+from .ticking import TickingClock
+
+# No real timer is punctual, and code may count on that: monotonic() - start > timeout. This delay
+# shows in a float of the clock's size, and also in a reading that is rounded to microseconds.
+LATE_US = 0.75
+
+
+class LeaseClock(TickingClock):
+    threads_max = RealClock.threads_max
+    waiting_handlers_max = RealClock.waiting_handlers_max
+
+
+class PeerClock(RealClock):
+    """Shows the time that Scrutineer names. It passes each new timer to `note_timer`."""
+
+    has_shared_epoch = True
+
+    def __init__(self, note_timer: Callable[[Alarm], None]) -> None:
+        super().__init__()
+        self.note_timer, self.now_us = note_timer, 0
+
+    def move_to(self, now_us: int) -> None:
+        if now_us > self.now_us:
+            self.now_us, self.passed_s = now_us, now_us * MICROSECOND_S
+
+    def move_past(self, alarm: Alarm) -> None:
+        due_us = alarm.due_us()
+        if due_us >= self.now_us:
+            self.now_us, self.passed_s = due_us, (due_us + LATE_US) * MICROSECOND_S
+
+    def skip_to_next(self, alarms: Iterable[Alarm]) -> None:
+        """Any alarm may fire next, so all of them must be due."""
+        for alarm in alarms:
+            self.move_past(alarm)
+
+    def set_timer(self, seconds: float, handle: Any) -> list[Alarm]:
+        if alarms := super().set_timer(seconds, handle):
+            self.note_timer(alarms[0])
+        return alarms

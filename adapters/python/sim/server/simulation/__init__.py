@@ -1,0 +1,19 @@
+"""Runs an incarnation of a simulation: it only goes forward, and dumps no state.
+
+The section "Simulation" of docs/wire.md is the contract. Read incarnation.py first.
+"""
+from ...stores.calls import Calls
+from ..node_party import NodeParty
+from ..store_party import StoreParty
+from .incarnation import SimulatedHost, Simulation
+from .lease import SimulatedClient, SimulatedStore
+from .peer import SimulatedPeer
+
+__all__ = ["SimulatedHost", "Simulation", "simulate"]
+
+
+def simulate(party: NodeParty | StoreParty, host: SimulatedHost) -> Simulation:
+    """Replaces the clock, the random source and the policy of a search until the next start."""
+    if isinstance(party, StoreParty):
+        return SimulatedStore(party, host)
+    return SimulatedClient(party, host) if Calls.store else SimulatedPeer(party, host)

@@ -1,0 +1,44 @@
+"""Simulates a store and its nodes. They keep the ticks, the calls and the inputs of a search."""
+from wire import Json
+
+from ... import clock
+from ...clock.interface import Time
+from ..node_party import NodeParty
+from ..store_party import StoreParty
+from .incarnation import SimulatedHost, SimulatedNode, Simulation
+
+
+class SimulatedClient(SimulatedNode):
+    def __init__(self, party: NodeParty, host: SimulatedHost) -> None:
+        super().__init__(party, host)
+        Time.clock = clock.LeaseClock()
+
+    def run(self, request: Json) -> None:
+        if request["type"] != "wait":
+            self.party.handle(request)
+
+    def add_offers(self, answer: Json) -> None:
+        if not self.party.imported:
+            answer["inputs"] = ["begin"]
+        for name, (strand, value, is_urgent) in self.party.offers().items():
+            if value is not None or not strand.preempted:
+                answer.setdefault("due" if is_urgent else "inputs", []).append(name)
+
+
+class SimulatedStore(Simulation):
+    def __init__(self, party: StoreParty, host: SimulatedHost) -> None:
+        super().__init__(host)
+        self.party = party
+
+    def is_possible(self, request: Json) -> bool:
+        return request["type"] in ("tick", "deliver", "wait")
+
+    def take(self, request: Json) -> None:
+        if request["type"] == "wait":
+            self.party.renews = None
+        else:
+            self.party.handle(request)
+
+    def outlook(self) -> Json:
+        report = self.party.report()
+        return self.if_changed(report.pop("view")) | report
