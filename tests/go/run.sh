@@ -124,7 +124,7 @@ case $entry in
     rm -r "$own/src/scrutineer/standin/k8s.io" # tests/clients has its library
     cp -R examples/go/incident/correct tests/go/late_arguments tests/go/odd tests/go/standins \
       tests/go/libraries tests/go/leases tests/go/versions bench/slow_proof "$own/src"
-    cp -R tests/green/events/library "$own/src"
+    cp -R tests/go/simulated tests/green/events/library "$own/src"
     cp -R tests/green "$own/src/green"
     rm -r "$own/src/green/chance/newer" # needs Go 1.22
     mkdir "$own/src/example.com" "$own/src/a.test"
@@ -133,7 +133,7 @@ case $entry in
     cd "$own/src"
     GO111MODULE=off GOPATH=$own:/usr/share/gocode go vet -tags scrutineer ./scrutineer/standin/... \
       ./example.com/... ./correct/... ./late_arguments/... ./odd/... ./standins/... \
-      ./libraries/... ./leases/... ./versions/node ./slow_proof ./green/... ./a.test/...
+      ./libraries/... ./leases/... ./versions/node ./slow_proof ./green/... ./a.test/... ./simulated
     ;;
   loops)
     compare_versions go

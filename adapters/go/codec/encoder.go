@@ -20,6 +20,7 @@ import (
 type encoder struct {
 	withPrivate bool
 	path        *reference
+	depth       int          // The path has this many references.
 	owner       reflect.Type // This struct declares the innermost field.
 	field       string
 }
@@ -34,9 +35,16 @@ type reference struct {
 	field   string
 }
 
+// references has one element for each depth, which all paths reuse.
+var references []*reference
+
 // through follows a reference, and refuses a cycle.
 func (e encoder) through(v reflect.Value) encoder {
-	next := &reference{e.path, v.UnsafePointer(), 0, v.Type(), e.owner, e.field}
+	if e.depth == len(references) {
+		references = append(references, new(reference))
+	}
+	next := references[e.depth]
+	*next = reference{e.path, v.UnsafePointer(), 0, v.Type(), e.owner, e.field}
 	if v.Kind() == reflect.Slice {
 		next.length = v.Len()
 	}
@@ -46,7 +54,7 @@ func (e encoder) through(v reflect.Value) encoder {
 				next.namesSince(s) + "; let the adapter pass a copy without it")
 		}
 	}
-	e.path = next
+	e.path, e.depth = next, e.depth+1
 	return e
 }
 

@@ -1,9 +1,8 @@
-// Package jsonbuf appends JSON to byte slices. Every answer of the runtime is JSON, and
+// Package jsonbuf appends JSON to byte slices, and reads it. Every request and answer is JSON, and
 // encoding/json would take most of the time of a step.
 package jsonbuf
 
 import (
-	"bytes"
 	"encoding/hex"
 	"encoding/json"
 	"strconv"
@@ -91,16 +90,6 @@ func appendRare(text []byte, s string) []byte {
 		text = append(text, digits[s[i]>>4], digits[s[i]&15])
 	}
 	return append(text, `"}`...)
-}
-
-// Parse decodes valid JSON, and keeps each number as a json.Number.
-func Parse(text []byte) (tree any) {
-	reader := json.NewDecoder(bytes.NewReader(text))
-	reader.UseNumber()
-	if err := reader.Decode(&tree); err != nil {
-		panic(err)
-	}
-	return tree
 }
 
 // StringIn returns the string in a parsed value that String has written.

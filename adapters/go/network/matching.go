@@ -68,10 +68,13 @@ func RefuseEarlyCalls() { live.matching = refusing{} }
 func (refusing) turnAway(src int, m *Message) { refuse(src, m) }
 
 // byID numbers the calls, so that an old reply cannot answer a new, equal call.
-type byID struct{ lastID int }
+type byID struct {
+	lastID int
+	parsed map[string]*Message // Most bodies are heartbeats, which recur.
+}
 
 // NumberCalls gives each call an id, until the next restart.
-func NumberCalls() { live.matching = &byID{} }
+func NumberCalls() { live.matching = &byID{parsed: map[string]*Message{}} }
 
 func (b *byID) open(c *OpenCall, method string, message *Outgoing) *sched.Call {
 	b.lastID++
@@ -91,13 +94,18 @@ func (*byID) reply(dest int, call *Message, body []byte) Outgoing {
 	return Outgoing{dest: dest, body: jsonbuf.Close(body, '}'), replyTo: call.id}
 }
 
-func (*byID) parse(body []byte, id, replyTo int) *Message {
-	members, _ := jsonbuf.Parse(body).(jsonbuf.Object) // The body of a failure is null.
-	m := newMessage(members, members)
+func (b *byID) parse(body []byte, id, replyTo int) *Message {
+	shared := b.parsed[string(body)]
+	if shared == nil {
+		members, _ := jsonbuf.Parse(body).(jsonbuf.Object) // The body of a failure is null.
+		shared = newMessage(members, members)
+		b.parsed[string(body)] = shared
+	}
+	m := *shared
 	if m.id = id; replyTo > 0 {
 		m.id, m.isReply = replyTo, true
 	}
-	return m
+	return &m
 }
 
 func (*byID) belongs(_ int, m *Message, c *OpenCall) bool { return c.id == m.id }

@@ -61,6 +61,12 @@ func Read(source func() jsonbuf.Object) (v View) {
 	return v
 }
 
+// Most steps leave the view as it is, so the function `of` reuses its last text.
+var (
+	buffer   []byte
+	lastText string
+)
+
 func of(members jsonbuf.Object) (v View) {
 	names := make([]string, 0, 8)
 	for name := range members { // For so few names, an insertion sort is faster than package sort.
@@ -69,7 +75,7 @@ func of(members jsonbuf.Object) (v View) {
 			names[k], names[k-1] = names[k-1], name
 		}
 	}
-	text := append(make([]byte, 0, 256), '{')
+	text := append(buffer[:0], '{')
 	for _, name := range names {
 		value := members[name]
 		switch name {
@@ -90,7 +96,10 @@ func of(members jsonbuf.Object) (v View) {
 			text = append(codec.AppendWhole(text, reflect.ValueOf(value)), ',')
 		}
 	}
-	v.Text = string(jsonbuf.Close(text, '}'))
+	if buffer = jsonbuf.Close(text, '}'); string(buffer) != lastText {
+		lastText = string(buffer)
+	}
+	v.Text = lastText
 	return v
 }
 
@@ -140,7 +149,7 @@ func appendLog(text []byte, entries reflect.Value) []byte {
 		sched.Refuse(refusal)
 	}
 	text = append(text, '[')
-	var term, values []byte
+	term, values := make([]byte, 0, 24), make([]byte, 0, 128)
 	for i := 0; i < entries.Len(); i++ {
 		entry, count := entries.Index(i), 0
 		for entry.Kind() == reflect.Pointer || entry.Kind() == reflect.Interface {

@@ -4,11 +4,13 @@ package program
 
 import (
 	"encoding/json"
+	"math/bits"
 	"path"
 	"reflect"
 	"runtime"
 	"strconv"
 	"strings"
+	"unsafe"
 
 	"scrutineer/coverage"
 )
@@ -170,8 +172,21 @@ func IsCalledByAdapter() bool { return innermostFrame("").File == AdapterFile }
 // rewritten code, as in the callback of sort.Slice. An HTTP router does not count, because it only
 // passes a request on.
 func IsCalledBack() bool {
-	counters := make([]uintptr, 128)
-	frames := runtime.CallersFrames(counters[:runtime.Callers(2, counters)])
+	var counters [128]uintptr
+	count := runtime.Callers(2, counters[:])
+	key := unsafe.Slice((*byte)(unsafe.Pointer(&counters)), count*bits.UintSize/8)
+	is, isKnown := calledBackStacks[string(key)]
+	if !isKnown {
+		is = hasCallback(append([]uintptr(nil), counters[:count]...))
+		calledBackStacks[string(key)] = is
+	}
+	return is
+}
+
+var calledBackStacks = map[string]bool{}
+
+func hasCallback(counters []uintptr) bool {
+	frames := runtime.CallersFrames(counters)
 	hasForeign := false
 	for more := true; more; {
 		var frame runtime.Frame

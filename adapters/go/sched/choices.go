@@ -124,7 +124,7 @@ func AwaitDraw(kind choice.Kind, values int) int {
 	g, draw, wasFresh := me, &openDraw{values: kind.Inputs(values)}, me.isFresh
 	frame := Enter()
 	defer frame.Leave()
-	frame.At(draws, draw)
+	frame.Site, frame.Variables = draws, append(frame.Variables, draw) // At may skip the variable.
 	Park(nil)
 	g.isFresh = wasFresh
 	return draw.chosen

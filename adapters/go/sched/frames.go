@@ -17,7 +17,7 @@ func (t *thread) enter() *Frame {
 	}
 	frame := t.frames[t.depth]
 	t.depth++
-	frame.At(nowhere)
+	frame.Site, frame.Variables = nowhere, frame.Variables[:0]
 	return frame
 }
 
@@ -29,7 +29,9 @@ func (*Frame) Leave() { me.thread.depth-- }
 
 // At is called before each statement that may wait. It returns true, to fit into an expression.
 func (f *Frame) At(site *program.Site, variables ...any) bool {
-	f.Site, f.Variables = site, append(f.Variables[:0], variables...)
+	if f.Site = site; !live.skipsVariables {
+		f.Variables = append(f.Variables[:0], variables...)
+	}
 	return true
 }
 

@@ -34,8 +34,9 @@ type incarnation struct {
 	ignored   signalSet
 	tickets   int
 
-	isEnding     bool // Restart is unwinding the goroutines.
-	hasSucceeded bool // The code has exited with status 0.
+	skipsVariables bool // Nobody will dump the frames.
+	isEnding       bool // Restart is unwinding the goroutines.
+	hasSucceeded   bool // The code has exited with status 0.
 }
 
 // A Call describes a remote call that a goroutine makes or serves.

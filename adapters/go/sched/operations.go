@@ -19,11 +19,19 @@ import (
 // line, as in "close at node.go:4".
 func Races(_ bool, what string, count int) bool {
 	g := me
+	if !mayStop() && !g.hasJustLocked {
+		return true
+	}
 	operation{g: g, what: what, namesLine: true, isOwnChoice: true}.begin()
 	if count > 1 && len(g.locks) == 0 {
 		MeetFixed(choice.Unstoppable)
 	}
 	return true
+}
+
+// mayStop is a quick test of whether the step can still preempt a goroutine.
+func mayStop() bool {
+	return !step.Current.Options.SkipsChoices || step.Current.Choices.Stalls || live.plan != nil
 }
 
 // Deferring is called with 1 before a deferred call and with -1 after it, if the function's results
@@ -173,7 +181,7 @@ func (g *Goroutine) isAlone() bool {
 
 // beforeSelect may preempt the goroutine before any use of channels.
 func (g *Goroutine) beforeSelect(cases []*Case, hasDefault bool) {
-	if step.Current.Options.SkipsChoices && !step.Current.Choices.Stalls && live.plan == nil {
+	if !mayStop() {
 		return
 	}
 	g.pending = append(g.pending[:0], cases...)

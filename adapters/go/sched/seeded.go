@@ -13,7 +13,9 @@ import (
 type seeded struct{ fair }
 
 // ScheduleRandomly uses that policy until the next restart. Steps need the option SkipsChoices.
-func ScheduleRandomly(source *rand.Rand) { live.policy = seeded{fair{source}} }
+func ScheduleRandomly(source *rand.Rand) {
+	live.policy, live.skipsVariables = seeded{fair{source}}, true
+}
 
 func (s seeded) next() (chosen *Goroutine) {
 	count := 0
@@ -57,7 +59,7 @@ func (p *Preemption) picks(place uint64) bool {
 	if p.OneIn > 1 && mix(uint64(p.Pick), place)%uint64(p.OneIn) != 0 {
 		return false
 	}
-	p.Seed = mix(p.Seed, place)
+	p.Seed = mix(place, p.Seed) // This hash differs from the one above even if Seed equals Pick.
 	return p.Seed%4 != 0
 }
 
@@ -90,7 +92,9 @@ func (p *Preemption) stops(place uint64, couldWait bool) bool {
 }
 
 func (p *Preemption) before(o operation) {
-	if p.stops(o.g.placeHash(), !o.isOwnChoice || o.wouldWait) {
+	followsLock := o.g.hasJustLocked && o.isOwnChoice // A search does not stop there either.
+	o.g.hasJustLocked = false
+	if !followsLock && p.stops(o.g.placeHash(), !o.isOwnChoice || o.wouldWait) {
 		// The other waiters of a lock rely on the first one to keep its place, and to wake them.
 		ticket := o.g.ticket
 		o.Stop()

@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"hash/fnv"
+	"strconv"
 	"strings"
 	"time"
 
@@ -67,9 +68,7 @@ func (s *server) parse(line []byte) *request {
 
 func parseRequest(line []byte) *request {
 	r := &request{}
-	if err := json.Unmarshal(line, r); err != nil {
-		panic(err)
-	}
+	jsonbuf.EachMember(string(line), r.set)
 	if name := r.Node + r.Src; len(name) == 2 {
 		r.node = int(name[1] - '1')
 	}
@@ -78,6 +77,56 @@ func parseRequest(line []byte) *request {
 	}
 	return r
 }
+
+// set decodes the frequent members itself, because no cache holds the requests of a simulation.
+func (r *request) set(name, value string) {
+	switch name {
+	case "type":
+		r.Type = jsonbuf.Unquote(value)
+	case "name":
+		r.Name = jsonbuf.Unquote(value)
+	case "src":
+		r.Src = jsonbuf.Unquote(value)
+	case "call":
+		r.Call = jsonbuf.Unquote(value)
+	case "body":
+		r.Body = []byte(value)
+	case "disk":
+		r.Disk = []byte(value)
+	default:
+		if !r.setNumber(name, value) {
+			jsonbuf.Decode("{"+string(jsonbuf.Key(nil, name))+value+"}", r)
+		}
+	}
+}
+
+func (r *request) setNumber(name, value string) (isSet bool) {
+	number, err := strconv.Atoi(value)
+	if err != nil {
+		return false
+	}
+	switch name {
+	case "seed":
+		r.Seed = pointerTo(int64(number))
+	case "now":
+		r.Now = pointerTo(int64(number))
+	case "id":
+		r.ID = number
+	case "reply_to":
+		r.ReplyTo = number
+	case "timer":
+		r.Timer = number
+	case "preempt":
+		r.Preempt = number
+	case "one_in":
+		r.OneIn = number
+	default:
+		return false
+	}
+	return true
+}
+
+func pointerTo(number int64) *int64 { return &number }
 
 // prepareForSearch sets the fields that a history and an undo need.
 func (r *request) prepareForSearch() {

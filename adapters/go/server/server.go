@@ -76,8 +76,9 @@ func Serve(adapter Adapter, input io.Reader, output io.Writer) {
 	// The live heap is tiny, so without this ballast the garbage collector would run all the time.
 	debug.SetGCPercent(200)
 	defer runtime.KeepAlive(make([]byte, 16<<20))
-	in, out := bufio.NewReaderSize(input, 1<<16), bufio.NewWriterSize(output, 1<<16)
 	s, flushed := newServer(adapter), time.Now()
+	both := pipes{input, output, s}
+	in, out := bufio.NewReaderSize(both, 1<<16), bufio.NewWriterSize(both, 1<<16)
 	for {
 		line, err := readLine(in)
 		if err != nil {
