@@ -35,7 +35,7 @@ class Node(Protocol):
         """Returns `state`, `view` and `inputs`. Must change nothing: replays skip it."""
 
 
-class WireStep:
+class WireStepGlobals:
     """What the current request has brought about."""
 
     is_replay = False
@@ -49,11 +49,13 @@ class WireStep:
     places: list[Json] = []  # the notes that have one
     gaps: set[tuple[str, str]] = set()  # what dump has missed: an assumption, and a name or ""
 
-    @classmethod
-    def begin(cls, is_replay: bool, choice: int) -> None:
-        cls.is_replay, cls.has_stored, cls.choice, cls.choices = is_replay, False, choice, 0
-        cls.sent, cls.crash_points, cls.bounds, cls.notes, cls.gaps = [], [], [], [], set()
-        cls.places = []
+    def begin(self, is_replay: bool, choice: int) -> None:
+        self.is_replay, self.has_stored, self.choice, self.choices = is_replay, False, choice, 0
+        self.sent, self.crash_points, self.bounds, self.notes, self.gaps = [], [], [], [], set()
+        self.places = []
+
+
+WireStep = WireStepGlobals()  # an object, because each write to a class slows its next reads
 
 
 def wire_send(dest: str, body: Json) -> None:

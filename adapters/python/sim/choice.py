@@ -76,12 +76,15 @@ class Kind(enum.Enum):
 FIXED_KINDS = [kind for kind in Kind if kind.treatment == FIXED]
 
 
-class Step:
+class StepGlobals:
     host: wire.Host
     untried: Sequence[Kind] = ()  # These kinds take their usual way, and are not reported.
     is_start = False
     may_preempt = False  # The request asks for a preemption.
     fixed: list[tuple[str, object]] = []  # Each fixed choice has a text, and a key for `withdraw`.
+
+
+Step = StepGlobals()
 
 
 def explore(kind: Kind, candidates: Iterable[Candidate]) -> Iterable[Candidate]:

@@ -15,11 +15,14 @@ class Stop(KeyboardInterrupt):
     """Unwinds a thread that must not go on. asyncio lets only this kind of exception through."""
 
 
-class Failure:
+class FailureGlobals:
     """Records the step's first refusal or panic, even if the code catches the exception."""
 
     answer: wire.Json | None = None
     stack: list[tuple[FrameType, int]] = []  # A panic's stack begins with the innermost call.
+
+
+Failure = FailureGlobals()
 
 
 def refuse(what: str, advice: str, asks: wire.Json | None = None) -> NoReturn:

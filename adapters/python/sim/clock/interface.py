@@ -9,7 +9,7 @@ from wire import Json
 MICROSECOND_S = 1e-6
 
 
-class Time:
+class TimeGlobals:
     """Holds the time of the node or store that runs now."""
 
     clock: "Clock"
@@ -19,6 +19,9 @@ class Time:
     stride_s = 1.0  # A tick advances the readings by this much.
     rounds_up = False  # The adapter lets a wait last until the next tick.
     readings = 0  # The code has read the clock this often in this step.
+
+
+Time = TimeGlobals()
 
 
 class Alarm:

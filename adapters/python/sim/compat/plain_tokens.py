@@ -7,10 +7,13 @@ import hashlib
 import uuid
 
 
-class PlainTokens:
+class PlainTokenGlobals:
     drawn_in_step = 0
     cycle_length = 1  # This is the setting `tokens`.
     position = 0  # The position in the cycle is a part of the state.
+
+
+PlainTokens = PlainTokenGlobals()
 
 
 def next_parts(node: int, thread: int) -> tuple[int, int, int, int]:

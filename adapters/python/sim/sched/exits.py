@@ -17,7 +17,7 @@ from ..compat.editions import Quirks
 ADVICE = "if this exit is meant, give sim.main may_exit=True"
 
 
-class Incarnation:
+class IncarnationGlobals:
     may_exit: bool | Sequence[str] = False  # The adapter passes this to sim.main.
     may_return = False  # The end of `run` may end the process even without a signal or a failure.
     is_first_step = True
@@ -31,27 +31,30 @@ class Incarnation:
     at_exit: list[Callable[[], object]] = []
     exit = ""  # This describes the exit, and is empty while the process runs.
 
-    @classmethod
-    def begin(cls) -> None:
-        cls.has_signal = cls.has_failure = cls.has_loose_thread = cls.is_ending = False
-        cls.may_return, cls.is_first_step, cls.at_exit, cls.exit = False, True, [], ""
-        cls.is_constructing = cls.start_has_failure = False
+    def begin(self) -> None:
+        self.has_signal = self.has_failure = self.has_loose_thread = self.is_ending = False
+        self.may_return, self.is_first_step, self.at_exit, self.exit = False, True, [], ""
+        self.is_constructing = self.start_has_failure = False
 
-    @classmethod
-    def note_call(cls, has_failed: bool) -> None:
-        if has_failed and cls.is_constructing and not Quirks.ignores_failure_in_start:
-            cls.start_has_failure = True
+    def note_call(self, has_failed: bool) -> None:
+        if has_failed and self.is_constructing and not Quirks.ignores_failure_in_start:
+            self.start_has_failure = True
 
-    @classmethod
-    def state(cls) -> wire.Json:
-        return {"has_signal": cls.has_signal, "has_failure": cls.has_failure,
-                "has_loose_thread": cls.has_loose_thread, "is_ending": cls.is_ending,
-                "at_exit": cls.at_exit, "start_has_failure": cls.start_has_failure}
+    def state(self) -> wire.Json:
+        return {"has_signal": self.has_signal, "has_failure": self.has_failure,
+                "has_loose_thread": self.has_loose_thread, "is_ending": self.is_ending,
+                "at_exit": self.at_exit, "start_has_failure": self.start_has_failure}
 
 
-class Writes:
+Incarnation = IncarnationGlobals()
+
+
+class WriteGlobals:
     count = 0  # The step has begun this many writes.
     failing = 0  # Scrutineer fails the write of this number. The first write is 1.
+
+
+Writes = WriteGlobals()
 
 
 def begin_write() -> None:

@@ -7,7 +7,6 @@ until that strand waits or ends.
 import abc
 import asyncio
 import collections
-import itertools
 import sys
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from typing import Any
@@ -31,7 +30,10 @@ STOPS_MAX = 20
 
 def lowest_free(taken: Iterable[int]) -> int:
     """Numbers are reused, because a counter would make the states infinite."""
-    return min(set(range(1, len(numbers := set(taken)) + 2)) - numbers)
+    number, numbers = 1, set(taken)
+    while number in numbers:
+        number += 1
+    return number
 
 
 class Strand:
@@ -102,7 +104,7 @@ class Policy(abc.ABC):
         """Removes at least one entry of `Scheduler.ready`. Returns it, unless it is held."""
 
 
-class Scheduler:
+class SchedulerGlobals:
     host: wire.Host
     policy: Policy
     main = greenlet.getcurrent()
@@ -133,6 +135,9 @@ class Scheduler:
     is_dropping = False
     cleanups: list[Callable[[], object]] = []
     unstoppable: list[Strand] = []  # These strands catch every Stop, so we keep them suspended.
+
+
+Scheduler = SchedulerGlobals()
 
 
 def spawn(work: Callable[[], object], label: str) -> Strand:
@@ -304,8 +309,11 @@ def offers(timer: str) -> dict[str, tuple[Strand, Any, bool]]:
     found: dict[str, tuple[Strand, Any, bool]] = {}
 
     def add(word: str, strand: Strand, value: Any, is_urgent: bool) -> None:
-        names = itertools.chain([word], (f"{word}_{k}" for k in itertools.count(2)))
-        found[next(name for name in names if name not in found)] = strand, value, is_urgent
+        name, count = word, 1
+        while name in found:
+            count += 1
+            name = f"{word}_{count}"
+        found[name] = strand, value, is_urgent
 
     for _, strand in sorted(Scheduler.strands.items()):
         for alarm in choice.explore(Kind.TIMER, Time.clock.ready_alarms(strand.alarms)):

@@ -44,12 +44,11 @@ from .node import Host, Node
 from .node_party import NodeParty
 from .notes import Narrator, with_place
 from .real_time import RealTime
-from .simulation import SimulatedHost, Simulation, simulate
+from .simulation import SimulatedHost, Simulation, compact_json, simulate
 from .store_party import StoreParty
 
 ANCIENT_S = 100_000
 STARTS_PER_COLLECTION = 100
-COMPACT = json.JSONEncoder(separators=(",", ":"))
 ASSUMES = [
     *choice.assumptions(),
     "the code does not depend on the globals of libraries, what imports have put into closures, "
@@ -144,7 +143,7 @@ class Server(wire.WireServer):
         return self.memory * (2 if store.has_stamps else 1) + store.extra_span_ticks()
 
     def encode(self, answer: Json) -> str:
-        return COMPACT.encode(answer) if self.simulation else json.dumps(answer)
+        return compact_json(answer) if self.simulation else json.dumps(answer)
 
     def answer(self, request: Json) -> Json:
         if request["type"] == "hello":
@@ -155,7 +154,8 @@ class Server(wire.WireServer):
             return {"waits": [] if Incarnation.exit else waits.all_waits()}
         if request["type"] == "ran":
             return {"ran": coverage.take_gathered()}
-        if "seed" in request if request["type"] == "start" else self.simulation:
+        is_simulated = "seed" in request if request["type"] == "start" else self.simulation
+        if is_simulated:
             return self.answer_in_simulation(request)
         if request["type"] == "real_time" or self.real_time and request["type"] != "start":
             return self.answer_in_real_time(request)
@@ -200,7 +200,8 @@ class Server(wire.WireServer):
             finally:
                 coverage.gather(is_start)
             if self.explains:
-                answer.update(self.notes())
+                self.explain_store()
+                answer.update(self.note())
             if has_unread_error:
                 self.look_for_reader(self.simulate_step)
             return {} if is_replay else answer
@@ -251,8 +252,8 @@ class Server(wire.WireServer):
         if self.explains and isinstance(self.party, StoreParty):
             WireStep.places += [{"text": one, "why": True, "quiet": True} for one in WireStep.notes]
 
-    def notes(self) -> Json:
-        self.explain_store()
+    def note(self) -> Json:
+        """Takes only the member `note` from the answer that wire.py would make."""
         node: Any = types.SimpleNamespace(report=dict)
         report = self.report(Scheduler.host, node)
         return {"note": report["note"]} if "note" in report else {}
@@ -302,15 +303,16 @@ class Server(wire.WireServer):
         Scheduler.host, Scheduler.policy = host, SEARCH_POLICY
         choice.begin_incarnation(host)
         self.history = []
+        party: NodeParty | StoreParty
         if self.adapter.store and name == "store":
-            Tokens.node = 0
-            self.party = StoreParty(self.adapter.store)
+            Tokens.node, party = 0, StoreParty(self.adapter.store)
         else:
             Tokens.node = self.nodes.index(name) + 1
-            self.party = NodeParty(host, self.imports)
-            self.narrator = Narrator(self.party) if self.explains else None
+            party = NodeParty(host, self.imports)
+            self.narrator = Narrator(party) if self.explains else None
+        self.party = party
         if isinstance(host, SimulatedHost):
-            self.simulation = simulate(self.party, host)
+            self.simulation = simulate(party, host)
 
     def set_logging(self, is_on: bool) -> None:
         """Only traces show what the code prints or logs."""

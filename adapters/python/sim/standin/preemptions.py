@@ -1,9 +1,9 @@
 """Lets a thread be preempted before and after each synchronising operation.
 
 An operation is a call from the user's code to a lock, a queue, an event, a thread or a future. What
-Python's library does inside it is atomic, unless it waits. A preemption holds the running thread
-and all that are ready, so the step ends. Each then has its own input `resume`, in which the next
-preemption may come. Thus a search reaches each order of operations with one choice in a step.
+Python's library does inside it is atomic, unless it waits. In a search, a preemption holds the
+running thread and all that are ready, so the step ends. Each then has its own input `resume`, in
+which the next preemption may come. Thus one choice in a step reaches each order of operations.
 """
 import concurrent.futures
 import contextlib
@@ -68,7 +68,7 @@ THREADING = vars(threading)
 WAITS = (threading.Condition.wait.__code__, threading.Condition.wait_for.__code__)
 
 
-class TimeSlice:
+class TimeSliceGlobals:
     """Watches the thread that runs now.
 
     The view ignores locks. So if a step ended between two changes that belong together, the
@@ -77,54 +77,51 @@ class TimeSlice:
     """
 
     view: Callable[[], object] = dict
-    # This is the view after the last complete change. Only a step with a choice needs it.
+    # This is the view after the last complete change. Only a step that may preempt needs it.
     settled = ""
     # For each lock taken in this slice, this says whether the view was settled then.
     was_settled: list[bool] = []
     last: object = None  # The latest preemption was offered after this code and line.
     marks = 0  # This many of the step's blocks have been searched for writes.
 
-    @classmethod
-    def read_view(cls) -> str:
+    def read_view(self) -> str:
         try:
-            return repr(cls.view())
+            return repr(self.view())
         except Exception:
             return ""
 
-    @classmethod
-    def is_settled(cls) -> bool:
-        return cls.read_view() == cls.settled != ""
+    def is_settled(self) -> bool:
+        return self.read_view() == self.settled != ""
 
-    @classmethod
-    def begin(cls) -> None:
-        cls.was_settled, cls.last, cls.marks = [], None, len(coverage.RAN)
+    def begin(self) -> None:
+        self.was_settled, self.last, self.marks = [], None, len(coverage.RAN)
         if choice.Step.may_preempt or choice.Step.is_start and Scheduler.preempts_start:
-            cls.settled = cls.read_view()
+            self.settled = self.read_view()
 
-    @classmethod
-    def take_lock(cls, strand: Strand, is_with: bool) -> None:
-        cls.find_plain_write(strand)
+    def take_lock(self, strand: Strand, is_with: bool) -> None:
+        self.find_plain_write(strand)
         strand.locks, strand.withs = strand.locks + 1, strand.withs + is_with
         if choice.Step.may_preempt:
-            cls.was_settled.append(cls.is_settled())
+            self.was_settled.append(self.is_settled())
 
-    @classmethod
-    def free_lock(cls, strand: Strand, is_with: bool) -> None:
-        cls.find_plain_write(strand)
+    def free_lock(self, strand: Strand, is_with: bool) -> None:
+        self.find_plain_write(strand)
         strand.locks, strand.withs = max(strand.locks - 1, 0), strand.withs - is_with
-        if choice.Step.may_preempt and not strand.withs and cls.was_settled in ([], [True]):
-            cls.settled = cls.read_view()
-        del cls.was_settled[-1:]
+        if choice.Step.may_preempt and not strand.withs and self.was_settled in ([], [True]):
+            self.settled = self.read_view()
+        del self.was_settled[-1:]
 
-    @classmethod
-    def find_plain_write(cls, strand: Strand) -> None:
-        first, cls.marks = cls.marks, len(coverage.RAN)
+    def find_plain_write(self, strand: Strand) -> None:
+        first, self.marks = self.marks, len(coverage.RAN)
         if WireStep.is_replay or strand.locks or choice.Step.is_start:
             return
         if choice.is_tried(Kind.PLAIN_WRITE) and scheduler.races():
             marks = itertools.islice(coverage.RAN, first, None)
             if place := next(filter(None, map(coverage.WRITES.get, marks)), ""):
                 choice.note_fixed(Kind.PLAIN_WRITE, place)
+
+
+TimeSlice = TimeSliceGlobals()
 
 
 def neighbour_of(caller: FrameType, side: int) -> tuple[FrameType, int]:

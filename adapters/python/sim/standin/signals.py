@@ -76,9 +76,11 @@ def catches_interrupt() -> bool:
     main = Scheduler.main_strand
     frame = main.green.gr_frame if main else None
     while frame:
-        code = frame.f_code
-        if "KeyboardInterrupt" in code.co_names and owner_of(code.co_filename) != "runtime":
-            return True
+        # Reading f_code calls the audit hook, so we first skip the runtime by its globals.
+        if owner_of(frame.f_globals.get("__file__") or "") != "runtime":
+            code = frame.f_code
+            if "KeyboardInterrupt" in code.co_names and owner_of(code.co_filename) != "runtime":
+                return True
         frame = frame.f_back
     return False
 
@@ -87,6 +89,8 @@ def listened_for() -> list[str]:
     main = Scheduler.main_strand
     if Quirks.has_no_signals or Scheduler.interrupted or main and main.preempted:
         return []
+    if not Signals.handlers:
+        return ["SIGINT"] if catches_interrupt() else []
     names = [name for name in SENT if name in Signals.handlers or name == "SIGINT"]
     return [name for name in names if is_listening(name, get_handler(getattr(signal, name)))]
 

@@ -5,11 +5,11 @@ The section "Simulation" of docs/wire.md is the contract. Read incarnation.py fi
 from ...stores.calls import Calls
 from ..node_party import NodeParty
 from ..store_party import StoreParty
-from .incarnation import SimulatedHost, Simulation
+from .incarnation import SimulatedHost, Simulation, compact_json
 from .lease import SimulatedClient, SimulatedStore
 from .peer import SimulatedPeer
 
-__all__ = ["SimulatedHost", "Simulation", "simulate"]
+__all__ = ["SimulatedHost", "Simulation", "compact_json", "simulate"]
 
 
 def simulate(party: NodeParty | StoreParty, host: SimulatedHost) -> Simulation:

@@ -21,6 +21,15 @@ from ...stores.calls import Calls
 from ..node_party import NodeParty
 from ..notes import explain_preemption
 
+# json.dumps would build this encoder anew for each answer, which takes longer than using it.
+ENCODER = getattr(json.encoder, "c_make_encoder")(
+    None, json.JSONEncoder().default, getattr(json.encoder, "encode_basestring_ascii"), None,
+    ":", ",", False, False, True)
+
+
+def compact_json(value: Json) -> str:
+    return "".join(ENCODER(value, 0))
+
 
 class SimulatedHost(wire.Host):
     """Only the runtime has this host. The user's host passes its writes on to it."""
@@ -93,7 +102,7 @@ class Simulation(abc.ABC):
         if (shown := repr(view)) == self.view_repr:
             return {}
         view = self.checked(view)
-        before, self.view_repr, self.view_text = self.view_text, shown, json.dumps(view)
+        before, self.view_repr, self.view_text = self.view_text, shown, compact_json(view)
         return {} if self.view_text == before else {"view": view}
 
     def checked(self, view: Json) -> Json:
@@ -105,6 +114,7 @@ class SimulatedNode(Simulation):
         super().__init__(host)
         self.party = party
         self.offered: list[str] = []
+        self.signals: list[str] = []
         self.failed_tasks: set[tuple[str, type]] = set()
         self.policy = Scheduler.policy = RandomPolicy(host.stream)
         # A search notices by its states if a cached object outlives a node, but we would not.
@@ -147,9 +157,11 @@ class SimulatedNode(Simulation):
         answer = self.if_changed(self.party.view())
         self.add_offers(answer)
         self.offered = [*answer.get("inputs", ()), *answer.get("due", ())]
-        if names := signals.listened_for():
-            answer["signals"] = names
-            self.offered += [f"({name})" for name in names]
+        if Scheduler.ran:
+            self.signals = signals.listened_for()
+        if self.signals:
+            answer["signals"] = self.signals
+            self.offered += [f"({name})" for name in self.signals]
         if self.policy.newest:
             answer["preempted"] = self.policy.newest
             explain_preemption(self.policy.preempted[self.policy.newest])

@@ -22,7 +22,7 @@ TEXT_MIN = 8
 WIDE = 10**8  # A number from a range this wide has enough digits to be recognised.
 
 
-class Tokens:
+class TokenGlobals:
     node = 0
     taken: Sequence[int] = ()
     # Each token of this step has its number and its texts.
@@ -31,21 +31,21 @@ class Tokens:
     number_of_letters = 0
     seeded_letters = 0  # Generators with a fixed seed have drawn this many letters in this step.
 
-    @classmethod
-    def begin_step(cls, taken: Sequence[int]) -> None:
-        cls.taken, cls.drawn, cls.letters, cls.seeded_letters = taken, [], [], 0
+    def begin_step(self, taken: Sequence[int]) -> None:
+        self.taken, self.drawn, self.letters, self.seeded_letters = taken, [], [], 0
 
-    @classmethod
-    def free(cls) -> list[int]:
-        used = {*cls.taken, *(number for number, _ in cls.drawn)}
+    def free(self) -> list[int]:
+        used = {*self.taken, *(number for number, _ in self.drawn)}
         return [number for number in range(NUMBERS) if number not in used]
 
-    @classmethod
-    def report(cls) -> list[wire.Json]:
+    def report(self) -> list[wire.Json]:
         texts: dict[int, list[str]] = {}
-        for number, some in cls.drawn:
+        for number, some in self.drawn:
             texts.setdefault(number, []).extend(some)
         return [{"number": number, "texts": some} for number, some in texts.items() if some]
+
+
+Tokens = TokenGlobals()
 
 
 def next_number() -> int:
