@@ -1,12 +1,17 @@
 """A small random simulator over the wire, which records the requests and answers of each party."""
 import random
+import unittest
+
+from driver import FOLDER, Driver
+
+EXAMPLES = FOLDER.parents[2] / "examples/nodes"
 
 
 class Cluster:
     """`drivers` maps each party's name to its process. With a "store", the nodes use ticks."""
 
-    def __init__(self, drivers, seed, preempts=True):
-        self.drivers, self.random, self.preempts = drivers, random.Random(seed), preempts
+    def __init__(self, drivers, seed):
+        self.drivers, self.random = drivers, random.Random(seed)
         self.nodes = [name for name in drivers if name != "store"]
         self.log = {name: [] for name in drivers}
         self.last, self.views, self.leaders = {}, {}, set()
@@ -19,7 +24,7 @@ class Cluster:
         request = {**request, "seed": self.random.randrange(1, 2**31)}
         if "store" not in self.drivers:
             request["now"] = self.now
-        if self.preempts and self.random.random() < 0.3:
+        if self.random.random() < 0.3:
             request.update(preempt=self.random.randrange(1, 99), one_in=3)
         answer = self.last[name] = self.drivers[name].ask(request["type"], **request)
         assert not answer.keys() & {"panic", "bound", "unsupported", "skipped", "state"}, answer
@@ -63,3 +68,29 @@ class Cluster:
         for _ in range(steps):
             self.step()
         return self
+
+
+class ClusterCase(unittest.TestCase):
+    def driver(self, command, **settings):
+        driver = Driver(*command)
+        self.addCleanup(driver.close)
+        self.assertIs(driver.hello(**settings)["simulation"], True)
+        return driver
+
+    def assert_repeats(self, parties, command, **settings):
+        """Runs a cluster in fresh processes, and repeats all its requests in a used one.
+
+        That process alternates with a search. Returns the cluster, and the notes of `explain`.
+        """
+        cluster = Cluster({name: self.driver(command, **settings) for name in parties}, 1).run(200)
+        used, notes = cluster.drivers["n2"], []
+        for explain in False, True:
+            used.hello(explain, **settings)
+            searched = [used.start(), used.input(used.last["inputs"][0])]
+            for log in cluster.log.values():
+                for request, expected in log:
+                    answer = used.ask(request["type"], **request)
+                    notes.append(explain and answer.pop("note", ""))
+                    self.assertEqual(answer, expected, request)
+                self.assertEqual([used.start(), used.input(used.last["inputs"][0])], searched)
+        return cluster, str(notes)

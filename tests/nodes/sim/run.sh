@@ -13,7 +13,7 @@ shift
 case $name in
   *redis* | expiry | transactions) need_tools redis-server && need_python redis fakeredis lupa ;;
   kubernetes*) need_python kubernetes ;;
-  stores) need_python redis fakeredis lupa kubernetes ;;
+  *stores) need_python redis fakeredis lupa kubernetes ;;
   *) need_python ;;
 esac
 python=${PYTHON:-/usr/bin/python3}
