@@ -2,6 +2,7 @@
 import contextlib
 import functools
 import json
+import os
 import pathlib
 import random
 import shutil
@@ -13,6 +14,7 @@ from running import ROOT, folder_of
 
 Json = dict[str, Any]
 FOLDER = ROOT / "tests/go/simulated"
+GRPC = pathlib.Path("/usr/share/gocode/src/google.golang.org/grpc")
 
 
 @functools.cache
@@ -155,6 +157,21 @@ class Simulation(unittest.TestCase):
         for client, server, text in (("rpc", "replicators", "1 <nil>"), ("rpc", "slow", "failed"),
                                      ("http", "http", "both parts"), ("http", "slow", "refused")):
             self.assertIn(text, self.exchange(client, server)["view"]["seen"][0])
+
+    @unittest.skipUnless(GRPC.is_dir() or os.environ.get("CI"), "needs golang-google-grpc-dev")
+    def test_a_vote_by_grpc_counts_only_for_its_own_call(self) -> None:
+        candidate, voter = (self.node("", ROOT / "examples/go/service/grpc") for _ in range(2))
+        last = candidate.start()
+        for _ in range(1000):
+            if "send" not in last:
+                last = candidate.fire(last)
+        call = last["send"][0]
+        voter.start(call["dest"])
+        (vote,) = voter.ask("deliver", src="n1", id=61, body=call["body"])["send"]
+        stray, own = (candidate.ask("deliver", src=call["dest"], reply_to=to, body=vote["body"])
+                      for to in (99, call["id"]))
+        self.assertNotIn("view", stray)
+        self.assertEqual(own["view"]["role"].lower(), "leader")
 
     def test_reading_beyond_a_flushed_part_voids_the_run(self) -> None:
         self.assertIn("flushed part", self.exchange("http", "http", may_crash=True)["bound"])

@@ -50,12 +50,10 @@ func exchange(ctx context.Context, peer int, method string, body []byte) (*Messa
 	if trail.Watching {
 		what = trail.DidHere("calls "+call.Method+" at "+call.Peer, trail.ChangesNetwork)
 	}
-	if send(message, what); c.end != nil && c.reply == nil {
+	if send(message, what); c.end != nil {
 		c.goroutine.WakeAt(c.end)
 	}
-	if c.reply == nil { // The node itself refuses a call at once.
-		sched.Park(nil)
-	}
+	sched.Park(nil)
 	if lists.Has(live.calls, c) { // The context has ended the call.
 		if c.close(); c.id > 0 && peer != node.Index {
 			live.givenUp = append(live.givenUp, c.id)

@@ -65,7 +65,10 @@ type refusing struct{ byContent }
 // next restart.
 func RefuseEarlyCalls() { live.matching = refusing{} }
 
-func (refusing) turnAway(src int, m *Message) { refuse(src, m) }
+func (refusing) turnAway(src int, m *Message) { refuseSoon(src, m) }
+
+// refuseSoon needs a goroutine, because a node that calls itself is not waiting for the reply yet.
+func refuseSoon(src int, m *Message) { sched.Spawn(handlers, func() { refuse(src, m) }) }
 
 // byID numbers the calls, so that an old reply cannot answer a new, equal call.
 type byID struct {
@@ -109,7 +112,7 @@ func (b *byID) parse(body []byte, id, replyTo int) *Message {
 }
 
 func (*byID) belongs(_ int, m *Message, c *OpenCall) bool { return c.id == m.id }
-func (*byID) turnAway(src int, m *Message)                { refuse(src, m) }
+func (*byID) turnAway(src int, m *Message)                { refuseSoon(src, m) }
 
 func (*byID) noteCutReply() {
 	step.Bound("a client reads beyond the flushed part of a response, and cannot wait for the rest")
