@@ -257,6 +257,7 @@ add_part(cover each_state)
 add_part(reading each_state)   # runs for each line of a log
 add_part(analyses each_case)   # of safety, of progress and of logs
 add_part(nodes each_case)      # JSON, for each call of a node program
+add_part(simulation each_case)
 add_part(models each_case)
 add_part(words each_run)       # reports, traces and files
 

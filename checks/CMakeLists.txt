@@ -16,21 +16,21 @@ target_sources(scrutineer_analyses PRIVATE
   liveness/settle.cpp liveness/situations.cpp liveness/term_classes.cpp liveness/trap_judge.cpp
   protocols/raft/search.cpp
   recovery/examiner.cpp recovery/fault_free_cluster.cpp recovery/fault_free_runs.cpp
-  recovery/finding.cpp recovery/node_status.cpp recovery/nodes.cpp recovery/real_runs.cpp
+  recovery/finding.cpp recovery/node_status.cpp recovery/nodes.cpp recovery/run_outcome.cpp
   recovery/sample_answer.cpp recovery/sampling.cpp recovery/tick_runs.cpp recovery/walks.cpp
   safety/kit_check.cpp safety/learner.cpp safety/limited_work.cpp safety/outlook.cpp
   safety/tidiest_trace.cpp)
 
 target_sources(scrutineer_words PRIVATE
-  check.cpp sampled_check.cpp
+  check.cpp sampled_check.cpp simulated_check.cpp
   forecast/growth.cpp
   protocols/kit_cover.cpp protocols/kit_recovery.cpp protocols/kit_subject.cpp
   protocols/kit_trace_model.cpp protocols/own_subject.cpp
   protocols/raft/examples.cpp protocols/raft/subject.cpp
   report/advice.cpp report/hunt.cpp report/json.cpp report/saved_check.cpp report/simulation.cpp
-  report/coverage.cpp report/text.cpp
+  report/coverage.cpp report/simulated.cpp report/text.cpp
   subject/basis.cpp subject/evidence.cpp subject/ignored_settings.cpp subject/schedule.cpp
-  subject/subject.cpp
+  subject/simulator.cpp subject/subject.cpp
   suite/baseline.cpp suite/judged_result.cpp suite/outcome_record.cpp suite/suite.cpp
   suite/suite_search.cpp
   suite/reports/github.cpp suite/reports/html.cpp suite/reports/json.cpp suite/reports/junit.cpp
@@ -39,6 +39,6 @@ target_sources(scrutineer_words PRIVATE
   sweep/offer.cpp sweep/pairs.cpp sweep/plan.cpp sweep/plan_builder.cpp sweep/proof_evidence.cpp
   sweep/proved_runs.cpp sweep/proving.cpp sweep/real_searches.cpp sweep/recovering.cpp
   sweep/refining.cpp sweep/report.cpp sweep/results.cpp sweep/rising_bounds.cpp sweep/scheduler.cpp
-  sweep/target.cpp sweep/violations.cpp
+  sweep/simulating.cpp sweep/target.cpp sweep/violations.cpp
   vacuity/cuts.cpp vacuity/idle_guards.cpp vacuity/small_searches.cpp vacuity/twins.cpp
   vacuity/vacuity.cpp)

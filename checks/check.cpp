@@ -37,6 +37,11 @@ void choose_properties(Check& check, std::span<const std::string> names) {
 }
 
 void require_method(const Check& check) {
+  if (check.method == Method::simulate && !check.protocol->has_simulator()) {
+    throw UnavailableProperty(
+        "only code with real timers can be simulated, and without a constraint; accepted: another "
+        "search, or the key go or python");
+  }
   if (check.method != Method::cover) return;
   const std::string why = check.protocol->obstacle_to_cover(check.settings, check.properties);
   if (why.empty()) return;

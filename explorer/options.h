@@ -44,6 +44,7 @@ struct Progress {
   bool is_of_cover = false;
   /// Of a sample of recovery; only the memory has a meaning beside it.
   std::optional<std::uint64_t> situations;
+  std::optional<std::uint64_t> runs = {};     // of a simulation, in the place of all counts
   std::uint64_t calls = 0, local_states = 0;  // Only node programs count these.
   bool is_requested = false;                  // by `progress_requested`
   std::uint64_t restored = 0;  // states of the checkpoint that the search goes on from

@@ -77,6 +77,8 @@ CheckedProgram::CheckedProgram(std::shared_ptr<ProcessPool> pool, std::string gr
   has_events_ = hello.value("events", json()) == true;
   has_real_time_ = has_events_ && hello.value("real_time", json()) == true;
   reports_waits_ = has_events_ && hello.value("waits", json()) == true;
+  has_simulation_ = has_events_ && hello.value("simulation", json()) == true &&
+                    environment_.has_service() == environment_.has_time();
   for (const char* format : {"go", "lcov"}) {
     if (hello.value("coverage", json()) == format) coverage_ = format;
   }
@@ -171,6 +173,21 @@ void CheckedProgram::add_settings(const std::set<std::string>& keys) {
     runs.is_effort = true;
     add(std::move(runs));
   }
+  if (has_simulation_ && !environment_.has_service()) {
+    add({.key = max_slowdown_key,
+         .type = SettingType::integer,
+         .min = 1,
+         .max = 10,
+         .sentence = "how many times slower the clock of one node runs in a simulation, at most",
+         .usual = 3,
+         .is_effort = true});
+    add({.key = lasting_cuts_key,
+         .type = SettingType::boolean,
+         .max = 1,
+         .sentence = "a simulation also demands a leader while the links of one node stay cut",
+         .usual = 1,
+         .is_effort = true});
+  }
   for (const std::string& key : keys) {
     if (key.starts_with(kit::budget_prefix)) settings.push_back(kit::budget_setting(kept(key)));
     if (!key.starts_with(leave_out_prefix)) continue;
@@ -200,6 +217,7 @@ ServedProtocol CheckedProgram::served(const std::shared_ptr<CheckedProgram>& pro
   served.may_change_unseen = served.has_costly_rules = served.has_last_term = true;
   served.any_word_may_be_name = true;
   served.knows_only_traces = !program->is_live();
+  if (program->simulated_run_) served.bounds_of_simulation = bounds_of_simulation;
   served.surroundings = surroundings;
   served.history = "elected";
   served.ready_members = all_ready_members;
@@ -330,6 +348,7 @@ std::shared_ptr<const Rules> CheckedProgram::make_rules(const Settings& values, 
                                                         bool keeps_leaders) {
   StepBounds bounds{kit::bounds_of(values), values["max_term"], values["max_entries"],
                     CallBounds::of(values, environment_), keeps_leaders};
+  if (simulated_run_) bounds.cluster = bounds_of_simulation(values["servers"]);
   bounds.has_local_tokens = for_progress_.contains(local_tokens) && values[local_tokens] != 0;
   const Program::FirstCalls limited(*program_for(values));
   auto made = std::make_shared<const Rules>(program_for(values), bounds, family.needed,
@@ -491,7 +510,16 @@ Run CheckedProgram::confirmed(const Rules& rules, Run run) {
   return runs_.emplace_back(&rules.program(), std::move(run)).second;
 }
 
-void CheckedProgram::keep(std::shared_ptr<Program> program, Vocabulary words, Run run) {
+Run CheckedProgram::kept_run(std::size_t steps) {
+  SCRUTINEER_REQUIRES(simulated_run_.has_value());
+  Run run = runs_.front().second;
+  std::erase_if(run, [&](const Exchange& one) { return one.step > steps; });
+  return run;
+}
+
+void CheckedProgram::keep(std::shared_ptr<Program> program, Vocabulary words, Run run,
+                          std::optional<SimulatedRun> simulated) {
+  simulated_run_ = std::move(simulated);
   runs_.emplace_back(program.get(), std::move(run));
   recorded_ = std::move(program);
   recorded_words_ = std::move(words);

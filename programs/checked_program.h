@@ -29,11 +29,23 @@ inline constexpr std::string_view leave_out_prefix = "leave_out.";
 /// The setting that turns a hunt into directed runs (`directed/directed_hunt.h`).
 inline constexpr std::string_view directed_runs_key = "directed_runs";
 inline constexpr int directed_runs_of_gate = 500;  // This many runs take seconds.
+/// These two settings bound the faults that only a simulation has.
+inline constexpr std::string_view max_slowdown_key = "max_slowdown";
+inline constexpr std::string_view lasting_cuts_key = "lasting_cuts";
 /// Returns the value of `directed_runs`, or 0 if the setting is absent or is the program's own.
 [[nodiscard]] int directed_runs_in(const Settings& values);
 
 /// The requests of a run with their answers, in the order of its steps.
 using Run = std::vector<Exchange>;
+
+/// What the trace of a simulated run has beside its exchanges.
+struct SimulatedRun {
+  std::string script;  // This is the JSON of `programs/simulation/findings/script.h`.
+  std::vector<std::string> needs;
+  std::optional<Site> site;  // The line to blame, if it runs after the last step.
+};
+/// Returns bounds that allow every simulated run.
+[[nodiscard]] inline kit::Bounds bounds_of_simulation(int servers) { return {servers, UINT8_MAX}; }
 
 /// The class is thread-safe. Its functions throw kit::Refusal.
 class CheckedProgram {
@@ -62,6 +74,9 @@ class CheckedProgram {
   /// These two say whether the program supports the requests of real time, and the request `waits`.
   [[nodiscard]] bool has_real_time() const { return has_real_time_; }
   [[nodiscard]] bool reports_waits() const { return reports_waits_; }
+  [[nodiscard]] bool has_simulation() const { return has_simulation_; }
+  /// Returns nothing unless this program is the recording of a simulated run.
+  [[nodiscard]] const std::optional<SimulatedRun>& simulated_run() const { return simulated_run_; }
   /// Returns whether its answers say which blocks of the user's code have run.
   [[nodiscard]] bool has_coverage() const { return !coverage_.empty(); }
   /// Returns the options for reading answers, with no member left out.
@@ -112,7 +127,10 @@ class CheckedProgram {
   /// processes, and its answers must match the cache.
   [[nodiscard]] Run confirmed(const Rules& rules, Run run);
   /// Stores the recording of a trace file. `program` owns the answers of `run`.
-  void keep(std::shared_ptr<Program> program, Vocabulary words, Run run);
+  void keep(std::shared_ptr<Program> program, Vocabulary words, Run run,
+            std::optional<SimulatedRun> simulated = {});
+  /// Returns the first steps of the one run that the recording of a simulation has.
+  [[nodiscard]] Run kept_run(std::size_t steps);
 
  private:
   // Configurations that differ only in max_term share a vocabulary, so that a state fits them all.
@@ -147,6 +165,7 @@ class CheckedProgram {
   bool has_events_ = false;
   bool has_real_time_ = false;
   bool reports_waits_ = false;
+  bool has_simulation_ = false;
   std::string coverage_;
   int edition_ = 1;
   /// `edition_` comes from a trace, and differs from the program's own.
@@ -168,6 +187,7 @@ class CheckedProgram {
   std::map<unsigned, std::shared_ptr<const Rules>> by_parts_;
   std::shared_ptr<Program> recorded_;
   Vocabulary recorded_words_;
+  std::optional<SimulatedRun> simulated_run_;
   std::vector<std::pair<const Program*, Run>> runs_;
 };
 

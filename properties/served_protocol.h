@@ -87,6 +87,8 @@ struct ServedProtocol {
   bool has_last_term = false;         // see kit::Abilities
   bool any_word_may_be_name = false;  // of a server, in a question
   bool knows_only_traces = false;     // its rules have no steps beside the recorded ones
+  /// If those steps come from a simulation, these bounds replace the ones in the settings.
+  kit::Bounds (*bounds_of_simulation)(int servers) = nullptr;
 
   // ---- what only some protocols need
 

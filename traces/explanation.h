@@ -29,6 +29,7 @@ struct Culprit {
   std::string member = {};       // whose change is wrong; empty if the proof cannot say
   bool is_first_change = false;  // if the step changes that member twice
   int server = 0;                // 0 for the one that takes the step
+  std::size_t denial = 0;        // This step, if any, has sent a denial that counted as a vote.
 };
 
 /// One sentence of the proof and the steps that it cites (1-based, ascending).

@@ -108,6 +108,9 @@ class KitTraceModel final : public TraceModel {
     return here_.rulebook->phrases.recording(here_, kit_path(path));
   }
 
+  [[nodiscard]] bool is_simulated() const override {
+    return here_.rulebook->described.bounds_of_simulation != nullptr;
+  }
   [[nodiscard]] Story story(const TraceFile& trace) const override {
     const KitTrace own = kit_trace(trace);
     Story story = here_.rulebook->phrases.story(own);

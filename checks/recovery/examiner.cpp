@@ -6,7 +6,6 @@
 #include <fmt/format.h>
 
 #include "checks/recovery/fault_free_runs.h"
-#include "checks/recovery/real_runs.h"
 
 namespace scrutineer::recovery {
 namespace {
@@ -14,7 +13,6 @@ namespace {
 constexpr int short_rounds = 7;
 constexpr int long_rounds = 40;  // A node that lags behind may catch up by one term per round.
 constexpr int random_runs = 8;
-constexpr int real_runs = 5;
 // Every eighth walk also gets a run with real timers, which finds bugs that rounds cannot show.
 constexpr std::uint64_t walks_of_real_run = 8;
 // Confirming a suspected failure may overrun the time limit by this much. Otherwise a sample with
@@ -74,7 +72,8 @@ Demand fault_free_demand(const Nodes& nodes, const Deadline& deadline) {
   const Goal most = !outcome.has_heartbeats || nodes.settings.rules->has_own_quorums()
                         ? Goal::somebody
                         : Goal::steady;
-  return {std::min(outcome.best, most), demand.has_commits};
+  return {std::min(outcome.best, most), demand.has_commits,
+          most == Goal::steady || nodes.settings.rules->has_opaque_service()};
 }
 
 // Returns the sets of nodes that may stay down: each single node, and each largest minority of
@@ -104,20 +103,12 @@ bool can_do_without(const Nodes& nodes, const World& situation, ServerSet down) 
 }
 
 void note_what_is_dropped(const Nodes& nodes, Demands& demands) {
-  const Demand& demand = demands.has_real_time() ? demands.real : demands.fault_free;
-  const auto note = [&](std::string_view what, std::string_view why) {
-    demands.notes.push_back(fmt::format("recovers does not demand that {}, since {}", what, why));
-  };
-  constexpr std::string_view never = "that does not happen even without faults";
-  if (nodes.goes_by_ticks() || demand.goal == Goal::nothing) return;
-  if (demand.goal == Goal::somebody) {
-    return note("the others follow the leader", nodes.settings.rules->has_own_quorums()
-                                                    ? "the protocol has quorums of its own"
-                                                    : "the leader sends no heartbeats");
-  }
-  if (demand.goal == Goal::majority) return note("all nodes follow the leader", never);
-  if (demand.goal == Goal::all) note("the leader stays", never);
-  if (!demand.has_commits) note("all nodes commit the leader's log", never);
+  if (nodes.goes_by_ticks()) return;
+  std::ranges::move(
+      dropped_goals(demands.has_real_time() ? demands.real : demands.fault_free,
+                    nodes.settings.rules->has_own_quorums() ? "the protocol has quorums of its own"
+                                                            : "the leader sends no heartbeats"),
+      std::back_inserter(demands.notes));
 }
 
 }  // namespace
@@ -128,10 +119,11 @@ Demands demands_on(const Nodes& nodes, const Deadline& deadline) {
   const World first = nodes.with_faults.machine.first_state();
   if (nodes.has_real_time()) {
     (void)guarded(nodes, [&] {
-      measure_real_time(nodes, after_faults(nodes, first, {}), demands, deadline);
+      nodes.measure_real_time(after_faults(nodes, first, {}), demands, deadline);
       return RunOutcome();
     });
   }
+  demands.fault_free.wants_one_leader |= demands.real.wants_one_leader;
   note_what_is_dropped(nodes, demands);
   return demands;
 }
@@ -154,8 +146,8 @@ bool Examiner::fails_fault_free(const World& situation, const Scenario& scenario
 
 bool Examiner::fails_in_real_time(const World& situation, const Scenario& scenario) const {
   const RunOutcome outcome = guarded(nodes, [&] {
-    return run_in_real_time(nodes, after_faults(nodes, situation, scenario.down), scenario, demands,
-                            {}, deadline_);
+    return nodes.run_in_real_time(after_faults(nodes, situation, scenario.down), scenario, demands,
+                                  {}, deadline_);
   });
   return !outcome.meets(demands.real) && outcome.inconclusive_reason.empty();
 }
@@ -188,8 +180,8 @@ std::optional<Failure> Examiner::decide_in_real_time(const World& situation,
   Goal late = Goal::nothing;
   for (int seed = 1; seed <= real_runs && failure.outcome.inconclusive_reason.empty(); ++seed) {
     failure.outcome = guarded(nodes, [&] {
-      return run_in_real_time(nodes, after_faults(nodes, situation, scenario.down), scenario,
-                              demands, {at(seed), seed == real_runs}, deadline_);
+      return nodes.run_in_real_time(after_faults(nodes, situation, scenario.down), scenario,
+                                    demands, {at(seed), seed == real_runs}, deadline_);
     });
     if (failure.outcome.meets(demands.real)) return std::nullopt;
     late = std::max(late, failure.outcome.late);

@@ -17,12 +17,6 @@ constexpr std::size_t deferred_max = 32;
 
 }  // namespace
 
-std::string node_sentence(ServerId i, const std::string& view,
-                          const std::vector<std::string>& waits) {
-  return fmt::format("n{} ends as {}{}{}.", i, view, waits.empty() ? "" : ": ",
-                     fmt::join(waits, "; "));
-}
-
 World after_faults(const Nodes& nodes, const World& state_with_faults, ServerSet down) {
   const kit::Machine& machine = nodes.fault_free.machine;
   World world = state_with_faults;

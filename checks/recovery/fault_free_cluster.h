@@ -2,6 +2,7 @@
 // The runs in `fault_free_runs.h` decide which timers fire.
 #pragma once
 
+#include <algorithm>
 #include <deque>
 #include <optional>
 #include <string>
@@ -40,6 +41,9 @@ class FaultFreeCluster {
     return nodes.status(nodes.fault_free, state.node[at(i)]);
   }
   [[nodiscard]] Goal goal(bool has_commits) const;
+  [[nodiscard]] bool has_two_leaders() const {
+    return std::ranges::count_if(live, [&](ServerId i) { return status(i).leads(); }) > 1;
+  }
   /// Returns true with a probability of 1/times, and always false in a deterministic run.
   [[nodiscard]] bool one_in(std::uint64_t times) { return rng && rng->below(times) == 0; }
 

@@ -77,6 +77,9 @@ class RoundRun {
     const Goal met = cluster_.goal(demand_.has_commits);
     const Goal goal = owes_write_ ? std::min(met, Goal::majority) : met;
     cluster_.outcome.best = std::max(cluster_.outcome.best, goal);
+    const bool has_two = cluster_.has_two_leaders();
+    overlaps_ = has_two ? overlaps_ + 1 : 0;
+    cluster_.outcome.has_two_leaders = 2 * overlaps_ > goals_.size();
     return goals_.emplace_back(goal);
   }
 
@@ -201,6 +204,7 @@ class RoundRun {
   int streak_ = 0;
   int elections_ = 0;
   int writes_ = 0;
+  std::size_t overlaps_ = 0;  // This many measurements in a row have seen several leaders.
   std::vector<Goal> goals_;  // Each measurement appends the goal that the cluster has met.
 };
 

@@ -28,7 +28,7 @@ struct FaultFreePlan {
                                         const FaultFreePlan& plan, const Deadline& deadline);
 
 /// Implements `run_fault_free` for nodes with `goes_by_ticks`. The only goal is that some node
-/// leads again and again.
+/// leads alone again and again.
 [[nodiscard]] RunOutcome run_by_ticks(FaultFreeCluster cluster, const FaultFreePlan& plan,
                                       const Deadline& deadline);
 

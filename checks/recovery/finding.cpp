@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "explorer/paths/shrinker.h"
 #include "model/function_ref.h"
 #include "traces/judge.h"
 #include "traces/kit/phrases.h"
@@ -17,35 +18,47 @@ namespace {
 
 using Fails = FunctionRef<bool(const World&)>;
 
-// Bisects for a short prefix of the walk that still fails, and then removes ever smaller blocks of
-// steps. `steps` always holds a failing walk, so a deadline may interrupt this at any point.
-void shrink(const Nodes& nodes, const World& begin, Steps& steps, Fails fails, int trials_max) {
-  const auto tries = [&](std::size_t from, std::size_t to) {
-    Steps fewer = steps;
-    fewer.erase(fewer.begin() + static_cast<std::ptrdiff_t>(from),
-                fewer.begin() + static_cast<std::ptrdiff_t>(std::min(to, steps.size())));
-    Walk walk = walk_again(nodes, begin, fewer);
-    if (trials_max-- <= 0 || !fails(walk.end)) return false;
-    steps = std::move(walk.steps);
-    return true;
-  };
-  for (std::size_t low = 0; low < steps.size();) {
-    const std::size_t middle = (low + steps.size() - 1) / 2;
-    if (!tries(middle, steps.size())) low = middle + 1;
-  }
-  for (std::size_t size = 0, piece = steps.size(); size != steps.size() || piece > 1;) {
-    size = steps.size();
-    piece = std::max<std::size_t>(piece / 2, 1);
-    for (std::size_t end = size; end > 0;
-         end = std::min(end - std::min(piece, end), steps.size())) {
-      (void)tries(end - std::min(piece, end), end);
-    }
-  }
-}
-
-class Shrinker {
+class WalkShrinker final : Shrinker {
  public:
-  Shrinker(const Examiner& examiner, const World& begin, Steps its_steps, Failure decided)
+  WalkShrinker(const Nodes& nodes, const World& begin, Steps steps, Fails fails, int trials_max)
+      : nodes_(nodes),
+        begin_(begin),
+        steps_(std::move(steps)),
+        fails_(fails),
+        trials_left_(trials_max) {}
+
+  Steps run() && {
+    drop_tail();
+    drop_chunks();
+    return std::move(steps_);
+  }
+
+ private:
+  [[nodiscard]] std::size_t size() const override { return steps_.size(); }
+  [[nodiscard]] bool is_over() const override { return trials_left_ <= 0; }
+  bool drop(std::size_t begin, std::size_t end, std::size_t also) override {
+    Steps fewer;
+    for (std::size_t k = 0; k < size(); ++k) {
+      if ((k < begin || k >= end) && k != also) fewer.push_back(steps_[k]);
+    }
+    --trials_left_;
+    Walk walk = walk_again(nodes_, begin_, fewer);
+    if (!fails_(walk.end)) return false;
+    steps_ = std::move(walk.steps);
+    return true;
+  }
+
+  const Nodes& nodes_;
+  const World& begin_;
+  Steps steps_;
+  Fails fails_;
+  int trials_left_;
+};
+
+// A walk with its confirmed failure.
+class FailingWalk {
+ public:
+  FailingWalk(const Examiner& examiner, const World& begin, Steps its_steps, Failure decided)
       : steps(std::move(its_steps)),
         failure(std::move(decided)),
         examiner_(examiner),
@@ -57,7 +70,7 @@ class Shrinker {
 
   // Shrinks with the cheap fault-free runs first. Real timers may recover from the resulting walk;
   // then it shrinks with real timers instead.
-  void run() {
+  void shrink() {
     constexpr int fault_free_trials = 1000;
     constexpr int real_trials = 120;
     const Scenario scenario = failure.scenario;
@@ -87,8 +100,7 @@ class Shrinker {
   }
 
   bool shrinks(Fails fails, int trials_max) {
-    Steps fewer = steps;
-    shrink(examiner_.nodes, begin_, fewer, fails, trials_max);
+    const Steps fewer = WalkShrinker(examiner_.nodes, begin_, steps, fails, trials_max).run();
     return fewer == steps || adopts(fewer, failure.scenario);
   }
 
@@ -111,26 +123,14 @@ class Shrinker {
 
 // ---- the explanation
 
-std::string_view missed_text(Goal late) {
-  switch (late) {
-    case Goal::nothing: return "no leader comes";
-    case Goal::somebody: return "no leader gets a majority to follow it";
-    case Goal::majority: return "no leader gets all nodes to follow it and catch up";
-    case Goal::all:
-    case Goal::steady: break;
-  }
-  return "leaders come, but none stays";
-}
-
 std::string evidence_text(const Nodes& nodes, const Failure& failure) {
-  if (failure.is_real) {
-    return fmt::format("in any of {} runs of {} with real timers", failure.runs,
-                       failure.outcome.span);
-  }
+  if (failure.is_real) return failure.outcome.real_evidence_text();
   if (nodes.goes_by_ticks()) {
-    return fmt::format("in {}, nor in {} other runs", failure.outcome.span, failure.runs - 1);
+    return fmt::format("in {}, {} in {} other runs", failure.outcome.span,
+                       failure.outcome.has_two_leaders ? "and" : "nor", failure.runs - 1);
   }
-  return fmt::format("in any of {} runs of {}", failure.runs, failure.outcome.span);
+  return fmt::format("in {} of {} runs of {}", failure.outcome.has_two_leaders ? "each" : "any",
+                     failure.runs, failure.outcome.span);
 }
 
 std::string round_sentence(const Nodes& nodes, const served::KitTrace& trace, const Steps& round) {
@@ -147,12 +147,13 @@ std::string round_sentence(const Nodes& nodes, const served::KitTrace& trace, co
   return fmt::format("The last round goes like this: {}.", fmt::join(texts, "; "));
 }
 
-Setback setback_of(const Nodes& nodes, const Path<served::Model>& path, const Shrinker& shrunk) {
+Setback setback_of(const Nodes& nodes, const Path<served::Model>& path, const FailingWalk& shrunk) {
   const Failure& failure = shrunk.failure;
   const std::size_t last = path.steps.size();
   Setback setback{
       failure.scenario.down, failure.scenario.is_silent,
-      fmt::format("{} {}", missed_text(failure.outcome.late), evidence_text(nodes, failure))};
+      fmt::format("{} {}", failure.outcome.symptom_text(), evidence_text(nodes, failure))};
+  setback.has_two_leaders = failure.outcome.has_two_leaders;
   const auto say = [&](std::string text, std::vector<std::size_t> steps = {}) {
     setback.why.push_back({std::move(text), std::move(steps)});
   };
@@ -161,16 +162,7 @@ Setback setback_of(const Nodes& nodes, const Path<served::Model>& path, const Sh
                     served::describe(path.steps.back().first, nodes.settings)),
         {last});
   }
-  const std::string down = down_text(setback);
-  say(fmt::format("{}{}. Nothing else fails, but {}.",
-                  last == 0 ? "As the nodes start, all that is in flight is lost"
-                            : "Then all that is in flight is lost",
-                  down.empty() ? "" : ", and " + down, setback.claim),
-      {last + 1});
-  if (setback.is_silent) {
-    say("Calls to a silent node hang, as if its process were frozen. The cluster needs that to "
-        "fail: a call to a dead host ends with the keep-alive of its connection.");
-  }
+  explain_end_of_faults(setback, last, down_text(setback));
   if (!failure.outcome.last_round.empty() && !nodes.goes_by_ticks()) {
     say(round_sentence(nodes, {"", "", nodes.settings, "", path}, failure.outcome.last_round));
   }
@@ -183,10 +175,10 @@ Setback setback_of(const Nodes& nodes, const Path<served::Model>& path, const Sh
 Finding finding_of(const Examiner& examiner, const Path<served::Model>& prefix, Steps steps,
                    Failure failure) {
   const Nodes& nodes = examiner.nodes;
-  Shrinker shrinker(examiner, state_after(prefix, prefix.steps.size()), std::move(steps),
-                    std::move(failure));
+  FailingWalk walk(examiner, state_after(prefix, prefix.steps.size()), std::move(steps),
+                   std::move(failure));
   try {
-    shrinker.run();
+    walk.shrink();
   } catch (const WorkStopped&) {
     // The time is up, so report the shortest failing walk so far.
   }
@@ -195,14 +187,14 @@ Finding finding_of(const Examiner& examiner, const Path<served::Model>& prefix, 
                    .name = std::string(recovers_name),
                    .loses_all = true}};
   // Replay the steps on the machine without a cache, so that the trace does not depend on one.
-  for (const Action& step : shrinker.steps) {
+  for (const Action& step : walk.steps) {
     const std::size_t length = finding.path.steps.size();
     std::optional<World> next =
         nodes.settings.machine->after(state_after(finding.path, length), step);
     if (!next) throw TraceRejected(recovers_name, length + 1, "its last step is not enabled");
     finding.path.steps.emplace_back(step, *std::move(next));
   }
-  finding.sequel.setback = setback_of(nodes, finding.path, shrinker);
+  finding.sequel.setback = setback_of(nodes, finding.path, walk);
   return finding;
 }
 

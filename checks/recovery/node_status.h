@@ -28,6 +28,7 @@ struct NodeStatus {
   std::uint64_t commit = 0;
   bool has_open_calls = false;
 
+  bool operator==(const NodeStatus&) const = default;
   [[nodiscard]] bool leads() const { return role == Role::leader; }
   [[nodiscard]] bool follows(const NodeStatus& other) const {
     return role == Role::follower && other.leads() && term == other.term;

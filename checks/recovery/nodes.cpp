@@ -125,7 +125,8 @@ kit::Outcome Nodes::refused_by(ServerId, ServerId, kit::Value) const {
   throw std::logic_error("these nodes make no calls");
 }
 
-std::unique_ptr<RealNode> Nodes::real_node(ServerId, kit::Value) const {
+RunOutcome Nodes::run_in_real_time(const World&, const Scenario&, const Demands&, const RealPlan&,
+                                   const Deadline&) const {
   throw std::logic_error("these nodes have no real timers");
 }
 

@@ -10,7 +10,8 @@
 #include <vector>
 
 #include "checks/recovery/node_status.h"
-#include "checks/recovery/real_node.h"
+#include "checks/recovery/run_outcome.h"
+#include "explorer/deadline.h"
 #include "traces/kit/rulebook.h"
 
 namespace scrutineer::recovery {
@@ -46,6 +47,11 @@ struct Stage {
   [[nodiscard]] bool is_timeout(const Action& input) const {
     return text_of(input).waits_for_silence || name_contains(input, "timeout");
   }
+};
+
+struct RealPlan {
+  std::uint64_t seed = 1;
+  bool explains = false;  // The run fills in the explanation of its RunOutcome.
 };
 
 /// Immutable and thread-safe. The functions pass on exceptions from the rules.
@@ -105,7 +111,15 @@ class Nodes {
   [[nodiscard]] virtual bool has_real_time() const { return false; }
   /// Returns the state and the messages of node `me` after its open calls to `peer` have failed.
   [[nodiscard]] virtual kit::Outcome refused_by(ServerId peer, ServerId me, kit::Value node) const;
-  [[nodiscard]] virtual std::unique_ptr<RealNode> real_node(ServerId me, kit::Value node) const;
+  // Rounds may fire timers in an order that never occurs, and they miss bugs in the lengths of
+  // timers. So the next two functions decide whenever the code has them. `begin` must come from
+  // `after_faults`, and they throw WorkStopped.
+  /// Sets `demands.real` and `demands.election`.
+  virtual void measure_real_time(const World& /*begin*/, Demands& /*demands*/,
+                                 const Deadline& /*deadline*/) const {}
+  [[nodiscard]] virtual RunOutcome run_in_real_time(const World& begin, const Scenario& scenario,
+                                                    const Demands& demands, const RealPlan& plan,
+                                                    const Deadline& deadline) const;
 
  protected:
   Nodes(const served::Settings& its_settings, std::shared_ptr<const kit::Protocol> beyond_bounds);

@@ -6,8 +6,12 @@
 
 #include "checks/subject/recovery.h"
 #include "model/kit/actions.h"
+#include "traces/story/sequel.h"
 
 namespace scrutineer::recovery {
+
+/// A violation needs this many failed runs with real timers.
+inline constexpr int real_runs = 5;
 
 struct RunOutcome {
   Goal best = Goal::nothing;  // The run has met no higher goal.
@@ -15,6 +19,7 @@ struct RunOutcome {
   Goal late = Goal::nothing;
   std::string inconclusive_reason = {};  // If set, this says why a missed goal does not show a bug.
   bool has_heartbeats = false;
+  bool has_two_leaders = false;  // Several nodes have led throughout the end of the run.
 
   // ---- the explanation, which only a plan with `explains` fills in
 
@@ -23,8 +28,21 @@ struct RunOutcome {
   std::vector<std::string> sentences = {};
   std::vector<kit::Action> last_round = {};  // These steps belong to `Nodes::fault_free`.
 
-  [[nodiscard]] bool meets(const Demand& demand) const { return best >= demand.goal; }
+  [[nodiscard]] bool meets(const Demand& demand) const {
+    return best >= demand.goal && !(demand.wants_one_leader && has_two_leaders);
+  }
+  /// Returns a text such as "no leader comes".
+  [[nodiscard]] std::string_view symptom_text() const;
+  /// Returns a text such as "in any of 5 runs of 16 s with real timers".
+  [[nodiscard]] std::string real_evidence_text() const;
 };
+
+/// Tells the user which goals the demand has dropped. `why_alone` is the reason for `somebody`.
+[[nodiscard]] std::vector<std::string> dropped_goals(const Demand& demand,
+                                                     std::string_view why_alone);
+
+/// Adds the sentences on what follows the last of `steps`. `lasting` is like "n3 stays down".
+void explain_end_of_faults(Setback& setback, std::size_t steps, const std::string& lasting);
 
 /// Returns "n1 ends as candidate t7: node.go:31 waits for its timer."
 [[nodiscard]] std::string node_sentence(ServerId i, const std::string& view,

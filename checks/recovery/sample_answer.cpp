@@ -35,6 +35,8 @@ void add_remarks(const Sample& sample, const Tally& tally, LivenessResult& answe
   for (const std::string& note : tally.demands.value_or(Demands()).notes) {
     answer.remarks.push_back(notice(name, note));
   }
+  if (tally.demands && !tally.demands->warning.empty())
+    answer.remarks.emplace_back(notice(name, tally.demands->warning)).kind = Remark::Kind::warning;
   if (tally.undecided == 0) return;
   const std::string text = fmt::format(
       "the cluster may not recover from {}, but that is not confirmed: {}",

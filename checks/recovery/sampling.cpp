@@ -9,6 +9,7 @@
 
 #include "explorer/base/workers.h"
 #include "explorer/paths/shortening.h"
+#include "explorer/walks/numbered_runs.h"
 #include "traces/judge.h"
 
 namespace scrutineer::recovery {
@@ -31,12 +32,9 @@ struct Trial {
   Walk walk = {};
   bool is_new = false;
   std::optional<Failure> failure = {};
-  // The error is rethrown only if no earlier walk ends the sample.
-  std::exception_ptr error = nullptr;
 
   [[nodiscard]] bool ends_sample() const {
-    return error != nullptr || walk.violated ||
-           (failure && failure->outcome.inconclusive_reason.empty());
+    return walk.violated || (failure && failure->outcome.inconclusive_reason.empty());
   }
 };
 
@@ -82,29 +80,14 @@ class Sampler {
            tally_.situations < question_.situations;
   }
 
-  // Calls `work` for the trials in parallel. Drops all trials after the first one that ends the
-  // sample, so that the result does not depend on the number of threads.
-  void for_each(std::vector<Trial>& trials, FunctionRef<void(std::size_t)> work) {
-    std::atomic<std::size_t> next{0}, end{trials.size()};
-    workers_.for_each_index(workers_.threads(), true, [&](std::size_t) {
-      for (std::size_t k = next++; k < end; k = next++) {
-        try {
-          if (!trials[k].ends_sample()) work(k);
-        } catch (...) {
-          trials[k].error = std::current_exception();
-        }
-        if (trials[k].ends_sample() && k < end) end = k;
-      }
-    });
-    const auto last = std::ranges::find_if(trials, &Trial::ends_sample);
-    if (last != trials.end()) trials.erase(last + 1, trials.end());
-  }
-
   void take_batch() {
     std::vector<Trial> trials(walks_of_thread * workers_.threads());
-    for_each(trials, [&](std::size_t k) {
+    NumberedRuns batch(trials.size());
+    trials.resize(batch.take(workers_, [&](std::size_t k) {
       trials[k].walk = take_walk(nodes_, begin_, question_.seed, walks_ + k, watched_, deadline_);
-    });
+      return trials[k].ends_sample();
+    }));
+    batch.rethrow(0);
     // An earlier sample has already examined the first `known_` situations, so they are skipped.
     for (Trial& one : trials) {
       if (!one.ends_sample()) end_at_new_shape(one.walk);
@@ -114,15 +97,17 @@ class Sampler {
     }
     if (!tally_.demands && !trials.front().ends_sample())
       tally_.demands = demands_on(nodes_, deadline_);
-    for_each(trials, [&](std::size_t k) {
-      if (!trials[k].is_new || tally_.demands->is_empty()) return;
+    trials.resize(batch.take(workers_, [&](std::size_t k) {
+      if (!trials[k].is_new || tally_.demands->is_empty()) return false;
       trials[k].failure =
           Examiner(nodes_, *tally_.demands, deadline_).examine(trials[k].walk.end, walks_ + k);
       if (trials[k].failure && !unrealistic_prefix_.empty())
         trials[k].failure->outcome.inconclusive_reason = unrealistic_prefix_;
-    });
+      return trials[k].ends_sample();
+    }));
     for (std::size_t k = 0; k < trials.size() && (goes_on() || walks_ == 0); ++k, ++walks_) {
       stale_walks_ = stale_[k] ? stale_walks_ + 1 : 0;
+      batch.rethrow(k);
       count(trials[k]);
     }
     stale_.clear();
@@ -145,7 +130,6 @@ class Sampler {
   }
 
   void count(Trial& trial) {
-    if (trial.error != nullptr) std::rethrow_exception(trial.error);
     if (trial.walk.violated) return take_violation(trial.walk);
     if (!trial.is_new || tally_.demands->is_empty()) return;
     if (trial.ends_sample()) return take_failure(trial);

@@ -5,7 +5,7 @@
 //      *situation*.
 //   2. The examiner (`examiner.h`) tries each *scenario* from there: all nodes up, or a minority
 //      down. It looks for a run that elects a leader, in rounds (`fault_free_runs.h`) or with real
-//      timers (`real_runs.h`).
+//      timers (`Nodes::run_in_real_time`).
 //   3. If all runs fail, the walk becomes a short trace (`finding.h`).
 //
 // A sample finds bugs, but proves nothing. `checks/liveness/` can prove liveness, but it needs a

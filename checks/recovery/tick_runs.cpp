@@ -27,7 +27,7 @@ class TickRun {
     cluster_.break_calls();
     std::map<std::pair<decltype(World::node), decltype(World::service)>, int> seen;
     int loop = 0;  // The run repeats after this many ticks; 0 means that no loop was found.
-    for (; tick_ < (cluster_.rng ? horizon_of_random_run : horizon) && led_at_ < late_tick;
+    for (; tick_ < (cluster_.rng ? horizon_of_random_run : horizon) && alone_at_ < late_tick;
          ++tick_) {
       WorkClock::charge(WorkClock::round);
       deadline.heed();
@@ -41,15 +41,17 @@ class TickRun {
       take_round();
     }
     RunOutcome& outcome = cluster_.outcome;
-    if (led_at_ >= (loop > 0 ? tick_ - loop : late_tick))
-      outcome.best = outcome.late = Goal::somebody;
+    const int late = loop > 0 ? tick_ - loop : late_tick;
+    if (led_at_ >= late) outcome.best = outcome.late = Goal::somebody;
+    outcome.has_two_leaders = led_at_ >= late && alone_at_ < late;
     const std::string_view unit =
         cluster_.nodes.fault_free.inputs[no_server].empty() ? "round" : "tick";
     if (!cluster_.bound.empty() && outcome.inconclusive_reason.empty()) {
       outcome.inconclusive_reason = fmt::format("{} cuts the run short", cluster_.bound);
     } else if (loop == 0 && !cluster_.rng && outcome.inconclusive_reason.empty()) {
       outcome.inconclusive_reason =
-          fmt::format("{} {}s have shown no leader, but no loop either", tick_, unit);
+          fmt::format("{} {}s have shown no {}leader, but no loop either", tick_, unit,
+                      outcome.has_two_leaders ? "single " : "");
     }
     return std::move(cluster_).end(
         fmt::format("a loop of {} {}{}", loop, unit, loop == 1 ? "" : "s"));
@@ -70,7 +72,9 @@ class TickRun {
   }
 
   void note_goal() {
-    if (cluster_.goal(false) > Goal::nothing) led_at_ = tick_;
+    if (cluster_.goal(false) == Goal::nothing) return;
+    led_at_ = tick_;
+    if (!cluster_.has_two_leaders()) alone_at_ = tick_;
   }
 
   // A deterministic run skips inputs that make a leader resign, since nothing forces a leader to.
@@ -93,6 +97,7 @@ class TickRun {
   FaultFreeCluster cluster_;
   int tick_ = 0;
   int led_at_ = -1;  // A node last led in this tick.
+  int alone_at_ = -1;  // Exactly one node last led in this tick.
 };
 
 }  // namespace

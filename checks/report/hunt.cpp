@@ -70,6 +70,9 @@ std::string calls_text(std::uint64_t calls, std::uint64_t local_states) {
 }
 
 std::string hunt_progress_text(const Progress& progress) {
+  if (progress.runs)
+    return fmt::format("{:.1f} s  simulation: {} runs", progress.elapsed.count(),
+                       count_text(*progress.runs));
   if (progress.situations) {
     return fmt::format("{:.1f} s  recovery from {} situations", progress.elapsed.count(),
                        count_text(*progress.situations));

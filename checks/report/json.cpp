@@ -5,6 +5,7 @@
 #include <nlohmann/json.hpp>
 
 #include "checks/report/records.h"
+#include "checks/report/simulated.h"
 #include "checks/subject/basis.h"
 #include "checks/subject/subject.h"
 #include "model/version.h"
@@ -165,6 +166,7 @@ Json result_json(const Check& check, const CheckOutcome& outcome,
                      {"certified", cover->is_certified},
                      {"suspected", cover->suspected}};
   }
+  if (outcome.simulated) json["simulation"] = tally_json(*outcome.simulated);
   if (outcome.basis != nullptr) outcome.basis->add_to(json, outcome);
   json["actions"] = Json::object();
   for (const auto& [name, count] : outcome.actions) json["actions"][name] = count;

@@ -33,7 +33,8 @@ Verdict earned_verdict(const CheckOutcome& outcome) {
   const bool was_asked = !any_property(is_unmet) && !any_remark(&Remark::is_decisive);
   if (!was_asked) return Verdict::expectation_not_met;
   const auto is_sampled = [](One one) { return one.verdict == PropertyVerdict::sampled; };
-  const bool is_only_sample = any_property(is_sampled) && outcome.properties.size() == 1;
+  const bool is_only_sample =
+      outcome.simulated || (any_property(is_sampled) && outcome.properties.size() == 1);
   return is_only_sample ? Verdict::sampled : Verdict::holds;
 }
 

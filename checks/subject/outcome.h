@@ -32,6 +32,10 @@ struct Shortest {
 class Basis;
 struct Coverage;
 struct LivenessResult;
+class TraceModel;
+namespace simulation {
+struct Tally;
+}
 
 /// What became of a property, but for the trace that shows it.
 struct PropertySummary {
@@ -45,6 +49,8 @@ struct PropertySummary {
   std::optional<ShortestCount> shortest;
   /// The answer to a question about liveness, whose trace has settings of its own; else null.
   std::shared_ptr<const LivenessResult> liveness = nullptr;
+  /// A simulated run lies beyond the bounds of its check, so its trace has this model of its own.
+  std::shared_ptr<const TraceModel> simulated_model = nullptr;
 
   /// The property that the last state of its trace decides.
   [[nodiscard]] std::string_view of_trace() const { return liveness ? no_property : name; }
@@ -184,6 +190,7 @@ struct OutcomeSummary {
   std::optional<CoverSummary> cover;
   std::shared_ptr<const Basis> basis;        // null if the verdict rests on the bounds alone
   std::shared_ptr<const Coverage> coverage;  // null unless the rules tell which of their code runs
+  std::shared_ptr<const simulation::Tally> simulated;  // null unless a simulation has the outcome
   /// Reductions that the plan has in force, and that the tables did not allow.
   std::vector<SwitchedOff> switched_off;
 

@@ -29,12 +29,18 @@ struct Scenario {
   bool is_silent = false;  // calls to these nodes get no answer, and do not fail either
 
   bool operator==(const Scenario&) const = default;
+  /// REQUIRES: a node is down.
+  [[nodiscard]] const char* need() const {
+    return is_silent ? "a silent node" : "a node that stays down";
+  }
 };
 
 /// What one kind of run has to reach.
 struct Demand {
   Goal goal = Goal::steady;
   bool has_commits = true;  // followers have to learn what is committed
+  /// If leaders never send anything, two of them cannot learn of each other.
+  bool wants_one_leader = false;
 };
 
 /// Recovery demands only what the same nodes achieve without any fault.
@@ -45,6 +51,7 @@ struct Demands {
   std::chrono::microseconds election{};
   std::vector<ServerSet> minorities = {};  // the sets of nodes that may stay down
   std::vector<std::string> notes = {};     // they tell the user which goals were dropped, and why
+  std::string warning = {};                // if set, leaders keep being deposed even without faults
 
   [[nodiscard]] bool has_real_time() const { return real.goal > Goal::nothing; }
   [[nodiscard]] bool is_empty() const {

@@ -12,6 +12,7 @@ namespace scrutineer {
 struct Schedule {
   std::vector<std::string> actions;   // as a trace has their texts
   std::optional<Sequel> sequel = {};  // of a finding that the cluster does not recover
+  std::string script = {};            // of a simulated run, whose actions do not say enough
 };
 
 }  // namespace scrutineer

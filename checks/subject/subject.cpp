@@ -52,17 +52,15 @@ TraceFile Subject::first_trace(std::string variant, std::string description,
 }
 
 TraceFile trace_file_of(const Check& check, const CheckedProperty& one, const Trace& trace) {
-  if (!one.liveness) {
-    return {check.variant, check.description, check.protocol->model(check.settings, one.name),
-            one.name, trace};
-  }
-  // Such a trace has settings of its own, and its last state alone decides nothing.
+  // The trace of a question about liveness has settings of its own, and its last state alone
+  // decides nothing.
+  const Settings& values = one.liveness ? one.liveness->settings : check.settings;
   return {check.variant,
           check.description,
-          check.protocol->model(one.liveness->settings),
-          std::string(no_property),
+          one.simulated_model ? one.simulated_model : check.protocol->model(values, one.of_trace()),
+          std::string(one.of_trace()),
           trace,
-          one.liveness->sequel};
+          one.liveness ? std::optional(one.liveness->sequel) : std::nullopt};
 }
 
 std::string open_text(const CheckOutcome& outcome) {

@@ -28,6 +28,7 @@
 #include "checks/subject/options.h"
 #include "checks/subject/outcome.h"
 #include "checks/subject/schedule.h"
+#include "checks/subject/simulator.h"
 #include "model/function_ref.h"
 #include "properties/catalogue.h"
 #include "traces/replay/trace_model.h"
@@ -45,9 +46,12 @@ namespace sweep {
 class Offer;
 }
 
-/// How the properties are decided: by every state, by a cover, or only refuted by a hunt.
-enum class Method : std::uint8_t { check, cover, hunt };
-inline constexpr std::array<std::string_view, 3> method_names = {"check", "cover", "hunt"};
+/// How the properties are decided: by every state or by a cover. A hunt and a simulation can only
+/// refute them.
+enum class Method : std::uint8_t { check, cover, hunt, simulate };
+inline constexpr std::array<std::string_view, 4> method_names = {"check", "cover", "hunt",
+                                                                 "simulate"};
+[[nodiscard]] constexpr bool can_prove(Method method) { return method <= Method::cover; }
 [[nodiscard]] constexpr std::string_view name_of(Method method) {
   return method_names.at(static_cast<std::size_t>(method));
 }
@@ -65,6 +69,7 @@ struct Check {
   std::set<std::string> allowed = {};   // the subjects of remarks that the user accepts
   std::vector<std::string> shown = {};  // expressions whose values the traces show
   Method method = Method::check;
+  simulation::Request simulation = {};
   /// What a settings file asks if the user names no property, and the questions that it defines.
   std::vector<std::string> properties_in_file = {};
   QuestionTable questions = {};
@@ -110,6 +115,8 @@ class Subject : public Catalogue {
   [[nodiscard]] virtual const sweep::Offer* sweep_offer() const { return nullptr; }
   /// Whether its rules are the user's real code, and not a model.
   [[nodiscard]] virtual bool runs_code() const { return false; }
+  /// Whether that code can run with real timers (`simulator.h`).
+  [[nodiscard]] virtual bool has_simulator() const { return false; }
   /// Whether its outcomes say which of the user's code has run.
   [[nodiscard]] virtual bool has_coverage() const { return false; }
 
@@ -196,6 +203,11 @@ class Subject : public Catalogue {
                                                      recovery::Tally& tally) const;
   [[nodiscard]] virtual WalkOutcome simulate(const Settings& values, const PropertyChoice& choice,
                                              const SimulationOptions& options) const = 0;
+  /// REQUIRES: `has_simulator`. Other subjects have only the walks of `simulate`.
+  [[nodiscard]] virtual std::unique_ptr<simulation::Simulator> simulator(
+      const Check& /*check*/) const {
+    return nullptr;
+  }
   /// Searches by novelty (`checks/safety/novelty.h`). The `level` of its progress is the width.
   /// Throws kit::RuleFault, also for a model that is not of the kit.
   [[nodiscard]] virtual HuntOutcome hunt(const Settings& values, const PropertyChoice& choice,

@@ -161,7 +161,7 @@ RunResult judged_result(const SuiteRun& run, CheckOutcome outcome, const Reducti
   judging.search.limits.time_max = limits.time_max;
   judging.search.threads = options.threads;
   judging.search.stop_requested = options.stop_requested;
-  if (!run.is_hunt()) judge_outcome(check, judging, outcome);
+  if (can_prove(run.method)) judge_outcome(check, judging, outcome);
   return compared_result(run, std::move(outcome), reductions, limits, is_deadline, options);
 }
 

@@ -46,7 +46,8 @@ Verdict expected_verdict(const Expectation& expectation) {
 
 void expect_sample(SuiteRun& run) {
   const bool is_only_sample =
-      run.properties.recovery() != nullptr && run.properties.asked().size() == 1;
+      run.method == Method::simulate ||
+      (run.properties.recovery() != nullptr && run.properties.asked().size() == 1);
   if (is_only_sample && !run.expectation.verdict &&
       expected_verdict(run.expectation) == Verdict::holds) {
     run.expectation.verdict = Verdict::sampled;

@@ -66,6 +66,7 @@ struct SuiteRun {
   PropertyChoice properties;       // with the protocol's witnesses_for(properties)
   std::vector<std::string> shown;  // expressions that traces tell, see `report/text.h`
   Method method = Method::check;   // a hunt has no reductions or remarks; only a check is cached
+  simulation::Request simulation;
   bool continue_after_violation = false;
   std::optional<ReductionNames> reductions;  // asked for; none: all that there are
   Limits budget;
@@ -78,12 +79,13 @@ struct SuiteRun {
   /// Returns the run as the steps of `checks/check.h` take it.
   [[nodiscard]] Check check(ReductionPlan plan = {}) const {
     return {protocol, variant, description, settings, properties, std::move(plan),
-            budget,   0,       allowed,     shown,    method};
+            budget,   0,       allowed,     shown,    method,     simulation};
   }
   [[nodiscard]] bool is_hunt() const { return method == Method::hunt; }
 };
 
-/// A run that asks only `recovers` can never hold. Unless it expects more, it expects `sampled`.
+/// A simulation, or a run that asks only `recovers`, can never hold. Unless it expects more, it
+/// expects `sampled`.
 void expect_sample(SuiteRun& run);
 
 struct Suite {

@@ -8,9 +8,11 @@
 #include <fmt/format.h>
 
 #include "checks/check.h"
+#include "checks/simulated_check.h"
 #include "checks/subject/subject.h"
 #include "explorer/base/workers.h"
 #include "model/kit/condition.h"
+#include "traces/json/place.h"
 
 namespace scrutineer {
 namespace {
@@ -23,6 +25,23 @@ CheckOutcome hunt_of(const SuiteRun& run, const SearchOptions& options) {
     found.verdict = Verdict::sampled;
   }
   return static_cast<CheckOutcome&&>(found);
+}
+
+CheckOutcome outcome_of(const SuiteRun& run, Check& check, const CheckOptions& options) {
+  if (run.method == Method::simulate) return run_simulation(check, options.search).outcome;
+  return run.is_hunt() ? hunt_of(run, options.search) : run_searches(check, options);
+}
+
+std::optional<CheckOutcome> follow_kept_finding(const SuiteRun& run) try {
+  if (run.schedule->script.empty())
+    return run.protocol->follow(run.settings, run.properties, *run.schedule);
+  if (!run.protocol->has_simulator())
+    throw kit::Refusal("the trace is a simulated run, and this program has no real timers");
+  const auto simulator = run.protocol->simulator(run.check());
+  const std::optional<simulation::Found> found = simulator->follow(run.schedule->script);
+  return found ? std::optional(outcome_with(*found, simulator->tally())) : std::nullopt;
+} catch (const NotATrace& error) {
+  throw kit::Refusal(fmt::format("the trace is damaged: {}", error.what()));
 }
 
 using Clock = std::chrono::steady_clock;
@@ -73,7 +92,8 @@ class SuiteSearch {
     const SuiteRun& run = suite_.runs[k];
     try {
       if (is_first && run.schedule && !is_interrupted() && falls_again(k, run)) return;
-      if (is_first && run.method == Method::cover) return;  // few of its states take long
+      // These two take long even with few states, so they get all threads.
+      if (is_first && (run.method == Method::cover || run.method == Method::simulate)) return;
       search(k, run, is_first);
     } catch (const std::bad_alloc&) {
       finish(k, undecided("memory ran out"));
@@ -98,8 +118,7 @@ class SuiteSearch {
   bool falls_again(std::size_t k, const SuiteRun& run) {
     const Clock::time_point begin = Clock::now();
     const auto limit = run.protocol->limit_rules(Deadline::after(run.budget.time_max, begin));
-    std::optional<CheckOutcome> outcome =
-        run.protocol->follow(run.settings, run.properties, *run.schedule);
+    std::optional<CheckOutcome> outcome = follow_kept_finding(run);
     if (!outcome) return false;
     outcome->seconds = Deadline::Seconds(Clock::now() - begin).count();
     RunResult result = compared_result(run, *std::move(outcome), {}, run.budget, false, options_);
@@ -112,7 +131,7 @@ class SuiteSearch {
     const auto limit =
         run.protocol->limit_rules(Deadline::after(run.budget.time_max, Clock::now()));
     Check check = run.check();
-    if (!run.is_hunt()) plan_reductions(check, run.reductions);
+    if (can_prove(run.method)) plan_reductions(check, run.reductions);
     const ReductionPlan plan = check.reductions;
     if (is_first && options_.recall && run.method == Method::check) {
       std::unique_lock lock(mutex_);
@@ -136,8 +155,7 @@ class SuiteSearch {
       return;
     }
     const CheckOptions options = search_options(run, *limits, is_first);
-    CheckOutcome outcome =
-        run.is_hunt() ? hunt_of(run, options.search) : run_searches(check, options);
+    CheckOutcome outcome = outcome_of(run, check, options);
     const auto& states_max = run.budget.states_max;
     if (is_first && outcome.stop == StopReason::state_limit &&
         (!states_max || *states_max > options_.small_states)) {

@@ -28,7 +28,8 @@ BoundsPlan Offer::plan(PlanBuilder& builder, const Check& usual) const {
     builder.add(usual, "max_queue", &BoundsPreset::queue, usual.settings["max_queue"]);
   }
   const Check roomy = builder.check_with(room);
-  builder.plan.unobservable_reason = unobservable_reason(roomy);
+  builder.plan.lacks_terms = lacks_terms(roomy);
+  if (!builder.plan.lacks_terms) builder.plan.unobservable_reason = unobservable_reason(roomy);
   builder.plan.has_covers = is_for_cover(roomy);
   return builder.finish(usual);
 }

@@ -13,6 +13,8 @@
 
 namespace scrutineer::sweep {
 
+struct Attempt;
+
 /// Thread-safe. The functions may run the rules. Each `check` must belong to this offer's subject.
 class Offer {
  public:
@@ -63,6 +65,13 @@ class Offer {
                                                      const Path<served::Model>& /*path*/) const {
     return {};
   }
+
+  /// Returns nothing for a model, whose findings keep the order in which they came.
+  [[nodiscard]] virtual std::optional<Cause> cause_of(const Attempt& /*violation*/) const {
+    return std::nullopt;
+  }
+  /// Returns whether the check is about an election without terms, such as Bully.
+  [[nodiscard]] virtual bool lacks_terms(const Check& /*check*/) const { return false; }
 
   struct Runs {
     int clean = 0;                // This many runs have ended without a violation.

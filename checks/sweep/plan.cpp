@@ -45,6 +45,18 @@ Bounds BoundsPlan::with_one_more(const Bounds& bounds, const Axis& axis) const {
   return is_disk_fault && crashes != nullptr ? more.with(*crashes, 1) : more;
 }
 
+std::optional<Bounds> BoundsPlan::bounds_with(const std::map<std::string_view, int>& least) const {
+  Bounds bounds = recovery.value().bounds;
+  for (const Axis& axis : axes) {
+    const auto wanted = least.find(axis.key());
+    if (wanted == least.end()) continue;
+    const auto value = std::ranges::lower_bound(axis.values, wanted->second);
+    if (value == axis.values.end()) return std::nullopt;
+    bounds = bounds.with(axis, static_cast<std::size_t>(value - axis.values.begin()));
+  }
+  return bounds;
+}
+
 Bounds BoundsPlan::lowered(Bounds bounds, const LeastBounds& least) const {
   for (const auto& [fault, value] : least) {
     const Axis* const axis = axis_of(*fault);

@@ -77,6 +77,9 @@ struct BoundsPlan {
   // The notes tell the user what the sweep has decided by itself.
   std::vector<std::string> notes = {};
   std::string unobservable_reason = {};  // If set, this says why no election can be observed.
+  /// The nodes may lead side by side for a while, so only the sample of recovery tests the
+  /// election.
+  bool lacks_terms = false;
   bool has_covers = true;                // Proofs may use the covering search.
   bool needs_trial = false;         // A search of one state first looks for a mistake in the view.
   bool has_short_headings = false;  // The report abbreviates the headings of its columns.
@@ -89,6 +92,20 @@ struct BoundsPlan {
   // The plan always has a value here after `PlanBuilder::finish`.
   std::optional<Recovery> recovery = {};
 
+  /// Real code with real timers has these; see `simulating.h`.
+  struct Simulation {
+    Assignments settings;
+    bool tests_invariants = true;
+    int weight = 1;        // Its share of the time is in proportion to this.
+    bool is_late = false;  // It runs only if all other phases have left time, and found nothing.
+    /// The code may be written for other settings. So an error is no surprise, and no gate has it.
+    bool is_extra = false;
+    std::vector<const Fault*> switches = {};  // `settings` turns on these faults.
+  };
+  std::vector<Simulation> simulations = {};
+  /// The sweep names its findings about invariants by their margins, so a simulation's come last.
+  bool has_margins = false;
+
   [[nodiscard]] const Axis& servers() const { return axes.at(0); }
   [[nodiscard]] std::span<const Axis> other_axes() const { return std::span(axes).subspan(1); }
   /// Both return null if the sweep does not raise this bound.
@@ -100,6 +117,9 @@ struct BoundsPlan {
   [[nodiscard]] bool has_failure(const Bounds& bounds) const;
   /// Adds one server, or allows the axis's fault once. REQUIRES: the axis has a higher value.
   [[nodiscard]] Bounds with_one_more(const Bounds& bounds, const Axis& axis) const;
+  /// Returns the smallest bounds with at least these values; nothing if an axis ends too soon.
+  [[nodiscard]] std::optional<Bounds> bounds_with(
+      const std::map<std::string_view, int>& least) const;
   /// Lowers each fault's bound as far as `least` allows.
   [[nodiscard]] Bounds lowered(Bounds bounds, const LeastBounds& least) const;
   /// Returns the settings of a search within these bounds. Settings that the user has fixed are

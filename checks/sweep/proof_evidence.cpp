@@ -115,7 +115,12 @@ void record_evidence(ResultTable& table) {
   }
   SweepEvidence& evidence = table.evidence = evidence_of(table);
   evidence.can_ask = table.plan.unobservable_reason.empty();
-  if (!evidence.can_ask) {
+  if (table.plan.lacks_terms && earned_verdict(evidence) != Verdict::expectation_not_met) {
+    evidence = {};
+    table.reason =
+        "the view has no term, so only recovers tests the election, and that is a sample. If your "
+        "nodes have terms, add term to the view";
+  } else if (!evidence.can_ask) {
     table.reason = table.plan.unobservable_reason;
   } else if (evidence.has_proof) {
     table.reason = fmt::format(

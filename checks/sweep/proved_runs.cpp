@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "checks/subject/evidence.h"
 #include "checks/suite/suite_search.h"
@@ -29,6 +30,7 @@ SuiteRun run_of(const Attempt& proof, const std::set<std::string>& inconclusive 
   run.settings = check.settings;
   run.properties = check.properties;
   run.method = check.method;
+  run.simulation = check.simulation;
   run.allowed = check.allowed;
   for (const Remark& one : proof.outcome.remarks) {
     if (!one.is_notice && !inconclusive.contains(one.subject)) run.allowed.insert(one.subject);
@@ -76,7 +78,19 @@ std::vector<ProvedRun> proved_runs(const SweepResult& result) {
 
 std::vector<ProvedRun> gate_runs(const SweepResult& result) {
   std::vector<ProvedRun> all = proved_runs(result);
+  const bool is_sampled = result.verdict == Verdict::incomplete;
+  if (all.empty() && !is_sampled) return all;
+  if (is_sampled) all.clear();
   for (const ResultTable& table : result.tables) {
+    bool tests_invariants = false;
+    for (const Attempt& one : table.simulations) {
+      if (one.outcome.verdict != Verdict::sampled) continue;
+      all.push_back({run_of(one), &one});
+      all.back().run.name +=
+          fmt::format("/{}", one.check.properties.names.empty() ? recovers_name : "simulated");
+      tests_invariants |= !one.check.properties.names.empty();
+    }
+    if (is_sampled && !tests_invariants) return {};
     for (const Attempt& one : table.clean_hunts) {
       all.push_back({run_of(one), &one});
       all.back().run.name += "/sampled";
@@ -92,10 +106,19 @@ std::vector<ProvedRun> gate_runs(const SweepResult& result) {
   return all;
 }
 
-std::string gate_text(const std::vector<ProvedRun>& runs, const std::string& file) {
-  std::string text = printable(fmt::format("gate         {} checks these bounds, and no others:",
-                                           file == "-" ? "the suite" : file));
+std::string gate_text(const std::vector<ProvedRun>& runs, const std::string& file,
+                      bool has_others) {
+  std::string text = printable(fmt::format(
+      "gate         {} {}:", file == "-" ? "the suite" : file,
+      has_others ? "keeps its other runs, and also checks" : "checks these bounds, and no others"));
   for (const ProvedRun& one : runs) {
+    if (const simulation::Request& request = one.run.simulation;
+        one.run.method == Method::simulate) {
+      text += fmt::format("\n               {}: sampled, not proved{}{}",
+                          count_text(request.runs, "simulated run", "simulated runs"),
+                          request.keeps.empty() ? "" : "; keeps ", fmt::join(request.keeps, ", "));
+      continue;
+    }
     const LivenessQuestion* const sample = one.run.properties.recovery();
     text += "\n               " +
             (sample == nullptr
@@ -118,9 +141,11 @@ SuiteReport suite_report_of(const SweepResult& result, const Check& check) {
     report.results.push_back(compared_result(run, std::move(outcome), attempt.check.reductions,
                                              attempt.check.limits, false, {}));
   };
+  std::map<std::string, int> times;
   for (const Finding& one : result.findings) {
     SuiteRun run = run_of(one.attempt);
     run.name += printable("/" + one.property().name);
+    if (const int nth = ++times[run.name]; nth > 1) run.name += fmt::format("/{}", nth);
     add(run, one.attempt);
   }
   for (const ProvedRun& one : proved_runs(result)) add(one.run, *one.proof);

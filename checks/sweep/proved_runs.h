@@ -19,10 +19,13 @@ struct ProvedRun {
 /// Returns the validated proofs that no larger proof includes.
 [[nodiscard]] std::vector<ProvedRun> proved_runs(const SweepResult& result);
 /// Returns `proved_runs`, plus runs that repeat the clean hunts and the start of the recovery
-/// sample.
+/// sample or of the simulations. An incomplete sweep has only its simulations, since its proofs are
+/// too small for a gate to say that anything holds.
 [[nodiscard]] std::vector<ProvedRun> gate_runs(const SweepResult& result);
 /// Returns the report's lines that list the bounds which the suite in `file` will check.
-[[nodiscard]] std::string gate_text(const std::vector<ProvedRun>& runs, const std::string& file);
+/// `has_others` says that the file keeps its earlier runs.
+[[nodiscard]] std::string gate_text(const std::vector<ProvedRun>& runs, const std::string& file,
+                                    bool has_others);
 /// Reports each proof and each finding as one run. If the sweep neither holds nor is violated, one
 /// more run gives the reason.
 [[nodiscard]] SuiteReport suite_report_of(const SweepResult& result, const Check& check);

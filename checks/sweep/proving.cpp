@@ -112,11 +112,24 @@ class Prover {
                                                  : time_budget::usual_proof;
   }
 
+  // Returns whether no proof that decides the verdict can end in time, so that a simulation makes
+  // better use of the rest. The first bounds have one election, and lie inside all of these.
+  [[nodiscard]] bool is_hopeless() const {
+    const BoundsResult& first = table_.results.front();
+    if (table_.simulations.empty() || has_enough_proofs(table_) || is_urgent(first.bounds))
+      return false;
+    const auto timed_out = timed_out_slices_.find(first.bounds);
+    if (timed_out == timed_out_slices_.end() || scheduler_.has_finding()) return false;
+    const Seconds least(first.proof ? first.proof->attempt.outcome.seconds
+                                    : timed_out->second.count());
+    return least * time_budget::second_election_factor > scheduler_.left_until(end_);
+  }
+
   // Returns whether a search has run.
   bool try_to_prove(BoundsResult& result) {
     const auto is_inside = [&](const Bounds& other) { return result.bounds.includes(other); };
     if (!is_open_to_search(table_, result) || has_proof(table_, result.bounds)) return false;
-    if (std::ranges::any_of(too_large_, is_inside)) return false;
+    if (std::ranges::any_of(too_large_, is_inside) || is_hopeless()) return false;
     const Seconds before = timed_out_slices_[result.bounds];
     const Seconds left = scheduler_.left_until(end_) -
                          validation_time_ * static_cast<double>(waiting_proofs().size());

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "checks/check.h"
+#include "checks/simulated_check.h"
 #include "checks/sweep/offer.h"
 #include "checks/sweep/refining.h"
 #include "checks/sweep/time_budget.h"
@@ -79,7 +80,8 @@ Check RealSearches::check_for(const SearchRequest& request) const {
            (!only.empty() && name != check.protocol->ending_property);
   });
   // Treat the narrowed list as the user's own choice, so that no remark asks for a missing default.
-  check.properties.companions_stop |= !only.empty() || !closed.empty();
+  check.properties.companions_stop |=
+      !only.empty() || !closed.empty() || offer_of(check).lacks_terms(check);
   const bool lacks_cover = request.method == Method::cover && !is_for_cover(check);
   check.method = lacks_cover ? Method::check : request.method;
   if (!request.sampling) return check;
@@ -123,6 +125,34 @@ void RealSearches::validate(Attempt& attempt) {
   attempt.outcome.seconds += seconds;
 }
 
+Searches::Simulating RealSearches::simulating(const BoundsPlan::Simulation& plan,
+                                              std::uint64_t seed, bool asks_recovery) {
+  limit_preparation(time_left() * time_budget::simulation_preparation);
+  Check check = target.check_with(plan.settings);
+  check.method = Method::simulate;
+  check.simulation.seed = seed;
+  check.properties.companions_stop = true;
+  if (!plan.tests_invariants) check.properties.names.clear();
+  if (asks_recovery) check.properties.liveness = {{LivenessKind::recovers, ""}};
+  return {{plan.settings, check}, check.protocol->simulator(check)};
+}
+
+std::optional<simulation::Found> RealSearches::simulate(simulation::Simulator& simulator,
+                                                        simulation::Effort effort) {
+  SearchOptions options = options_.search;
+  options.on_progress = [&](const Progress& progress) { show_("", Method::simulate, progress); };
+  effort.threads = options.threads;
+  effort.goes_on = [&, goes_on = effort.goes_on](const simulation::Tally& tally) {
+    report_runs(tally, options, begin_, last_progress_);
+    return goes_on(tally);
+  };
+  return simulator.go_on(effort);
+}
+
+std::optional<Cause> RealSearches::cause_of(const Attempt& violation) const {
+  return offer_of(violation.check).cause_of(violation);
+}
+
 const Fault* RealSearches::state_erasing_fault(const Attempt& violation) const {
   return sweep::state_erasing_fault(violation);
 }
@@ -143,7 +173,7 @@ void RealSearches::renew_traces(Attempt& attempt) const {
   if (!offer_of(attempt.check).renumbers_states()) return;
   limit_preparation({});
   for (CheckedProperty& one : attempt.outcome.properties) {
-    if (!one.trace) continue;
+    if (!one.trace || one.simulated_model) continue;
     const served::Model model(
         attempt.check.protocol->rulebook()->for_traces(attempt.check.settings, one.of_trace()));
     one.trace =

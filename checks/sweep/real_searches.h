@@ -23,6 +23,11 @@ class RealSearches final : public Searches {
   [[nodiscard]] BoundsPlan plan(const Assignments& varied, const Assignments& raised) override;
   [[nodiscard]] Attempt run(const SearchRequest& request) override;
   void validate(Attempt& attempt) override;
+  [[nodiscard]] Simulating simulating(const BoundsPlan::Simulation& plan, std::uint64_t seed,
+                                      bool asks_recovery) override;
+  [[nodiscard]] std::optional<simulation::Found> simulate(simulation::Simulator& simulator,
+                                                          simulation::Effort effort) override;
+  [[nodiscard]] std::optional<Cause> cause_of(const Attempt& violation) const override;
   [[nodiscard]] const Fault* state_erasing_fault(const Attempt& violation) const override;
   [[nodiscard]] LeastBounds least_bounds_of(const Attempt& violation) const override;
   [[nodiscard]] Finding refined(Attempt violation, const BoundsPlan& plan, const Bounds& bounds,
@@ -37,6 +42,8 @@ class RealSearches final : public Searches {
 
   CheckOptions options_;
   Show show_;
+  const Clock::time_point begin_ = Clock::now();
+  Clock::time_point last_progress_ = begin_;
   const Offer* offer_ = nullptr;               // This offer made the latest plan.
   std::set<std::string> kept_ = target.fixed;  // These settings must not be raised.
 };

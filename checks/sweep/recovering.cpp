@@ -95,6 +95,14 @@ class Recovering final : public Strategy {
       go_on(scheduler, table, scheduler.within_share(end, time_budget::recovery_sample),
             situations_of_first_sample);
     };
+    const auto unless_simulated = [first](Scheduler& scheduler, ResultTable& table,
+                                          const Deadline& end) {
+      if (table.plan.simulations.empty()) first(scheduler, table, end);
+    };
+    const auto after_simulation = [first](Scheduler& scheduler, ResultTable& table,
+                                          const Deadline& end) {
+      if (!table.plan.simulations.empty()) first(scheduler, table, end);
+    };
     const auto second = [this](Scheduler& scheduler, ResultTable& table, const Deadline& end) {
       const auto is_open = [](const BoundsResult& one) {
         return one.status == Status::hunted && !one.proof;
@@ -103,7 +111,9 @@ class Recovering final : public Strategy {
         go_on(scheduler, table, scheduler.within_share(end, time_budget::recovery_sample),
               UINT64_MAX);
     };
-    return {{phase_end::first_recovery, first}, {phase_end::second_recovery, second}};
+    return {{phase_end::first_recovery, unless_simulated},
+            {phase_end::late_recovery, after_simulation},
+            {phase_end::second_recovery, second}};
   }
 
   void look_further(Scheduler& scheduler, ResultTable& table, const Deadline& end) override {
@@ -123,7 +133,9 @@ class Recovering final : public Strategy {
 
   void go_on(Scheduler& scheduler, ResultTable& table, const Deadline& end,
              std::uint64_t situations) {
-    if (scheduler.searches.closed.contains(std::string(recovers_name))) return;
+    if (table.has_simulated_recovery ||
+        scheduler.searches.closed.contains(std::string(recovers_name)))
+      return;
     Sample& sample = sample_of(table);
     while (sample.obstacle.empty() && !sample.is_over && scheduler.left_until(end) > Seconds()) {
       BoundsResult result{bounds_of_walks(table)};
@@ -167,6 +179,14 @@ class Recovering final : public Strategy {
 };
 
 }  // namespace
+
+std::shared_ptr<const Section> recovery_section(const Assignments& varied, std::uint64_t seed,
+                                                const simulation::Tally& tally, bool is_violated) {
+  const auto sample = std::make_shared<Sample>(varied, seed);
+  sample->tally = {tally.recovered + tally.undecided.count, tally.undecided.count};
+  sample->is_violated = is_violated;
+  return sample;
+}
 
 std::shared_ptr<Strategy> recovering(std::uint64_t seed) {
   return std::make_shared<Recovering>(seed);

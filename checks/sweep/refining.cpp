@@ -75,15 +75,11 @@ class Refiner {
     finding.follows_panic = sample == nullptr && name_ != panic && searches_.closed.contains(panic);
     list_needs(uses, finding);
     if (sample != nullptr && !sample->sequel.setback->down.is_empty()) {
-      finding.add_need(
-          sample->sequel.setback->is_silent ? "a silent node" : "a node that stays down", true);
+      const Setback& setback = *sample->sequel.setback;
+      finding.add_need(recovery::Scenario{setback.down, setback.is_silent}.need(), true);
     }
-    if (const Fault* const fault = state_erasing_fault(finding.attempt)) {
-      finding.advice = fmt::format(
-          "a node without a disk forgets everything in a restart. Give it a disk for what it must "
-          "remember; or, if nodes never restart, say --set {}=0",
-          fault->key);
-    }
+    if (const Fault* const fault = state_erasing_fault(finding.attempt))
+      finding.note_lost_state(*fault);
     return finding;
   }
 
@@ -111,16 +107,14 @@ class Refiner {
     if (loses_power) add(faults::power_loss);
     if (uses.pause) finding.add_need("a pause", false);
     if (uses.has(faults::preemption)) {
-      finding.needs.push_back({"a preemption", needed_.contains(&faults::preemption), "a delay"});
+      finding.needs.push_back(Need::of_preemption(needed_.contains(&faults::preemption)));
     }
     for (const Fault* one : faults::events) add(*one);
     if (uses.duplicate > 0) finding.add_need("a duplicate", is_duplicate_needed_);
     if (uses.reordering > 0) finding.add_need("reordering", is_reordering_needed_);
-    constexpr std::array<std::string_view, servers_max + 1> words = {
-        "no", "one", "two", "three", "four", "five", "six", "seven"};
     const int servers = finding.attempt.check.settings["servers"];
     if (servers > usual_servers || (servers == 2 && are_servers_needed_)) {
-      finding.add_need(fmt::format("{} servers", words.at(at(servers))), are_servers_needed_);
+      finding.add_need_of_servers(servers, are_servers_needed_);
     }
   }
 

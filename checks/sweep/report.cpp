@@ -9,6 +9,7 @@
 #include <nlohmann/json.hpp>
 
 #include "checks/report/json.h"
+#include "checks/report/simulated.h"
 #include "checks/subject/basis.h"
 #include "checks/sweep/offer.h"
 #include "checks/sweep/proved_runs.h"
@@ -186,6 +187,12 @@ std::set<std::string> fixed_choices_in(const SweepResult& result) {
   return all;
 }
 
+bool shows_coverage(const SweepResult& result) {
+  const auto is_simulated = [](const ResultTable& one) { return !one.simulations.empty(); };
+  return result.verdict == Verdict::holds || (result.verdict == Verdict::incomplete &&
+                                              std::ranges::any_of(result.tables, is_simulated));
+}
+
 std::string violation_summary(const Finding& finding) {
   const CheckedProperty& one = finding.property();
   return fmt::format("{} in {}", one.name, steps_text(one.length(), one.liveness ? 1 : 0));
@@ -198,7 +205,11 @@ std::string verdict_details(const SweepResult& result) {
     if (!one.advice.empty() && text.empty()) text = fmt::format("  {}\n", one.advice);
   }
   std::vector<std::string> others;
-  for (const Finding& one : result.others) others.push_back(violation_summary(one));
+  std::set<std::string> named;
+  for (const Finding& one : result.findings) named.insert(one.property().name);
+  for (const Finding& one : result.others) {
+    if (named.insert(one.property().name).second) others.push_back(violation_summary(one));
+  }
   if (!others.empty())
     text += printable(fmt::format("  also violated: {}", fmt::join(others, ", "))) + '\n';
   if (!result.findings.empty()) return text;
@@ -240,6 +251,7 @@ std::vector<std::string> command_for(const Finding& finding, const Invocation& i
   const std::shared_ptr<const LivenessResult>& sample = finding.property().liveness;
   std::vector<std::string> words = {invocation.program,
                                     check.method == Method::hunt && !sample ? "hunt" : "check"};
+  if (check.method == Method::simulate) words.back() = "simulate";
   words.insert(words.end(), invocation.target.begin(), invocation.target.end());
   for (const auto& [key, value] : finding.attempt.settings) {
     // A margin's finding may exceed a bound that the user has set, so its value replaces the
@@ -249,6 +261,16 @@ std::vector<std::string> command_for(const Finding& finding, const Invocation& i
     });
     if (typed != words.end()) words.erase(typed, typed + 2);
     words.insert(words.end(), {"--set", fmt::format("{}={}", key, value)});
+  }
+  if (check.method == Method::simulate) {
+    // Each finding steers the later runs, so the command has to ask the same properties.
+    for (const std::string& name : check.properties.asked()) {
+      if (!invocation.has_usual_properties || check.properties.names.empty())
+        words.insert(words.end(), {"--property", asked_as(check.protocol->properties, name)});
+    }
+    words.insert(words.end(), {"--seed", std::to_string(check.simulation.seed), "--walks",
+                               std::to_string(check.simulation.runs), "--continue"});
+    return words;
   }
   words.insert(words.end(),
                {"--property", asked_as(check.protocol->properties, finding.property().name)});
@@ -287,7 +309,7 @@ std::string table_text(const SweepResult& result, const Invocation& invocation) 
     text += fmt::format("fixed        {}\n", text_of(table.plan.fixed));
     for (const std::string& note : notes_of(table))
       text += fmt::format("note         {}\n", printable(note));
-    for (const auto& one : table.sections) text += one->text();
+    for (const auto& one : table.sections) text += one->full_text();
   }
   const auto has_proof = [](const ResultTable& one) { return !one.validated_results().empty(); };
   if (!result.closed.empty() && std::ranges::any_of(result.tables, has_proof)) {
@@ -300,7 +322,7 @@ std::string table_text(const SweepResult& result, const Invocation& invocation) 
   text += not_varied_text(invocation);
   text += labelled("fixed", fixed_choices_text(fixed_choices_in(result), false));
   for (const std::string& one : invocation.assumptions) text += labelled("assumes", one);
-  if (result.verdict != Verdict::holds) return text;
+  if (!shows_coverage(result)) return text;
   return text + coverage_text(coverage_of(result), label_width);
 }
 
@@ -336,7 +358,7 @@ std::string summary_text(const SweepResult& result, const Invocation& invocation
                fmt::format("{} and {}; --full lists them, and all bounds",
                            count_text(invocation.assumptions.size(), "assumption", "assumptions"),
                            count_text(caveats, "remark", "remarks")));
-  if (result.verdict != Verdict::holds) return text;
+  if (!shows_coverage(result)) return text;
   constexpr std::size_t branches_max = 2;
   return text + coverage_text(coverage_of(result), label_width, branches_max);
 }
@@ -355,8 +377,22 @@ SharedCoverage coverage_of(const SweepResult& result) {
   for (const ResultTable& table : result.tables) {
     for (const BoundsResult* one : table.validated_results())
       outcomes.push_back(&one->proof->attempt.outcome);
+    // Beside a proof, the user wants to know which code that proof has not seen.
+    for (const Attempt& one : table.simulations) {
+      if (result.verdict != Verdict::holds) outcomes.push_back(&one.outcome);
+    }
   }
   return coverage_in(outcomes);
+}
+
+std::string causes_text(const SweepResult& result) {
+  std::vector<Cause> causes;
+  for (const auto* list : {&result.findings, &result.others}) {
+    for (const Finding& one : *list) {
+      if (one.cause) causes.push_back(*one.cause);
+    }
+  }
+  return scrutineer::causes_text(causes);
 }
 
 std::string verdict_text(const SweepResult& result) {
@@ -398,7 +434,7 @@ std::string json_text(const SweepResult& result, const Invocation& invocation) {
     for (const auto& one : table.sections) one->add_to(json, invocation);
   }
   for (const Finding& one : result.findings) {
-    const auto write = one.attempt.check.method == Method::hunt ? hunt_json : report_json;
+    const auto write = can_prove(one.attempt.check.method) ? report_json : hunt_json;
     std::vector<std::string> needs, unsure;
     for (const Need& need : one.needs) {
       needs.push_back(need.in_json);
@@ -413,12 +449,14 @@ std::string json_text(const SweepResult& result, const Invocation& invocation) {
          {"advice", one.advice.empty() ? Json() : Json(one.advice)},
          {"command", command_line_for(one, invocation)},
          {"result", Json::parse(write(one.attempt.check, one.attempt.outcome, {}))}});
+    if (one.cause) json["findings"].back().update(cause_json(*one.cause));
   }
   json["also_violated"] = Json::array();
   for (const Finding& one : result.others) {
     json["also_violated"].push_back({{"property", one.property().name},
                                      {"length", one.property().length()},
                                      {"command", command_line_for(one, invocation)}});
+    if (one.cause) json["also_violated"].back().update(cause_json(*one.cause));
   }
   json["not_varied"] = invocation.json_of(invocation.not_varied);
   json["assumes"] = invocation.assumptions;

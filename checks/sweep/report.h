@@ -16,6 +16,7 @@ struct Invocation {
   Assignments not_varied;           // The sweep has kept these settings of the rules at one value.
   std::vector<std::string> assumptions;
   SettingTable settings;  // The table has all settings that the target accepts.
+  bool has_usual_properties = true;  // The sweep asks what `simulate` would by default.
 
   [[nodiscard]] nlohmann::ordered_json json_of(const Assignments& values) const;
 };
@@ -32,10 +33,12 @@ struct Invocation {
 /// Returns a summary that fits on one screen. After a finding, it has only the margins.
 [[nodiscard]] std::string summary_text(const SweepResult& result, const Invocation& invocation);
 [[nodiscard]] std::vector<std::string> margin_texts(const SweepResult& result);
+/// Lists the causes by harm, if real code has several.
+[[nodiscard]] std::string causes_text(const SweepResult& result);
 /// Returns the verdict. Unless a property is violated, the text also lists the largest proved
 /// bounds, and the faults that no proof had.
 [[nodiscard]] std::string verdict_text(const SweepResult& result);
-/// Returns the code that has run in any search up to the last proof; null if the target reports
+/// Returns the code that has run in any proof, or else in a simulation; null if the target reports
 /// none.
 [[nodiscard]] SharedCoverage coverage_of(const SweepResult& result);
 /// `docs/json.md` describes the members.

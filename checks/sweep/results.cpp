@@ -53,6 +53,17 @@ void Finding::add_need(const Fault& fault, bool is_sure) {
   if (fault.is_switch()) advice = fmt::format("{}, say --set {}=false", fault.advice, fault.key);
 }
 
+void Finding::add_need_of_servers(int servers, bool is_sure) {
+  constexpr std::array<std::string_view, servers_max + 1> words = {"no",   "one",  "two", "three",
+                                                                   "four", "five", "six", "seven"};
+  add_need(fmt::format("{} servers", words.at(at(servers))), is_sure);
+}
+
+void Finding::note_lost_state(const Fault& fault) {
+  loses_state = true;
+  advice = advice_on_lost_state(fault.key);
+}
+
 ResultTable::ResultTable(BoundsPlan its_plan) : plan(std::move(its_plan)) {
   SCRUTINEER_REQUIRES(!plan.bounds_to_try.empty());
   for (const Bounds& bounds : plan.bounds_to_try) results.push_back({bounds});

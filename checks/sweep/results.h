@@ -73,13 +73,6 @@ struct BoundsResult {
   }
 };
 
-/// A fault or another unusual condition that occurs in the run of a finding.
-struct Need {
-  std::string text;  // A report prints this text, such as "a crash" or "five servers".
-  bool is_sure;      // A search has shown that the property holds if this need is not met.
-  std::string in_json = text;
-};
-
 /// A violation to report, simplified as far as the time has allowed.
 struct Finding {
   Attempt attempt;  // This search reproduces the finding, with only the violated property.
@@ -87,12 +80,19 @@ struct Finding {
   bool follows_panic = false;  // A panic was found first, so the command needs --continue.
   std::vector<Need> needs = {};
   std::string advice = {};  // The advice, if any, says what the user can do about the run's fault.
+  std::optional<Cause> cause = {};  // Only a finding in real code has one.
+  bool loses_state = false;         // See Postponed.
 
   /// Keeps the violation that a report shows, and drops the other properties.
   [[nodiscard]] static Finding of(Attempt violation, bool is_shortest);
   void add_need(std::string need, bool is_sure);
   /// If the fault is a switch, this also sets `advice` on how to turn it off.
   void add_need(const Fault& fault, bool is_sure);
+  void add_need_of_servers(int servers, bool is_sure);
+  /// Says that a node without a disk goes down by this fault.
+  void note_lost_state(const Fault& fault);
+  /// Of two equal harms, the one without a lost state comes first. REQUIRES: a cause.
+  [[nodiscard]] std::pair<Harm, bool> rank() const { return {cause.value().harm, loses_state}; }
   [[nodiscard]] const CheckedProperty& property() const { return attempt.outcome.properties.at(0); }
 };
 
@@ -109,6 +109,7 @@ class Section {
  public:
   virtual ~Section() = default;
   [[nodiscard]] virtual std::string text() const = 0;
+  [[nodiscard]] virtual std::string full_text() const { return text(); }
   /// Returns one sentence for each margin. The report shows these even after a finding.
   [[nodiscard]] virtual std::vector<std::string> margin_texts() const { return {}; }
   virtual void add_to(nlohmann::ordered_json& result, const Invocation& invocation) const = 0;
@@ -131,6 +132,9 @@ struct ResultTable {
   /// Hunts of a fixed size that have found nothing in bounds without a proof. A gate repeats them.
   std::vector<Attempt> clean_hunts;
 
+  /// These simulations have found nothing. A gate repeats the ones whose verdict is *sampled*.
+  std::vector<Attempt> simulations;
+  bool has_simulated_recovery = false;  // The walks of recovery are then needless.
   std::string view_error;  // If set, this mistake in the view invalidates all searches.
   SweepEvidence evidence;
   // The reason says why the evidence is not enough.
@@ -141,7 +145,8 @@ struct ResultTable {
 struct SweepResult {
   std::vector<ResultTable> tables;  // Each choice of the varied settings has one table.
   std::vector<Finding> findings;
-  // These violations come from `Strategy::look_further`, and are not refined.
+  /// Without `SweepOptions::continues`, all findings but one are here. For real code, the two lists
+  /// together are ordered by harm.
   std::vector<Finding> others;
   std::set<std::string> closed;  // Later searches have left out these properties.
   Verdict verdict = Verdict::incomplete;

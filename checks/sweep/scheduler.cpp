@@ -54,6 +54,10 @@ SweepResult Scheduler::run(const std::vector<Assignments>& variations,
     }
   }
   for (Finding& one : result_.findings) searches.renew_traces(one.attempt);
+  if (!options.continues && result_.findings.size() > 1 && result_.findings[0].cause) {
+    result_.others.assign(result_.findings.begin() + 1, result_.findings.end());
+    result_.findings.resize(1);
+  }
   conclude(variations.size());
   return std::move(result_);
 }
@@ -97,15 +101,12 @@ bool Scheduler::takes_guesses_back() {
 
 // Errors here only end the search for further violations, so that the finding is still reported.
 void Scheduler::look_further(const Strategies& strategies) try {
-  const Deadline end = within_share(
-      Deadline(searches.now()).later_by(time_budget::further_look_max), time_budget::further_look);
+  const Seconds share =
+      std::min<Seconds>(time_budget::further_look_max, share_of_whole(time_budget::further_look));
   looks_further_ = true;
   state_ = State::running;
-  auto waiting = std::ssize(strategies);
-  for (const auto& one : strategies) {
-    const Seconds share = left_until(end) / waiting--;
+  for (const auto& one : strategies)
     one->look_further(*this, *last_table_, Deadline(searches.now()).later_by(share));
-  }
   stop();
 } catch (const kit::RuleFault&) {
   stop();
@@ -181,14 +182,31 @@ void Scheduler::note_enough_proofs(const ResultTable& table) {
   const bool may_hold = state_ == State::running && !has_finding() && table.postponed.empty() &&
                         table.plan.unobservable_reason.empty();
   if (may_hold && proved_tables_.insert(&table).second &&
-      proved_tables_.size() == result_.tables.size())
+      proved_tables_.size() == result_.tables.size() && !table.plan.lacks_terms)
     options.on_enough_proofs();
 }
 
 void Scheduler::add_finding(Finding finding) {
   SCRUTINEER_REQUIRES(keeps_results());
-  if (looks_further_) return result_.others.push_back(std::move(finding));
-  options.on_finding(result_.findings.emplace_back(std::move(finding)));
+  if (!finding.cause) finding.cause = searches.cause_of(finding.attempt);
+  if (!finding.cause && looks_further_) return result_.others.push_back(std::move(finding));
+  std::vector<Finding>& all = result_.findings;
+  auto place = all.end();
+  if (finding.cause) {
+    const auto is_same = [&](const Finding& other) { return other.cause->is_same(*finding.cause); };
+    if (std::ranges::any_of(all, is_same)) return;
+    place = std::ranges::upper_bound(all, finding.rank(), {}, &Finding::rank);
+  }
+  options.on_finding(*all.insert(place, std::move(finding)));
+}
+
+bool Scheduler::is_worst(const Finding& finding) const {
+  return !has_finding() || (finding.cause && finding.rank() < result_.findings.front().rank());
+}
+
+bool Scheduler::has_finding_of(std::string_view property) const {
+  return std::ranges::any_of(result_.findings,
+                             [&](const Finding& one) { return one.property().name == property; });
 }
 
 void Scheduler::close(const std::string& property) { searches.closed.insert(property); }

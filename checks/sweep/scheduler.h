@@ -24,7 +24,7 @@ struct SweepOptions {
   /// Called as soon as a violation is found.
   std::function<void(const Attempt&)> on_violation = [](const Attempt&) {};
   std::function<void()> on_postponed = [] {};
-  /// Called when a violation has been refined.
+  /// Called for each new finding, except for the ones of a model that `look_further` adds.
   std::function<void(const Finding&)> on_finding = [](const Finding&) {};
   /// Called as soon as the sweep would hold if it ended now.
   std::function<void()> on_enough_proofs = [] {};
@@ -72,7 +72,14 @@ class Scheduler {
 
   /// Records that this table's proofs are enough for *holds*.
   void note_enough_proofs(const ResultTable& table);
+  [[nodiscard]] bool has_enough_proofs(const ResultTable& table) const {
+    return proved_tables_.contains(&table);
+  }
+  /// Ignores a finding whose cause has one already.
   void add_finding(Finding finding);
+  /// Returns whether the report would begin with this finding. A model's first finding stays first.
+  [[nodiscard]] bool is_worst(const Finding& finding) const;
+  [[nodiscard]] bool has_finding_of(std::string_view property) const;
   /// Returns whether a finding has ended the phases, and `Strategy::look_further` is running.
   [[nodiscard]] bool looks_further() const { return looks_further_; }
   [[nodiscard]] bool has_finding() const { return !result_.findings.empty(); }

@@ -55,6 +55,18 @@ class Searches {
   /// Runs spot checks and vacuity checks, and adds their remarks and the verdict (`judge_outcome`).
   virtual void validate(Attempt& attempt) = 0;
 
+  /// Returns a simulator for these settings, which the attempt's check describes.
+  struct Simulating {
+    Attempt attempt;
+    std::unique_ptr<simulation::Simulator> simulator;
+  };
+  [[nodiscard]] virtual Simulating simulating(const BoundsPlan::Simulation& plan,
+                                              std::uint64_t seed, bool asks_recovery) = 0;
+  /// Calls `Simulator::go_on` with the sweep's threads, and shows the progress.
+  [[nodiscard]] virtual std::optional<simulation::Found> simulate(simulation::Simulator& simulator,
+                                                                  simulation::Effort effort) = 0;
+  [[nodiscard]] virtual std::optional<Cause> cause_of(const Attempt& violation) const = 0;
+
   /// `refining.h` describes the next three functions.
   [[nodiscard]] virtual const Fault* state_erasing_fault(const Attempt& violation) const = 0;
   [[nodiscard]] virtual LeastBounds least_bounds_of(const Attempt& violation) const = 0;

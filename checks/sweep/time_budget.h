@@ -13,18 +13,26 @@ inline constexpr double first_hunts = 0.07;
 inline constexpr double first_recovery = 0.2;
 /// Short hunts try all remaining bounds.
 inline constexpr double short_hunts = 0.29;
+/// Code with real timers is simulated, in place of the first sample of recovery.
+inline constexpr double first_simulation = 0.34;
+/// If the simulation cannot decide about recovery, that sample comes now.
+inline constexpr double late_recovery = 0.38;
 /// Ever longer hunts try the likely bounds.
 inline constexpr double likely_hunts = 0.4;
 /// Proofs get the longest phase, because only they can make the sweep hold.
 inline constexpr double proofs = 0.85;
 /// Recovery is sampled again, unless all bounds are proved.
 inline constexpr double second_recovery = 0.9;
+/// The simulation goes on. It gets all the time that hopeless proofs have left.
+inline constexpr double second_simulation = 0.91;
 /// Hunts try two faults at once, or a fault with one more server.
 inline constexpr double pair_hunts = 0.96;
 /// Long hunts try the smallest unproved bounds, and leave a moment for the report.
 inline constexpr double long_hunts = 0.99;
 /// A lease has this one phase instead of the hunts and the proofs.
 inline constexpr double margins = 0.99;
+/// A lease is simulated again if its margins have left time.
+inline constexpr double last_simulation = 0.995;
 
 }  // namespace scrutineer::sweep::phase_end
 
@@ -42,16 +50,20 @@ inline constexpr double likely_hunts = 0.12;
 inline constexpr double election_hunts = likely_hunts / 2;
 /// Each of the two samples of recovery stops after this share.
 inline constexpr double recovery_sample = 0.14;
+/// The first simulation stops after this share.
+inline constexpr double first_simulation = recovery_sample;
+/// After a finding, a simulation leaves this share for the last finding and the report.
+inline constexpr double after_simulation = 0.05;
 /// Each search that tries to simplify a violation gets this share.
 inline constexpr double refining_search = 0.03;
 /// After a node without a disk has lost its state, each search for worse harm gets this share.
 inline constexpr double worse_violation = 0.1;
 /// While a violation is postponed, the phases end this much earlier to leave time for refining it.
 inline constexpr double postponed_reserve = 0.15;
-/// After a finding, the search for other violated properties gets this share.
-inline constexpr double further_look = 0.1;
-/// That search is also capped, because the user is waiting for the verdict.
-inline constexpr std::chrono::seconds further_look_max{12};
+/// After a finding, the hunts and the sample for other violated properties each get this share.
+inline constexpr double further_look = 0.05;
+/// That share is also capped, because the user is waiting for the verdict.
+inline constexpr std::chrono::seconds further_look_max{6};
 
 // ---- shares of the proof phase, for one proof
 
@@ -68,6 +80,8 @@ inline constexpr double minor_proof = 0.1;
 inline constexpr double retry_factor = 3;
 /// The retry is skipped unless it can get more than this many times as much.
 inline constexpr double retry_factor_min = 1.5;
+/// A proof with two elections takes at least this many times as long as a proof with one.
+inline constexpr double second_election_factor = 4;
 /// If the exact search may be smaller than the cover, it gets this part of a proof's time.
 inline constexpr double exact_search = 1.0 / 3;
 /// A hunt may spend this part of its time on preparing the rules.
@@ -94,6 +108,8 @@ inline constexpr double time_margin_factor = 1.5;
 
 /// Finding out which axes a subject has may take this share.
 inline constexpr double planning = 0.2;
+/// The first walks only tell a simulation which members the view has.
+inline constexpr double simulation_preparation = 0.005;
 
 /// The search for the margins of a lease uses these shares of the time that is left.
 namespace lease {

@@ -82,10 +82,16 @@ void take_finding(Scheduler& scheduler, const ResultTable& table, const Bounds& 
   if (!attempt.violated()->liveness) {
     scheduler.has_open_invariant = std::ranges::any_of(attempt.outcome.properties, is_open);
   }
-  if (scheduler.looks_further())
-    return scheduler.add_finding(Finding::of(std::move(attempt), false));
+  if (scheduler.has_finding() && (scheduler.looks_further() || !scheduler.options.continues)) {
+    Finding rough = Finding::of(attempt, false);
+    rough.cause = searches.cause_of(rough.attempt);
+    if (const Fault* const fault = searches.state_erasing_fault(attempt))
+      rough.note_lost_state(*fault);
+    if (!scheduler.is_worst(rough)) return scheduler.add_finding(std::move(rough));
+  }
   scheduler.add_finding(searches.refined(std::move(attempt), table.plan, bounds,
                                          scheduler.share_of_whole(time_budget::refining_search)));
+  if (scheduler.looks_further()) return;
   if (!scheduler.options.continues || !scheduler.has_open_invariant) scheduler.stop();
 }
 
@@ -94,8 +100,7 @@ void take_finding(Scheduler& scheduler, const ResultTable& table, const Bounds& 
 bool take_violation(Scheduler& scheduler, ResultTable& table, const Bounds& bounds,
                     Attempt attempt) {
   const bool is_first = !scheduler.looks_further();
-  Attempt violation =
-      is_first ? with_worst_violation(scheduler, std::move(attempt)) : std::move(attempt);
+  Attempt violation = with_worst_violation(scheduler, std::move(attempt));
   const Fault* const fault = scheduler.searches.state_erasing_fault(violation);
   if (fault != nullptr && table.plan.axis_of(*fault) != nullptr) {
     if (table.postponed.empty() && is_first) scheduler.options.on_postponed();
@@ -131,7 +136,6 @@ bool is_open_to_search(const ResultTable& table, const BoundsResult& result) {
 
 void take_postponed(Scheduler& scheduler, ResultTable& table) {
   for (Postponed& one : table.postponed) {
-    if (scheduler.has_finding() && !scheduler.options.continues) return;
     if (scheduler.searches.closed.contains(one.attempt.violated()->name)) continue;
     scheduler.searches.renew_traces(one.attempt);
     take_finding(scheduler, table, one.bounds, one.attempt);

@@ -24,7 +24,7 @@ bool take_violation(Scheduler& scheduler, ResultTable& table, const Bounds& boun
 /// Returns false if the bounds were refused, or allow a fault that is set aside (`Postponed`).
 [[nodiscard]] bool is_open_to_search(const ResultTable& table, const BoundsResult& result);
 
-/// Makes findings of the postponed violations, unless the sweep has ended with another finding.
+/// Makes findings of the postponed violations, unless their properties have findings already.
 void take_postponed(Scheduler& scheduler, ResultTable& table);
 
 }  // namespace scrutineer::sweep

@@ -12,7 +12,9 @@
 #include "cli/options/target.h"
 #include "cli/system/errors.h"
 #include "model/user_text.h"
+#include "programs/simulation/simulator.h"
 #include "programs/traces/departure.h"
+#include "traces/json/place.h"
 #include "traces/judge.h"
 #include "traces/replay/replay.h"
 
@@ -42,7 +44,7 @@ class ReplayCommand : public Command {
     add(option::step, &step_, "with --debug: stop in this step instead; 0 is the start of n1");
   }
 
-  int run(const Streams& streams) override {
+  int run(const Streams& streams) override try {
     if (!wants_debugger_ && !step_.empty()) throw UsageError("--step goes with --debug");
     if (wants_debugger_ && trace_ == "-")
       throw UsageError("--debug needs standard input for itself; accepted: the trace in a file");
@@ -65,6 +67,8 @@ class ReplayCommand : public Command {
     }
     if (is_contradiction) return exit_bad_configuration;
     return replay.fault ? exit_violated : exit_holds;
+  } catch (const NotATrace& error) {
+    throw ConfigurationError(fmt::format("{}: {}", shown_name(trace_), error.what()));
   }
 
  private:
@@ -82,8 +86,11 @@ class ReplayCommand : public Command {
   static void ask_the_code(const node::ProgramSubject& live, const OpenTrace& trace,
                            Replay& replay) {
     const Settings values = settings_for(live, trace);
+    const std::optional<node::SimulatedRun>& simulated = trace.node_program->simulated_run();
     const auto departure =
-        node::departure_from(recorded_run(trace), *live.program().program_for(values));
+        simulated ? simulation::departure_from(recorded_run(trace), simulated->script,
+                                               live.program(), values)
+                  : node::departure_from(recorded_run(trace), *live.program().program_for(values));
     if (!departure && trace.sequel && trace.sequel->setback)
       return ask_for_recovery(live, values, trace, replay);
     replay.sequel.reset();
@@ -102,7 +109,12 @@ class ReplayCommand : public Command {
                                const OpenTrace& trace, Replay& replay) {
     std::optional<std::string> why;
     try {
-      why = live.objection_to_setback(values, actions_of(trace.path), *trace.sequel->setback);
+      const std::optional<node::SimulatedRun>& simulated = trace.node_program->simulated_run();
+      if (!simulated) {
+        why = live.objection_to_setback(values, actions_of(trace.path), *trace.sequel->setback);
+      } else if (!live.simulator({&live, "", "", values})->follow(simulated->script)) {
+        why = "the cluster recovers";
+      }
     } catch (const TraceRejected& error) {
       why = error.what();
     }

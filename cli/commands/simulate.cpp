@@ -8,8 +8,10 @@
 #include "checks/check.h"
 #include "checks/report/hunt.h"
 #include "checks/report/json.h"
+#include "checks/report/simulated.h"
 #include "checks/report/simulation.h"
 #include "checks/report/text.h"
+#include "checks/simulated_check.h"
 #include "checks/subject/exit_status.h"
 #include "checks/subject/outcome.h"
 #include "cli/commands/commands.h"
@@ -46,7 +48,11 @@ Exit status:
 
 constexpr CommandHelp simulate_help = {
     .name = "simulate",
-    .summary = "Take random walks through a model that is too large to check",
+    .summary = "Take random runs of code or a model that is too large to check",
+    .notes = R"(
+Go and Python run with their real timers, and with every kind of fault that you have not bounded.
+After its faults, each run has to get one leader again. Other targets take random walks within
+their bounds.)",
     .examples = R"(
   {0} simulate --walks 2000 --seed 1 --trace found.json)",
     .ending = R"(
@@ -89,7 +95,7 @@ class PartialSearchCommand : public Command {
     if (!properties_.situations) check.properties.set_sample({}, UINT64_MAX);
     const PropertyChoice& properties = check.properties;
     for (const LivenessQuestion& one : properties.liveness) {
-      if (one.is_sampled() && may_sample_) continue;
+      if (one.is_sampled() && (may_sample_ || check.protocol->has_simulator())) continue;
       throw UsageError(fmt::format("{} cannot decide '{}'; accepted: check, or another --property",
                                    called_, one.name()));
     }
@@ -119,6 +125,7 @@ class PartialSearchCommand : public Command {
     std::function<std::string(const std::vector<Story>&, const RenderOptions&)> report;
     std::function<std::string()> json = {};
     std::string seed = {};  // that repeats it
+    bool is_simulated = false;  // each property is a finding, and the report is brief by itself
   };
   virtual Found search(Check& check, const std::atomic<bool>& stop, const Streams& streams) = 0;
 
@@ -172,12 +179,17 @@ class PartialSearchCommand : public Command {
       return;
     }
     std::vector<Story> stories;
-    if (!is_view_printed(view_)) stories = counterexample_stories(check, outcome.properties);
+    if (!is_view_printed(view_) && !outcome.is_simulated)
+      stories = counterexample_stories(check, outcome.properties);
+    for (const CheckedProperty& one : outcome.properties) {
+      if (!is_view_printed(view_) && outcome.is_simulated) stories.push_back(story_of(check, one));
+    }
     const Terminal terminal = is_beside ? file_beside(streams.out_terminal) : streams.out_terminal;
     const RenderOptions view =
         render_options(view_, terminal, check.protocol->lanes(check.settings));
     const auto brief = brief_finding(check, stories, view, outcome.verdict_line);
-    const std::string text = brief ? *brief : outcome.report(stories, view);
+    const std::string text =
+        brief && !outcome.is_simulated ? *brief : outcome.report(stories, view);
     CheckArguments asked;
     asked.typed =
         outcome.seed.empty() ? command_line : with_option(command_line, "--seed", outcome.seed);
@@ -273,6 +285,7 @@ class SimulateCommand final : public PartialSearchCommand {
     options_.stop_requested = &stop;
     options_.continue_after_violation = keeps_going();
     ProgressLine progress(streams.err, streams.is_err_terminal);
+    if (std::optional<Found> found = simulate_code(check, progress)) return *std::move(found);
     options_.progress_interval = progress.interval();
     options_.on_progress = [&](const SimulationProgress& one) {
       if (!is_quiet()) progress.show_text(progress_text(one, options_.walks_max));
@@ -290,6 +303,54 @@ class SimulateCommand final : public PartialSearchCommand {
             report,
             nullptr,
             std::to_string(options_.seed)};
+  }
+
+  // Returns nothing if the target needs the walks instead.
+  std::optional<Found> simulate_code(Check check, ProgressLine& progress) const {
+    if (!check.protocol->has_simulator()) return std::nullopt;
+    const bool needs_timers = check.properties.recovery() != nullptr;
+    ask_for_simulation(check);
+    check.simulation.seed = options_.seed;
+    check.simulation.runs = options_.walks_max;
+    check.simulation.depth_max = options_.depth_max;
+    SearchOptions search;
+    search.limits.time_max = deadline().time_max();
+    search.threads = options_.threads;
+    search.stop_requested = options_.stop_requested;
+    search.continue_after_violation = keeps_going();
+    search.progress_interval = progress.interval();
+    if (!is_quiet())
+      search.on_progress = [&](const Progress& one) {
+        progress.show_text(hunt_progress_text(one));
+      };
+    // Only a walk gives the trace to a witness, and evaluates a property about messages.
+    if (!needs_timers && check.properties.companions_stop &&
+        !check.protocol->simulator(check)->tally().untested.empty())
+      return std::nullopt;
+    const Simulated result = run_simulation(check, search);
+    const simulation::Tally& tally = *result.outcome.simulated;
+    if (!needs_timers && !tally.obstacle.empty()) return std::nullopt;
+
+    std::vector<CheckedProperty> shown;
+    std::vector<Cause> causes;
+    for (const simulation::Found& one : result.findings) {
+      if (shown.empty() || keeps_going()) shown.push_back(one.property);
+      causes.push_back(one.cause);
+    }
+    const std::string verdict = simulated_verdict(result.outcome, result.findings, options_.seed);
+    const auto report = [check, tally, end = causes_text(causes) + verdict](
+                            const std::vector<Story>& stories, const RenderOptions& view) {
+      std::string text = printable(check.variant) + "\n\n";
+      for (const Story& one : stories) text += text_of_trace(one, view) + '\n';
+      return text + (stories.empty() || view.is_full ? tally_text(tally, view.is_full) : "") + end;
+    };
+    return Found{shown.empty() ? Verdict::incomplete : Verdict::violated,
+                 shown,
+                 verdict,
+                 report,
+                 nullptr,
+                 std::to_string(options_.seed),
+                 true};
   }
 
   SimulationOptions options_;

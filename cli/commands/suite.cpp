@@ -176,7 +176,8 @@ class SuiteCommand : public Command {
     };
     if (!is_quiet_) {
       options.on_progress = [&](const SuiteRun& run, const Progress& one) {
-        if (run.is_hunt()) return progress.show_text(run.name + "  " + hunt_progress_text(one));
+        if (!can_prove(run.method))
+          return progress.show_text(run.name + "  " + hunt_progress_text(one));
         progress.show(one, run.name);
       };
       options.progress_interval = progress.interval();

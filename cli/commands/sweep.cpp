@@ -15,6 +15,7 @@
 #include "checks/sweep/recovering.h"
 #include "checks/sweep/report.h"
 #include "checks/sweep/scheduler.h"
+#include "checks/sweep/simulating.h"
 #include "cli/commands/commands.h"
 #include "cli/commands/next_command.h"
 #include "cli/files/coverage_file.h"
@@ -40,11 +41,11 @@ constexpr CommandHelp sweep_help = {
     .name = "sweep",
     .summary = "Find a bug in your code or model, and prove what time allows",
     .notes = R"(
-The sweep tries growing bounds on servers, terms, entries and crashes. It begins with short partial
-searches (hunts), goes on to complete searches (proofs), and ends with longer hunts. It also samples
-whether the cluster recovers once faults stop. A bound that you set stays fixed. For a lease in a
-store, it finds how much delay, pause and clock drift the lease survives. The commands show and
-replay take its last finding by default.)",
+The sweep tries growing bounds on servers, terms, entries and crashes, with partial searches (hunts)
+and complete ones (proofs). It samples whether the cluster recovers once faults stop, and simulates
+Go and Python with their real timers. A bound that you set stays fixed. For a lease in a store, it
+finds how much delay, pause and clock drift the lease survives. It lists each cause, the worst
+first. The commands show and replay take that one by default.)",
     .examples = R"(
   {0} sweep --time-limit 10s --trace found.json
   {0} sweep --time-limit 10s --write-suite proved.toml)",
@@ -66,7 +67,7 @@ class SweepCommand final : public Command {
     add(option::recovery_seed, &seed_);
     add(option::no_recovery, &lacks_recovery_);
     add(option::keep_going, &options_.continues,
-        "continue after a finding, to collect one for each property");
+        "go on searching after a finding, and show the trace of each");
     add(option::threads, &check_options_.search.threads);
     add(option::max_memory, &limits_.memory_bytes_max,
         "the memory for each search: 512M, 4G; default: 90% of the machine's");
@@ -93,11 +94,11 @@ class SweepCommand final : public Command {
     const Check check = first_check(streams);
     const sweep::Target target{
         [&](const sweep::Assignments& more) { return check_with(more, streams); },
-        fixed_keys(check)};
+        check.simulation.given_keys};
     begun_ += unlimited_build_time();
     invocation_ = invocation_of(check);
     is_brief_ = check.protocol->runs_code() && !view_.is_full;
-    reports_findings_last_ = is_brief_ && sweep::offer_of(check).finds_margins();
+    reports_findings_last_ = check.protocol->runs_code();
     const SignalWatch signals;
     const sweep::SweepResult result = sweep_all(target, check, signals, streams);
     if (!result.tables.empty() && !result.tables[0].plan.raised.empty()) {
@@ -151,13 +152,6 @@ class SweepCommand final : public Command {
     throw sweep::Unfit(error.what());
   } catch (const kit::Refusal& error) {
     throw sweep::Unfit(error.what());
-  }
-
-  [[nodiscard]] std::set<std::string> fixed_keys(const Check& check) const {
-    std::set<std::string> keys = check.keys_in_file;
-    for (const auto& [key, value] : target_.settings())
-      keys.insert(usual_key(check.settings.table(), key));
-    return keys;
   }
 
   // Validates all options now, so that no usage error comes after minutes of searching.
@@ -214,6 +208,7 @@ class SweepCommand final : public Command {
     all.program = program_name();
     all.target = target_words(target_);
     all.settings = check.settings.table();
+    all.has_usual_properties = !lacks_recovery_ && !check.properties.companions_stop;
     const sweep::Offer* const offer = check.protocol->sweep_offer();
     if (offer == nullptr) return all;
     for (const Setting& setting : offer->own_settings()) {
@@ -274,11 +269,15 @@ class SweepCommand final : public Command {
         return {program_name(), "show", "--output", unused_name("trace", ".html")};
       return next_after_violation(command_for(result.findings.front(), invocation_), trace_);
     }
-    if (result.verdict == Verdict::incomplete) {
+    // More time cannot prove an election without terms.
+    const bool wants_gate =
+        !suite_file_.empty() || (!result.tables.empty() && result.tables[0].plan.lacks_terms);
+    if (result.verdict == Verdict::incomplete &&
+        !(wants_gate && obstacle_to_gate(result).empty())) {
       const auto minutes = std::chrono::ceil<std::chrono::minutes>(*limits_.time_max * 5);
       return with_option(command_line, "--time-limit", fmt::format("{}m", minutes.count()));
     }
-    if (result.verdict != Verdict::holds) {
+    if (result.verdict == Verdict::expectation_not_met) {
       Words words = {program_name(), "check", "--dry-run"};
       words.insert(words.begin() + 2, invocation_.target.begin(), invocation_.target.end());
       return words;
@@ -307,8 +306,12 @@ class SweepCommand final : public Command {
       say("found        a violation after a restart without a disk; looking for one without a "
           "restart first");
     };
-    options_.on_finding = [&, this, found](const sweep::Finding& one) {
-      if (reports_findings_last_) return found(one.property(), "the margins (Ctrl-C skips them)");
+    options_.on_finding = [&, this, found, is_first = true](const sweep::Finding& one) mutable {
+      const bool seeks_margins = sweep::offer_of(check).finds_margins() && !one.property().liveness;
+      if (reports_findings_last_ && !std::exchange(is_first, false)) return;
+      if (reports_findings_last_)
+        return found(one.property(), seeks_margins ? "the margins (Ctrl-C skips them)"
+                                                   : "other causes (Ctrl-C skips them)");
       progress.clear();
       report(one, streams);
     };
@@ -328,7 +331,7 @@ class SweepCommand final : public Command {
     search.progress_interval = progress.interval();
     const auto show = [&](const std::string& name, Method method, const Progress& one) {
       if (is_quiet_) return;
-      if (one.situations) return progress.show_text(hunt_progress_text(one));
+      if (one.situations || one.runs) return progress.show_text(hunt_progress_text(one));
       if (method == Method::hunt) return progress.show_text(name + "  " + hunt_progress_text(one));
       progress.show(one, name);
     };
@@ -341,6 +344,7 @@ class SweepCommand final : public Command {
     }
     sweep::RealSearches searches(target, check_options_, begun_ + *limits_.time_max, show);
     sweep::Strategies strategies = sweep::offer_of(check).strategies();
+    strategies.push_back(sweep::simulating(seed_, !lacks_recovery_));
     if (!lacks_recovery_) strategies.push_back(sweep::recovering(seed_));
     return sweep::Scheduler(searches, options_).run(variations, strategies);
   } catch (const SettingError& error) {
@@ -356,12 +360,12 @@ class SweepCommand final : public Command {
     if (is_quiet_) return report(verdict_text(result), check, streams);
     std::string text = (is_brief_ ? sweep::summary_text : sweep::table_text)(result, invocation_);
     if (!suite_file_.empty() && obstacle_to_gate(result).empty())
-      text += gate_text(gate_runs(result), suite_file_);
-    report(text, check, streams);
+      text += gate_text(gate_runs(result), suite_file_, !older_gate_with(result).empty());
+    if (is_brief_) report(std::exchange(text, {}), check, streams);
     for (const sweep::Finding& one : result.findings) {
       if (reports_findings_last_) report(one, streams);
     }
-    report(verdict_text(result), check, streams);
+    report(text + causes_text(result) + verdict_text(result), check, streams);
   }
 
   void write_results(const sweep::SweepResult& result, const Check& check, const Streams& streams) {
@@ -423,24 +427,37 @@ class SweepCommand final : public Command {
 
   // Returns why no gate may be written. A gate must not pass despite a known bug, or for lack of
   // runs.
-  [[nodiscard]] static std::string_view obstacle_to_gate(const sweep::SweepResult& result) {
+  [[nodiscard]] static std::string obstacle_to_gate(const sweep::SweepResult& result) {
     if (!result.findings.empty()) return "a property is violated";
-    if (proved_runs(result).empty()) return "nothing is proved";
-    return result.verdict == Verdict::incomplete
-               ? "the sweep is incomplete, so its proofs would make a weak gate"
-               : "";
+    if (!gate_runs(result).empty()) return "";
+    std::string why = proved_runs(result).empty()
+                          ? "nothing is proved"
+                          : "the sweep is incomplete, so its proofs would make a weak gate";
+    for (const sweep::ResultTable& table : result.tables) {
+      for (const sweep::Attempt& one : table.simulations) {
+        if (const std::string more = one.outcome.simulated->shortcoming(); !more.empty())
+          return fmt::format("{}; and in the simulation, {}", why, more);
+      }
+    }
+    return why;
+  }
+
+  // A sweep without a proof must not drop the proofs of an existing gate. Returns "" for a new one.
+  [[nodiscard]] std::string older_gate_with(const sweep::SweepResult& result) const {
+    return result.verdict == Verdict::incomplete ? gate_with(suite_file_, gate_runs(result)) : "";
   }
 
   void write_suite(const sweep::SweepResult& result, const Streams& streams) const {
-    if (const std::string_view why = obstacle_to_gate(result); !why.empty()) {
+    if (const std::string why = obstacle_to_gate(result); !why.empty()) {
       streams.err << fmt::format("scrutineer: {} was not written: {}\n", printable(suite_file_),
                                  why);
       return;
     }
-    write_text(
-        suite_file_,
-        suite_text(gate_runs(result), properties_.names(), suite_file_, kept_runs_in(suite_file_)),
-        streams);
+    std::string text = older_gate_with(result);
+    if (text.empty())
+      text = suite_text(gate_runs(result), properties_.names(), suite_file_,
+                        kept_runs_in(suite_file_));
+    write_text(suite_file_, text, streams);
     if (!was_typed(option::node_timeout)) return;
     streams.err
         << "scrutineer: a suite's file has no --node-timeout; give it to the command suite\n";
@@ -458,7 +475,7 @@ class SweepCommand final : public Command {
   bool lacks_recovery_ = false;
   bool is_quiet_ = false;
   bool is_brief_ = false;  // print only a summary, so that the user's code stays on the screen
-  bool reports_findings_last_ = false;  // otherwise the margins would push them off the screen
+  bool reports_findings_last_ = false;  // a worse one may come, and the margins would hide them
   bool is_saved_ = false;               // the finding was saved for `show` and `replay`
   CheckOptions check_options_;
   sweep::SweepOptions options_;

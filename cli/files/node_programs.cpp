@@ -225,8 +225,9 @@ const Subject* program_in(const std::string& path, std::initializer_list<const t
   }
 }
 
-const node::ProgramSubject& recorded_program(const nlohmann::json& document) {
-  return subject_of(node::recorded_program(document));
+const node::ProgramSubject& recorded_program(const nlohmann::json& document,
+                                             std::string_view property) {
+  return subject_of(node::recorded_program(document, property));
 }
 
 // Only the program could tell its name and its settings, so the result has neither.

@@ -54,7 +54,8 @@ void limit_builds(const Deadline& deadline);
                                         std::initializer_list<const toml::table*> tables,
                                         std::set<std::string> keys = {});
 /// The program as far as a trace file or a result has recorded it. Throws NotATrace.
-[[nodiscard]] const node::ProgramSubject& recorded_program(const nlohmann::json& document);
+[[nodiscard]] const node::ProgramSubject& recorded_program(const nlohmann::json& document,
+                                                           std::string_view property);
 
 /// Reports a check that a limit or a signal has ended while it waited for its program, and returns
 /// the exit status. `json`: the file of --json, if any.

@@ -94,7 +94,7 @@ OpenTrace read_trace(const std::string& name, const std::string& property, const
     const Subject* protocol = nullptr;
     node::CheckedProgram* program = nullptr;
     if (model.is_string() && model.string() == node::program_reference) {
-      const node::ProgramSubject& recorded = recorded_program(document);
+      const node::ProgramSubject& recorded = recorded_program(document, property);
       protocol = &recorded;
       program = &recorded.program();
     } else if (model.is_string()) {
@@ -151,6 +151,12 @@ Settings settings_for(const Subject& program, const TraceFile& trace) {
 OpenTrace read_live_trace(const std::string& name, const std::string& property,
                           const Streams& streams, const std::set<std::string>& keys) {
   OpenTrace trace = read_trace(name, property, streams);
+  if (trace.model->is_simulated()) {
+    throw ConfigurationError(fmt::format(
+        "{} is a simulated run, whose real timers no search can continue; accepted: show, replay, "
+        "or a trace from check or hunt",
+        shown_name(name)));
+  }
   const node::ProgramSubject* const live = live_program(trace, keys);
   if (live == nullptr) return trace;
   std::vector<std::string> asked = {asked_as(trace.subject->properties, trace.property)};

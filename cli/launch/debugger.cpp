@@ -102,7 +102,8 @@ std::string requests_until(const Breakpoint& stop, node::Run run) {
   std::string text;
   for (auto one = run.begin(); left > 0; ++one) {
     std::string line = one->text();
-    if (is_of_step(*one)) line.insert(1, fmt::format(R"("debug":{},)", left--));
+    const std::size_t last_request = line.rfind('\n') + 1;
+    if (is_of_step(*one)) line.insert(last_request + 1, fmt::format(R"("debug":{},)", left--));
     text += line + "\n";
   }
   return text;

@@ -227,8 +227,12 @@ bool is_file_name(const std::string& target) {
 
 Check check_of_target(const Target& target, const Streams& streams) {
   const TypedSettings settings = target.settings();
-  return target.start.empty() ? check_by_name(target.name, settings)
-                              : check_from_trace(target.start, target.at, settings, streams);
+  Check check = target.start.empty() ? check_by_name(target.name, settings)
+                                     : check_from_trace(target.start, target.at, settings, streams);
+  check.simulation.given_keys = check.keys_in_file;
+  for (const auto& [key, value] : settings)
+    check.simulation.given_keys.insert(usual_key(check.settings.table(), key));
+  return check;
 }
 
 void require_heeded(const Target& target, const Check& check, bool is_exhaustive) {

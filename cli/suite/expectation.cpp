@@ -120,7 +120,7 @@ void take_table(SuiteRun& run, const std::string& path, const toml::table& table
   for (const auto& [key, value] : table) {
     const std::string name(std::string_view{key});
     if (name == "where") continue;
-    if (run.is_hunt() && (name == "distinct" || name == "generated" || name == "depth")) {
+    if (!can_prove(run.method) && (name == "distinct" || name == "generated" || name == "depth")) {
       reject_node(path, value,
                   fmt::format("a hunt cannot tell '{}'; accepted: search = \"check\"", name));
     }

@@ -7,6 +7,7 @@
 #include <fmt/ranges.h>
 
 #include "checks/check.h"
+#include "checks/simulated_check.h"
 #include "checks/subject/ignored_settings.h"
 #include "cli/files/node_programs.h"
 #include "cli/files/protocols.h"
@@ -23,9 +24,9 @@ namespace scrutineer::cli {
 namespace {
 
 const std::vector<std::string_view> keys_of_any = {
-    "protocol",   "properties",  "continue", "reductions", "budget",     "allow",
-    "guards",     "mitigations", "within",   "show",       "search",     "node",
-    "max_inputs", "leave_out",   "go",       "seed",       "situations", "python"};
+    "protocol",    "properties", "continue",   "reductions", "budget", "allow",      "guards",
+    "mitigations", "within",     "show",       "search",     "node",   "max_inputs", "leave_out",
+    "go",          "seed",       "situations", "python",     "runs",   "keeps"};
 const std::vector<std::string_view> keys_of_run = {"name", "about", "variant",
                                                    "file", "trace", "expect"};
 
@@ -182,7 +183,8 @@ class SuiteReader {
     for (const Setting& row : run.settings.table()) {
       const toml::node* const node = table.get(row.key);
       if (node == nullptr) continue;
-      const Ignored ignored = why_ignored(row.key, run.settings, run.properties, !run.is_hunt());
+      const Ignored ignored =
+          why_ignored(row.key, run.settings, run.properties, can_prove(run.method));
       if (!ignored.misleads) continue;
       reject_node(path_, *node,
                   fmt::format("{}: {} would be ignored: {}", run.name, row.key, ignored.why));
@@ -229,7 +231,10 @@ class SuiteReader {
       run.settings = cell.settings;
       run.places = cell.places;
       if (trace) run.schedule = trace->schedule;
+      if (trace && !trace->schedule.script.empty() && !table.contains("search"))
+        run.method = Method::simulate;
       take_properties(run, table, cell);
+      take_simulation(run, table);
       take_shown(run, table, cell);
       run.allowed.insert(cell.allowed.begin(), cell.allowed.end());
       require_one_line(table, run.name);
@@ -333,7 +338,7 @@ class SuiteReader {
       const Subject& asked = run.protocol->asking(names);
       if (&asked != run.protocol) run.settings = moved_to(asked.settings, run.settings);
       run.protocol = &asked;
-      (void)asked.add_needed_bound(run.settings);
+      if (run.method != Method::simulate) (void)asked.add_needed_bound(run.settings);
       run.properties = run.protocol->choose(run.settings, property_names_in(names));
       if (!run.properties.liveness.empty()) asked.fit_to_progress(run.settings);
     } catch (const UnknownProperty& error) {
@@ -343,11 +348,59 @@ class SuiteReader {
     }
     run.properties.set_sample(sample_number(run, table, "seed", 0),
                               sample_number(run, table, "situations", 1));
-    if (!run.is_hunt()) run.properties.witnesses = run.protocol->witnesses_for(run.properties);
-    if (!run.is_hunt() || run.properties.liveness.empty()) return;
-    reject_node(path_, node != nullptr ? *node : table,
-                fmt::format("a hunt cannot decide '{}'; accepted: search = \"check\"",
-                            run.properties.liveness.front().name()));
+    if (can_prove(run.method))
+      run.properties.witnesses = run.protocol->witnesses_for(run.properties);
+    for (const LivenessQuestion& one : run.properties.liveness) {
+      if (can_prove(run.method) || (!run.is_hunt() && one.is_sampled())) continue;
+      reject_node(path_, node != nullptr ? *node : table,
+                  fmt::format("a {} cannot decide '{}'; accepted: search = \"check\"",
+                              run.is_hunt() ? "hunt" : "simulation", one.name()));
+    }
+  }
+
+  void take_simulation(SuiteRun& run, const toml::table& table) const {
+    const auto is_ours = [&](std::string_view key) {
+      return find_setting(run.settings.table(), key) == nullptr;
+    };
+    const bool simulates = run.method == Method::simulate;
+    for (const std::string_view key : {"runs", "keeps", "situations"}) {
+      if (!table.contains(key) || !is_ours(key) || simulates != (key == "situations")) continue;
+      reject_node(
+          path_, *table.get(key),
+          simulates
+              ? "a simulation has no situations; accepted: runs"
+              : fmt::format("{} is about a simulation; accepted: search = \"simulate\"", key));
+    }
+    simulation::Request& request = run.simulation;
+    for (const Setting& row : run.settings.table()) {
+      for (const std::string_view key : {row.key, row.stored_key()}) {
+        if (value(table, key) != nullptr || run.places.lines.contains(key))
+          request.given_keys.emplace(row.key);
+      }
+    }
+    if (!simulates || !run.protocol->has_simulator()) return;
+    request.seed = sample_number(run, table, "seed", 0).value_or(request.seed);
+    request.runs = sample_number(run, table, "runs", 1).value_or(request.runs);
+    if (const toml::node* const node = value(table, "keeps"); node != nullptr && is_ours("keeps"))
+      request.keeps = achievements_in(*node);
+    Check check = run.check();
+    ask_for_simulation(check);
+    run.properties = check.properties;
+  }
+
+  [[nodiscard]] std::set<std::string_view> achievements_in(const toml::node& node) const {
+    std::vector<std::string_view> known;
+    for (const simulation::Achievement* one : simulation::achievements) known.push_back(one->name);
+    std::set<std::string_view> named;
+    for (const std::string& name : scalar_texts(path_, "keeps", node)) {
+      const auto one = std::ranges::find(known, name);
+      if (one == known.end())
+        reject_node(path_, node,
+                    fmt::format("keeps has '{}'{}; accepted: {}", name, did_you_mean(name, known),
+                                fmt::join(known, ", ")));
+      named.insert(*one);
+    }
+    return named;
   }
 
   // A protocol may have a setting of its own by that name.
@@ -360,7 +413,8 @@ class SuiteReader {
     if (!node->is_integer() || node->as_integer()->get() < least) {
       reject_type(*node, key, fmt::format("an integer of at least {}", least));
     }
-    if (table.contains(key) && run.properties.recovery() == nullptr) {
+    if (table.contains(key) && run.properties.recovery() == nullptr &&
+        run.method != Method::simulate) {
       reject_node(path_, *node,
                   fmt::format("{} is about recovers, which the run does not ask; accepted: "
                               "properties = [\"recovers\"]",

@@ -4,7 +4,7 @@
 
 #include <string>
 
-#include "checks/sweep/results.h"
+#include "checks/sweep/proved_runs.h"
 
 namespace scrutineer::cli {
 
@@ -19,5 +19,10 @@ std::string add_to_gate(const std::string& path, const sweep::Finding& finding,
 /// Returns the text of the runs that have a trace; empty if there is no such file. Throws
 /// ConfigurationError if the file seems to have some, but cannot be read.
 [[nodiscard]] std::string kept_runs_in(const std::string& path);
+
+/// Returns the text of an existing gate with these runs added, in place of any with the same names.
+/// Returns "" if the file has no runs yet.
+[[nodiscard]] std::string gate_with(const std::string& path,
+                                    const std::vector<sweep::ProvedRun>& runs);
 
 }  // namespace scrutineer::cli

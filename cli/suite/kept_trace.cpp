@@ -36,7 +36,7 @@ std::set<std::string> KeptTrace::keys() const {
 
 bool KeptTrace::is_same_finding(const KeptTrace& other) const {
   return property == other.property && settings == other.settings &&
-         schedule.actions == other.schedule.actions;
+         schedule.actions == other.schedule.actions && schedule.script == other.schedule.script;
 }
 
 KeptTrace kept_trace_in(const std::string& text) {
@@ -56,6 +56,9 @@ KeptTrace kept_trace_in(const std::string& text) {
         read_sequel(sequel, kept.schedule.actions.size(), servers.integer(1, servers_max));
     kept.property = kept.schedule.sequel->question;
   }
+  if (document.contains(nlohmann::json::json_pointer("/node/simulation")))
+    kept.schedule.script =
+        top.member("node").member("simulation").member("script").value("a script").dump();
   if (kept.property == no_property)
     top.member("property").reject("a property that the trace violates");
   return kept;

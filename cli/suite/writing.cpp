@@ -75,9 +75,10 @@ std::string origin_text(const Subject::Origin& origin, const fs::path& folder) {
 }
 
 // A protocol may have settings of its own by these names.
-std::string sample_lines(const Settings& settings, std::uint64_t seed, std::uint64_t situations) {
+std::string sample_lines(const Settings& settings, std::uint64_t seed, const char* unit,
+                         std::uint64_t count) {
   std::string text;
-  for (const auto& [key, value] : {std::pair("seed", seed), {"situations", situations}}) {
+  for (const auto& [key, value] : {std::pair("seed", seed), {unit, count}}) {
     if (find_setting(settings.table(), key) == nullptr)
       text += fmt::format("{} = {}\n", key, value);
   }
@@ -100,20 +101,44 @@ constexpr std::string_view usual_budget = "budget = { time = \"5m\" }\n";
 constexpr std::string_view expectation_of_hunt =
     "expect.verdict = \"sampled\"  # a sample proves nothing, but a violation fails it\n";
 
-std::string run_text(const SuiteRun& run, const sweep::Attempt& proof) {
-  constexpr double slower = 10;  // a machine of CI may be, before the run is undecided
-  std::string text = fmt::format("\n[[run]]\nname = {}\nsearch = {}\n", toml_text(run.name),
-                                 toml_text(name_of(run.method)));
-  if (const LivenessQuestion* const sample = run.properties.recovery()) {
-    text += fmt::format("properties = [{}]\n", toml_text(sample->name()));
-    text += sample_lines(run.settings, sample->seed, sample->situations);
+// A simulation must repeat each bound that the user has set, even if it has its default.
+std::string simulation_lines(const Settings& settings, const Settings& usual,
+                             const simulation::Request& request) {
+  std::string text = sample_lines(settings, request.seed, "runs", request.runs);
+  for (const Setting& row : settings.table()) {
+    const bool is_changed = settings.get(row) != usual[row.key] && row.key != "max_entries";
+    if (is_changed || request.given_keys.contains(std::string(row.key)))
+      text += setting_line(row, settings.get(row));
   }
+  if (!request.keeps.empty()) text += fmt::format("keeps = {}\n", toml_list(request.keeps));
+  return text.append(expectation_of_hunt);
+}
+
+std::string subject_line(const Subject& subject, const fs::path& folder) {
+  const Subject::Origin origin = subject.origin();
+  return fmt::format("{} = {}\n", origin.key, origin_text(origin, folder));
+}
+
+std::string run_text(const SuiteRun& run, const sweep::Attempt& proof,
+                     std::string_view subject = "") {
+  constexpr double slower = 10;  // a machine of CI may be, before the run is undecided
+  std::string text = fmt::format("\n[[run]]\nname = {}\n{}search = {}\n", toml_text(run.name),
+                                 subject, toml_text(name_of(run.method)));
   const Settings& usual = run.protocol->variants.front().settings;
+  if (run.method == Method::simulate) {
+    // The list makes the gate fail if the view loses a member.
+    std::vector<std::string> names = run.properties.asked();
+    for (std::string& one : names) one = asked_as(run.protocol->properties, one);
+    text += fmt::format("properties = {}\n", toml_list(names)) +
+            simulation_lines(run.settings, usual, run.simulation);
+  } else if (const LivenessQuestion* const sample = run.properties.recovery()) {
+    text += fmt::format("properties = [{}]\n", toml_text(sample->name()));
+    text += sample_lines(run.settings, sample->seed, "situations", sample->situations);
+  }
   for (const Setting& row : run.settings.table()) {
-    const auto is_it = [&](const auto& one) { return one.first == row.key; };
     const int value = run.settings.get(row);
-    if (value == usual[row.key] && std::ranges::none_of(proof.settings, is_it)) continue;
-    text += setting_line(row, value);
+    const bool is_usual = value == usual[row.key] && !sweep::has_key(proof.settings, row.key);
+    if (!is_usual && run.method != Method::simulate) text += setting_line(row, value);
   }
   if (run.is_hunt()) return text.append(usual_budget).append(expectation_of_hunt);
   text += fmt::format("budget = {{ time = \"{:.0f}m\" }}\n",
@@ -133,10 +158,9 @@ std::string suite_text(const std::vector<sweep::ProvedRun>& proofs,
                        const std::string& kept) {
   const Check& check = proofs.front().proof->check;
   const fs::path folder = folder_of_suite(path);
-  const Subject::Origin origin = check.protocol->origin();
-  std::string text = fmt::format("title = {}\n\n[defaults]\n{} = {}\n",
-                                 toml_text("the proved bounds of " + check.variant), origin.key,
-                                 origin_text(origin, folder));
+  const char* const title = can_prove(check.method) ? "the proved bounds of " : "sampled runs of ";
+  std::string text = fmt::format("title = {}\n\n[defaults]\n{}", toml_text(title + check.variant),
+                                 subject_line(*check.protocol, folder));
   properties =
       properties.empty() ? check.properties_in_file : with_questions(properties, check.questions);
   if (!properties.empty()) text += fmt::format("properties = {}\n", toml_list(properties));
@@ -145,15 +169,20 @@ std::string suite_text(const std::vector<sweep::ProvedRun>& proofs,
   return text;
 }
 
+std::string further_runs_text(const std::vector<sweep::ProvedRun>& runs, const std::string& path) {
+  std::string text;
+  for (const auto& [run, proof] : runs)
+    text += run_text(run, *proof, subject_line(*run.protocol, folder_of_suite(path)));
+  return text;
+}
+
 // The fix of a model lies in its settings file, so the run has to read that again.
 std::string subject_text(const sweep::Finding& finding, const std::string& settings_file,
                          const std::string& path) {
   const Check& check = finding.attempt.check;
   const fs::path folder = folder_of_suite(path);
-  if (settings_file.empty() || check.protocol->runs_code()) {
-    const Subject::Origin origin = check.protocol->origin();
-    return fmt::format("{} = {}\n", origin.key, origin_text(origin, folder));
-  }
+  if (settings_file.empty() || check.protocol->runs_code())
+    return subject_line(*check.protocol, folder);
   std::string text = fmt::format("file = {}\n", toml_text(seen_from(folder, settings_file)));
   const Settings in_file = read_settings_file(settings_file).settings;
   for (const Setting& row : in_file.table()) {
@@ -172,11 +201,19 @@ std::string finding_run_text(const sweep::Finding& finding, const std::string& s
   // The sweep directs runs only where searches take too long, and so they would after the fix.
   const int runs = node::directed_runs_in(check.settings);
   if (runs > 0) method = Method::hunt;
+  if (check.method == Method::simulate) method = Method::simulate;
   std::string text = fmt::format("\n[[run]]\ntrace = {}\n{}search = {}\n", toml_text(trace),
                                  subject, toml_text(name_of(method)));
-  if (sample)
-    text += sample_lines(check.settings, sample->question.seed,
+  if (method == Method::simulate) {
+    check.simulation.runs = std::max(check.simulation.runs, simulation::usual_runs);
+    // The trace has all settings, but does not say which bounds the user has set.
+    std::erase_if(check.simulation.given_keys,
+                  [](const std::string& key) { return !key.starts_with("max_"); });
+    text += simulation_lines(check.settings, check.settings, check.simulation);
+  } else if (sample) {
+    text += sample_lines(check.settings, sample->question.seed, "situations",
                          std::max(sample->situations, usual_situations));
+  }
   if (runs > 0) {
     text += fmt::format("{} = {}\n{}", node::directed_runs_key,
                         std::max(runs, node::directed_runs_of_gate), expectation_of_hunt);

@@ -23,4 +23,8 @@ namespace scrutineer::cli {
 [[nodiscard]] std::string finding_run_text(const sweep::Finding& finding,
                                            const std::string& subject, const std::string& trace);
 
+/// Returns runs that can be appended to any suite at `path`, since each names its subject.
+[[nodiscard]] std::string further_runs_text(const std::vector<sweep::ProvedRun>& runs,
+                                            const std::string& path);
+
 }  // namespace scrutineer::cli

@@ -5,10 +5,7 @@
 //  1. Shortcuts: where the model has a step from one state of the path to a later one, what lies
 //     between is cut; a state that is visited twice is the case of no step at all. The shortest way
 //     within the states of the path, by breadth-first search.
-//  2. Delta debugging (Zeller and Hildebrandt, "Simplifying and isolating failure-inducing input",
-//     IEEE TSE 2002): leave out half of the steps, then quarters, down to single ones, and keep
-//     what still violates the property. As in Lithium and Hypothesis only complements are tried,
-//     not the parts alone: a path of the last steps alone is hardly ever a path.
+//  2. Delta debugging, as in `shrinker.h`.
 //  3. Pairs: two steps that only together can be left out, as a timeout and its echo.
 // A step that is no longer enabled, or changes nothing, once earlier ones are gone is left out with
 // them: so a step takes all that hangs on it along, and the result is minimal in a stronger sense.
@@ -31,6 +28,7 @@
 #include "explorer/base/state_hash.h"
 #include "explorer/options.h"
 #include "explorer/path.h"
+#include "explorer/paths/shrinker.h"
 #include "model/transition_system.h"
 #include "properties/property.h"
 
@@ -68,7 +66,7 @@ struct StateHasher {
 };
 
 template <TransitionSystem Model>
-class Shortening {
+class Shortening final : Shrinker {
  public:
   using State = typename Model::State;
   using Action = typename Model::Action;
@@ -102,11 +100,11 @@ class Shortening {
   }
 
  private:
-  [[nodiscard]] std::size_t size() const { return path_.steps.size(); }
+  [[nodiscard]] std::size_t size() const override { return path_.steps.size(); }
   [[nodiscard]] const State& state(std::size_t k) const {
     return k == 0 ? path_.initial : path_.steps[k - 1].second;
   }
-  [[nodiscard]] bool is_over() const {
+  [[nodiscard]] bool is_over() const override {
     return expansions_ >= limits_.expansions_max || limits_.deadline.is_reached();
   }
 
@@ -143,38 +141,12 @@ class Shortening {
     return std::nullopt;
   }
 
-  // Leaves the steps [begin, end) and `also` out, if the rest still decides the property.
-  bool drop(std::size_t begin, std::size_t end, std::size_t also) {
+  bool drop(std::size_t begin, std::size_t end, std::size_t also) override {
     auto rest = follow(begin, end, also);
     if (!rest) return false;
     path_.steps.resize(begin);
     path_.steps.insert(path_.steps.end(), rest->begin(), rest->end());
     return true;
-  }
-  bool drop(std::size_t begin, std::size_t end) { return drop(begin, end, size()); }
-
-  // Chunks of half the steps, then of a quarter, ... of one, until nothing can be left out.
-  void drop_chunks() {
-    for (std::size_t chunk = std::max<std::size_t>(size() / 2, 1); !is_over();) {
-      bool is_shorter = false;
-      for (std::size_t begin = 0; begin < size() && !is_over();) {
-        const bool is_dropped = drop(begin, std::min(begin + chunk, size()));
-        is_shorter |= is_dropped;
-        if (!is_dropped) begin += chunk;
-      }
-      if (chunk == 1 && !is_shorter) return;
-      if (!is_shorter || chunk > size()) chunk = std::max<std::size_t>(chunk / 2, 1);
-    }
-  }
-
-  bool drop_a_pair() {
-    for (std::size_t a = 0; a < size(); ++a) {
-      for (std::size_t b = a + 1; b < size(); ++b) {
-        if (is_over()) return false;
-        if (drop(a, a + 1, b)) return true;
-      }
-    }
-    return false;
   }
 
   // Breadth-first search within the states of the path. Only the path's last step may decide the

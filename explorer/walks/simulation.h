@@ -30,6 +30,7 @@
 #include "explorer/path.h"
 #include "explorer/paths/shortening.h"
 #include "explorer/search/distinct_estimate.h"
+#include "explorer/walks/numbered_runs.h"
 #include "explorer/walks/random_walk.h"
 #include "explorer/work_clock.h"
 #include "model/transition_system.h"
@@ -153,7 +154,6 @@ struct WalkSlab {
   std::vector<std::optional<WalkFinding>> findings;  // by property
   bool is_stopped = false;     // by a violation, or because every property is decided
   WalkFinding place;           // of the last attempt to take a step
-  std::exception_ptr failure;  // that stopped the slab
 };
 
 template <TransitionSystem Model>
@@ -197,27 +197,20 @@ class Simulation {
     const std::uint64_t end =
         from + std::min<std::uint64_t>(options_.walks_max - from, slab * slabs_per_round);
     std::vector<WalkSlab> slabs((end - from + slab - 1) / slab);
-    first_stopped_.store(slabs.size());
-    workers_.for_each_index(slabs.size(), true, [&](std::size_t k) {
+    NumberedRuns round(slabs.size());
+    const std::size_t count = round.take(workers_, [&](std::size_t k) {
       const std::uint64_t begin = from + k * slab;
       try {
-        walk_slab(k, begin, std::min(begin + slab, end), slabs[k]);
+        walk_slab([&] { return !round.counts(k); }, begin, std::min(begin + slab, end), slabs[k]);
       } catch (const WorkStopped&) {
         is_cut_short_.store(true);
-      } catch (...) {
-        slabs[k].failure = std::current_exception();
-        slabs[k].is_stopped = true;
       }
-      if (!slabs[k].is_stopped) return;
-      std::size_t first = first_stopped_.load();
-      while (k < first && !first_stopped_.compare_exchange_weak(first, k)) {
-      }
+      return slabs[k].is_stopped;
     });
-    for (const WalkSlab& one : slabs) {
-      if (one.failure && options_.on_failure) options_.on_failure(one.place);
-      if (one.failure) std::rethrow_exception(one.failure);
-      merge(one);
-      if (one.is_stopped) break;
+    for (std::size_t k = 0; k < count; ++k) {
+      if (round.has_thrown(k) && options_.on_failure) options_.on_failure(slabs[k].place);
+      round.rethrow(k);
+      merge(slabs[k]);
     }
     conclude_round(end == options_.walks_max);
     return end;
@@ -227,32 +220,34 @@ class Simulation {
 
   // Whether the walks of this slab are to be left where they are: an earlier slab is stopped, so
   // that these will be dropped, or the time is over.
-  [[nodiscard]] bool is_to_leave(std::size_t slab) {
-    if (first_stopped_.load() < slab) return true;
+  [[nodiscard]] bool is_to_leave(FunctionRef<bool()> is_dropped) {
+    if (is_dropped()) return true;
     if (!is_to_stop()) return false;
     is_cut_short_.store(true);
     return true;
   }
 
-  void walk_slab(std::size_t k, std::uint64_t begin, std::uint64_t end, WalkSlab& slab) {
+  void walk_slab(FunctionRef<bool()> is_dropped, std::uint64_t begin, std::uint64_t end,
+                 WalkSlab& slab) {
     slab.findings = result_.findings;
     RandomWalk<Model> walk(model_, options_.seed);
     for (std::uint64_t index = begin; index < end && !slab.is_stopped; ++index) {
-      if (is_to_leave(k)) break;
-      walk_one(k, walk, index, slab);
+      if (is_to_leave(is_dropped)) break;
+      walk_one(is_dropped, walk, index, slab);
     }
     slab.statistics.enabled = walk.enabled();
     slab.statistics.taken = walk.taken();
   }
 
-  void walk_one(std::size_t k, RandomWalk<Model>& walk, std::uint64_t index, WalkSlab& slab) {
+  void walk_one(FunctionRef<bool()> is_dropped, RandomWalk<Model>& walk, std::uint64_t index,
+                WalkSlab& slab) {
     walk.begin(index);
     slab.place = {index, 0};
     slab.statistics.distinct.see(state_hash(walk.state()));
     bool is_over = see(slab, index, 0, walk.state(), nullptr);
     std::uint64_t step = 0;
     for (; step < options_.depth_max && !is_over; ++step) {
-      if ((step + 1) % steps_between_looks == 0 && is_to_leave(k)) break;
+      if ((step + 1) % steps_between_looks == 0 && is_to_leave(is_dropped)) break;
       slab.place.step = step;
       if (!walk.advance()) {
         ++slab.statistics.dead_ends;
@@ -326,7 +321,6 @@ class Simulation {
   const SimulationOptions& options_;
   Workers workers_;
   SimulationResult result_;
-  std::atomic<std::size_t> first_stopped_{0};  // slab of the round
   std::atomic<bool> is_cut_short_{false};
   Clock::time_point begin_;
   Deadline deadline_;

@@ -124,7 +124,7 @@ class Protocol {
   /// What they say of a node: "elected", and of the k-th one "elected in term 1".
   [[nodiscard]] virtual std::string_view record_name() const = 0;
   [[nodiscard]] virtual std::string record_text(unsigned k) const = 0;
-  [[nodiscard]] int term_of_record(unsigned k) const {
+  [[nodiscard]] virtual int term_of_record(unsigned k) const {
     return abilities_.records_term_0 && k + 1 == records() ? 0 : static_cast<int>(k) + 1;
   }
   /// What may become history of all nodes together, at most 8: "alerted".

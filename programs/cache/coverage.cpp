@@ -18,26 +18,17 @@ namespace scrutineer::node {
 namespace {
 
 // Maps each file to ranges of blocks, such as "0-3,7".
-using RangeTexts = std::map<std::string, std::set<std::string>>;
+constexpr const char* unknown_block =
+    "the node program names a block that its answer to blocks does not have";
 
-RangeTexts executed_ranges(const Program& program) {
-  std::set<std::uint64_t> data;
-  for (const Transition* transition : program.transitions()) data.insert(transition->answer->ran);
-  data.erase(0);
-  RangeTexts all;
-  for (const std::uint64_t datum : data) {
-    const nlohmann::json files = nlohmann::json::parse(kit::datum_of(datum).json);
-    for (const auto& [name, ranges] : files.items()) all[name].insert(ranges.get<std::string>());
-  }
-  return all;
+[[noreturn]] void refuse_blocks(const nlohmann::json::exception& error) {
+  throw kit::Refusal("the node program's blocks cannot be read: " + printable(error.what()));
 }
 
-void mark_as_run(const std::string& ranges, std::vector<CodeBlock>& blocks) {
-  std::istringstream stream(ranges);
-  for (std::string range; std::getline(stream, range, ',');) {
-    const std::size_t last = std::stoul(range.substr(range.find('-') + 1));
-    for (std::size_t k = std::stoul(range); k <= last; ++k) blocks.at(k).has_run = true;
-  }
+void add_transitions(const Program& program, BlockSets& ran) {
+  std::set<std::uint64_t> data;
+  for (const Transition* transition : program.transitions()) data.insert(transition->answer->ran);
+  for (const std::uint64_t datum : data) ran.add(nlohmann::json::parse(kit::datum_of(datum).json));
 }
 
 CoveredFile file_in(const nlohmann::json& file) {
@@ -54,25 +45,61 @@ CoveredFile file_in(const nlohmann::json& file) {
 
 }  // namespace
 
-Coverage coverage_of(Program& program) try {
-  SCRUTINEER_REQUIRES(!program.dialect.coverage.empty());
-  RangeTexts ranges = executed_ranges(program);
+// A file has ranges such as "0-3,7".
+void BlockSets::add(const nlohmann::json& ran) try {
+  constexpr std::size_t blocks_max = 1U << 24U;
+  for (const auto& [name, ranges] : ran.items()) {
+    boost::dynamic_bitset<>& blocks = files[name];
+    std::istringstream stream(ranges.get<std::string>());
+    for (std::string range; std::getline(stream, range, ',');) {
+      const std::size_t last = std::stoul(range.substr(range.find('-') + 1));
+      if (last >= blocks_max) throw kit::Refusal(unknown_block);
+      blocks.resize(std::max(blocks.size(), last + 1));
+      for (std::size_t k = std::stoul(range); k <= last; ++k) blocks.set(k);
+    }
+  }
+} catch (const nlohmann::json::exception& error) {
+  refuse_blocks(error);
+} catch (const std::logic_error&) {
+  throw kit::Refusal(unknown_block);
+}
+
+void BlockSets::add(const BlockSets& other) {
+  for (const auto& [name, more] : other.files) {
+    boost::dynamic_bitset<>& blocks = files[name];
+    blocks.resize(std::max(blocks.size(), more.size()));
+    for (std::size_t k = more.find_first(); k != more.npos; k = more.find_next(k)) blocks.set(k);
+  }
+}
+
+std::size_t BlockSets::size() const {
+  std::size_t count = 0;
+  for (const auto& [name, blocks] : files) count += blocks.count();
+  return count;
+}
+
+std::shared_ptr<const Coverage> coverage_of(Program& program, BlockSets ran) try {
+  if (program.dialect.coverage.empty() || !program.is_live()) return nullptr;
+  add_transitions(program, ran);
   nlohmann::json request = {{"type", "blocks"}, {"files", nlohmann::json::array()}};
-  for (const auto& [name, texts] : ranges) request["files"].push_back(name);
+  for (const auto& [name, blocks] : ran.files) request["files"].push_back(name);
   const nlohmann::json answer = object_in(program.answer_to(text_of_json(request)));
   Coverage all{program.dialect.coverage == "go", {}};
   for (const nlohmann::json& file : answer.at("files")) {
     CoveredFile& one = all.files.emplace_back(file_in(file));
-    for (const std::string& text : ranges[file.at("name")]) mark_as_run(text, one.blocks);
+    const boost::dynamic_bitset<>& blocks = ran.files[file.at("name")];
+    for (std::size_t k = 0; k < blocks.size(); ++k) one.blocks.at(k).has_run = blocks[k];
   }
   std::ranges::sort(all.files, {}, &CoveredFile::path);
-  return all;
+  return std::make_shared<const Coverage>(std::move(all));
+} catch (const WorkStopped&) {
+  return nullptr;
 } catch (const nlohmann::json::exception& error) {
-  throw kit::Refusal("the node program's blocks cannot be read: " + printable(error.what()));
+  refuse_blocks(error);
 } catch (const BrokenContract&) {
   throw;
 } catch (const std::logic_error&) {
-  throw kit::Refusal("the node program names a block that its answer to blocks does not have");
+  throw kit::Refusal(unknown_block);
 }
 
 }  // namespace scrutineer::node

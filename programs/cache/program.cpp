@@ -31,12 +31,6 @@ thread_local int first_calls = 0;  // Counts this thread's Program::FirstCalls o
 // prefix is part of the file format, and must not be reworded.
 constexpr const char* process_end_mark = "the program ";
 
-// Makes up a panic as the answer of a process that has died or hung.
-std::string line_of_end(const Process::Response& response) {
-  const char* const advice = response.has_hung ? " (--node-timeout allows more)" : "";
-  return text_of_json({{"panic", process_end_mark + response.end + advice}});
-}
-
 // Returns whether we can use `digests` or `stays`. With `leave_out` we cannot, since one local
 // state then has many texts. We would have to keep them all for their digests, and the program
 // would not know which steps change the local state.
@@ -46,6 +40,20 @@ bool may_use(const char* ability, const ProcessPool* pool, const Dialect& dialec
 }
 
 }  // namespace
+
+std::string line_of_end(const Process::Response& response) {
+  const char* const advice = response.has_hung ? " (--node-timeout allows more)" : "";
+  return text_of_json({{"panic", process_end_mark + response.end + advice}});
+}
+
+void read_notes(Exchange& one, const std::string& folder) {
+  one.note = note_in(*one.answer, "note");
+  const std::string crash = note_on_crash(*one.answer, one.crash_point);
+  one.note += one.note.empty() || crash.empty() ? crash : '\n' + crash;
+  one.pause = note_in(*one.answer, "pause");
+  one.sites = sites_in(*one.answer, one.crash_point, folder);
+  one.reasons = reasons_in(*one.answer, one.crash_point);
+}
 
 std::vector<Request> requests_of(const Transition* history) {
   std::vector<Request> all;
@@ -480,14 +488,7 @@ void Program::confirm(std::span<Exchange> run) {
   // A crash inside a step discards the step's state. The next start shows what has survived.
   std::array<nlohmann::json, servers_max + 1> before;
   for (Exchange& one : run) {
-    if (!one.is_preview) {
-      one.note = note_in(*one.answer, "note");
-      const std::string crash = note_on_crash(*one.answer, one.crash_point);
-      one.note += one.note.empty() || crash.empty() ? crash : '\n' + crash;
-      one.pause = note_in(*one.answer, "pause");
-      one.sites = sites_in(*one.answer, one.crash_point, pool_->command.folder);
-      one.reasons = reasons_in(*one.answer, one.crash_point);
-    }
+    if (!one.is_preview) read_notes(one, pool_->command.folder);
     if (one.crash_point > 0 || !one.answer->leaves_it_up()) continue;
     nlohmann::json now = defined_part(*one.answer, dialect);
     if (one.step > 0) one.changes = change_texts(before[at(one.server)], now);

@@ -71,7 +71,8 @@ struct Exchange {
   std::size_t crash_point = 0;
   const Answer* answer = nullptr;
   std::string log = {};   // The program's standard error during this step.
-  std::string line = {};  // The request's text, if it differs from `request.line()`.
+  /// The request's text, if it differs from `request.line()`. A simulated step may have several.
+  std::string line = {};
   std::string note = {};  // It may have several lines.
   /// The changes to `state` and `disk` since the node's last answer.
   std::vector<std::string> changes = {};
@@ -79,9 +80,15 @@ struct Exchange {
   std::string pause = {};
   std::vector<Site> sites = {};
   std::vector<std::string> reasons = {};  // The notes that help to explain a finding.
+  std::vector<std::string> twists = {};   // A simulated step has these faults, beside its request.
 
   [[nodiscard]] std::string text() const { return line.empty() ? request.line() : line; }
 };
+
+/// Fills in the notes, the pause and the sites from the answer. Paths begin at `folder`.
+void read_notes(Exchange& one, const std::string& folder);
+/// Makes up a panic as the answer of a process that has died or hung.
+[[nodiscard]] std::string line_of_end(const Process::Response& response);
 
 /// Returns "start n1; tick 3 times; from n2 {"term":1,"type":"Vote"}".
 [[nodiscard]] std::string history_text(std::span<const Request> requests);

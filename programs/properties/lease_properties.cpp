@@ -38,7 +38,7 @@ std::vector<Property<kit::Cluster>> lease_properties(const std::shared_ptr<const
   if (are_premises) {
     all[0].name = second_leader;
     all[0].premise_of = "single_leader";
-    fence.name = "second_writer";
+    fence.name = second_writer;
     fence.premise_of = fencing;
     fence.kind = PropertyKind::reachable;
     fence.sentence = "the service has accepted a write of a second holder (write_term is above 1)";
@@ -59,10 +59,9 @@ std::vector<Property<kit::Cluster>> lease_properties(const std::shared_ptr<const
 }
 
 std::string lease_obstacle_to(const Vocabulary& words, std::string_view name) {
-  const bool is_of_writes = name == fencing || name == "second_writer";
-  if (!is_of_writes && !asks_for_handover(name)) return "";
+  if (!is_lease_property(name)) return "";
   if (!words.has_service) return "the program has no service";
-  if (!is_of_writes) return words.has("role") ? "" : "the view has no role";
+  if (asks_for_handover(name)) return words.has("role") ? "" : "the view has no role";
   if (words.service_members.contains(std::string(write_term))) return "";
   return fmt::format("the service's view has no {}", write_term);
 }

@@ -15,6 +15,7 @@ inline constexpr std::string_view handover = "handover";
 inline constexpr std::string_view fencing = "fencing";
 /// This is the name of `handover` when it serves as the premise of `single_leader`.
 inline constexpr std::string_view second_leader = "second_leader";
+inline constexpr std::string_view second_writer = "second_writer";  // The premise of `fencing`.
 /// The member of the service's view that `fencing` reads.
 inline constexpr std::string_view write_term = "write_term";
 
@@ -22,6 +23,10 @@ inline constexpr std::string_view write_term = "write_term";
 /// (StepBounds::keeps_leaders).
 [[nodiscard]] inline bool asks_for_handover(std::string_view name) {
   return name == handover || name == second_leader;
+}
+
+[[nodiscard]] inline bool is_lease_property(std::string_view name) {
+  return asks_for_handover(name) || name == fencing || name == second_writer;
 }
 
 /// Returns the properties, or their premises, that these rules can express. If `rules` is null,

@@ -18,51 +18,32 @@ namespace {
 using kit::Cluster;
 using ClusterProperty = Property<Cluster>;
 
-// The logs of one state.
-class Logs {
+// The logs in a state of a search.
+class SearchedLogs final : public Logs {
  public:
-  struct Decided {
-    std::uint64_t entry, index, by;
-  };
-
-  Logs(const Rules& rules, const Cluster& state) : rules_(rules), state_(state) {
+  SearchedLogs(const Rules& rules, const Cluster& state) : rules_(rules), state_(state) {
     for (const kit::Value mark : state.marks) {
       const auto numbers = kit::numbers_in(rules.mark_fields(), mark);
       decided.push_back({numbers[0], numbers[1], numbers[2]});
     }
   }
 
+  [[nodiscard]] int servers() const override { return rules_.servers(); }
+  [[nodiscard]] bool is_up(ServerId i) const override { return rules_.is_up(state_.node[at(i)]); }
+  [[nodiscard]] bool leads(ServerId i) const override { return rules_.leads(state_.node[at(i)]); }
+  [[nodiscard]] std::uint64_t term(ServerId i) const override { return number(i, "term"); }
+  [[nodiscard]] const std::vector<LogEntry>& log(ServerId i) const override {
+    return log_of(number(i, "log"), rules_.words().is_literal);
+  }
+  [[nodiscard]] std::uint64_t commit(ServerId i) const override { return count_in(i, "commit"); }
+  [[nodiscard]] std::uint64_t start(ServerId i) const override {
+    return compacts_ ? count_in(i, "log_start") : 0;
+  }
+
+ private:
   [[nodiscard]] std::uint64_t number(ServerId i, std::string_view member) const {
     return rules_.member(member)->number_in(state_.node[at(i)]);
   }
-  [[nodiscard]] const std::vector<LogEntry>& log(ServerId i) const {
-    return log_of(number(i, "log"), rules_.words().is_literal);
-  }
-  [[nodiscard]] std::uint64_t commit(ServerId i) const { return count_in(i, "commit"); }
-  /// Returns the number of entries that a snapshot has replaced. `length` includes them.
-  [[nodiscard]] std::uint64_t start(ServerId i) const {
-    return compacts_ ? count_in(i, "log_start") : 0;
-  }
-  [[nodiscard]] std::uint64_t length(ServerId i) const { return start(i) + log(i).size(); }
-  [[nodiscard]] bool leads(ServerId i) const { return rules_.leads(state_.node[at(i)]); }
-  [[nodiscard]] bool is_up(ServerId i) const { return rules_.is_up(state_.node[at(i)]); }
-  /// A snapshot counts as containing the decided entries that it has replaced.
-  [[nodiscard]] bool has(ServerId i, const Decided& one) const {
-    const std::uint64_t first = start(i);
-    if (one.index <= first) return true;
-    const std::vector<LogEntry>& entries = log(i);
-    return one.index - first <= entries.size() && entries[one.index - first - 1].entry == one.entry;
-  }
-  [[nodiscard]] int count(const auto& predicate) const {
-    int all = 0;
-    for (ServerId i = 1; i <= rules_.servers(); ++i) all += predicate(i) ? 1 : 0;
-    return all;
-  }
-  [[nodiscard]] int servers() const { return rules_.servers(); }
-
-  std::vector<Decided> decided;
-
- private:
   [[nodiscard]] std::uint64_t count_in(ServerId i, std::string_view member) const {
     return static_cast<std::uint64_t>(
         scrutineer::count_in(rules_.member(member), state_.node[at(i)]));
@@ -73,108 +54,25 @@ class Logs {
   bool compacts_ = rules_.words().compacts();
 };
 
-// `side_by_side` aligns two logs at the first index that neither has compacted.
-using Entries = std::span<const LogEntry>;
-std::pair<Entries, Entries> side_by_side(const Logs& one, ServerId i, const Logs& other,
-                                         ServerId j) {
-  const std::uint64_t first = std::max(one.start(i), other.start(j));
-  const auto rest = [&](const Logs& all, ServerId k) {
-    const Entries log = all.log(k);
-    return log.subspan(std::min<std::uint64_t>(first - all.start(k), log.size()));
-  };
-  return {rest(one, i), rest(other, j)};
-}
-
-bool do_logs_match(const Logs& all) {
-  const auto differ = [&](ServerId i, ServerId j) {
-    const auto [one, other] = side_by_side(all, i, all, j);
-    bool has_differed = false;
-    for (std::size_t k = 0; k < std::min(one.size(), other.size()); ++k) {
-      has_differed = has_differed || one[k] != other[k];
-      if (has_differed && one[k].term == other[k].term) return true;
-    }
-    return false;
-  };
-  return 0 == all.count([&](ServerId i) {
-    return all.count([&](ServerId j) { return i < j && differ(i, j); }) > 0;
-  });
-}
-
-bool are_leaders_complete(const Logs& all) {
-  return std::ranges::all_of(all.decided, [&](const Logs::Decided& one) {
-    return 0 == all.count([&](ServerId i) {
-      return all.leads(i) && one.by < all.number(i, "term") && !all.has(i, one);
-    });
-  });
-}
-
-bool is_data_the_same(const Logs& all) {
-  std::uint64_t last_decided = 0;
-  for (const Logs::Decided& one : all.decided) last_decided = std::max(last_decided, one.index);
-  // A snapshot may contain only decided entries. A restarted node may have forgotten its commit
-  // index, so that index alone proves nothing.
-  const auto is_early = [&](ServerId i) {
-    return all.start(i) > last_decided && all.start(i) > all.commit(i);
-  };
-  if (all.count(is_early) > 0) return false;
-  return std::ranges::all_of(all.decided, [&](const Logs::Decided& one) {
-    const auto conflicts = [&](const Logs::Decided& other) {
-      return other.index == one.index && other.entry != one.entry;
-    };
-    return std::ranges::none_of(all.decided, conflicts) && 0 == all.count([&](ServerId i) {
-      return one.index <= all.commit(i) && !all.has(i, one);
-    });
-  });
-}
-
-bool does_committed_stay(const Logs& all) {
-  return std::ranges::all_of(all.decided, [&](const Logs::Decided& one) {
-    return all.count([&](ServerId i) { return all.has(i, one); }) > all.servers() / 2;
-  });
-}
-
-// Ignores a leader that crashes, since it may lose entries that it has not stored yet.
-bool do_leaders_only_append(const Logs& before, const Logs& after) {
-  return 0 == before.count([&](ServerId i) {
-    if (!before.leads(i) || !after.is_up(i)) return false;
-    if (before.number(i, "term") != after.number(i, "term")) return false;
-    const auto [old, now] = side_by_side(before, i, after, i);
-    return after.length(i) < before.length(i) || std::ranges::mismatch(old, now).in1 != old.end();
-  });
-}
-
-bool do_commits_stay(const Logs& before, const Logs& after) {
-  return 0 == before.count(
-                  [&](ServerId i) { return after.is_up(i) && after.commit(i) < before.commit(i); });
-}
-
-struct Offered {
-  std::string_view name;
-  bool is_default = false;
-  bool counts_majority = false;
-  bool (*holds)(const Logs&) = nullptr;
-  bool (*holds_on_step)(const Logs&, const Logs&) = nullptr;
-};
-
 // The order matters: `possible` takes the first reachability property that is not a default as its
 // usual goal.
 const std::vector<Offered> offered = {
-    {no_panic, true},
-    {"election_safety", true},
-    {"single_leader"},
-    {"leader_has_quorum", false, true},
-    {"term_monotonic", true},
-    {"vote_once", true},
-    {"leader_elected", true},
-    {"two_leaders_at_most"},
-    {"leader_followed", false, true},
-    {"log_matching", true, false, do_logs_match},
-    {"leader_completeness", true, false, are_leaders_complete},
-    {"state_machine_safety", true, false, is_data_the_same},
-    {"committed_stays", true, true, does_committed_stay},
-    {"leader_append_only", true, false, nullptr, do_leaders_only_append},
-    {"commit_monotonic", true, false, nullptr, do_commits_stay},
-    {"entry_decided", false, false, [](const Logs& all) { return !all.decided.empty(); }}};
+    {no_panic, Harm::panic, true},
+    {"election_safety", Harm::two_leaders, true},
+    {"single_leader", Harm::two_leaders},
+    {"leader_has_quorum", Harm::broken_rule, false, true},
+    {"term_monotonic", Harm::broken_rule, true},
+    {"vote_once", Harm::broken_rule, true},
+    {.name = "leader_elected", .is_default = true},
+    {"two_leaders_at_most", Harm::two_leaders},
+    {.name = "leader_followed", .counts_majority = true},
+    {"log_matching", Harm::broken_rule, true, false, do_logs_match},
+    {"leader_completeness", Harm::lost_data, true, false, are_leaders_complete},
+    {"state_machine_safety", Harm::lost_data, true, false, is_data_the_same},
+    {"committed_stays", Harm::lost_data, true, true, does_committed_stay},
+    {"leader_append_only", Harm::broken_rule, true, false, nullptr, do_leaders_only_append},
+    {"commit_monotonic", Harm::broken_rule, true, false, nullptr, do_commits_stay},
+    {.name = "entry_decided", .holds = [](const Logs& all) { return !all.decided.empty(); }}};
 
 // Returns null for other properties, such as one that the user has written.
 const raft::PropertyText* text_named(std::string_view name) {
@@ -201,7 +99,11 @@ std::shared_ptr<const raft::WorldView::Reader> reader_of(
   const auto server_in = [rules](kit::Value node) {
     const auto number = [&](std::string_view name) {
       const kit::FieldPlace* const field = rules->member(name);
-      const std::uint64_t value = field == nullptr ? 0 : field->number_in(node);
+      std::uint64_t value = field == nullptr ? 0 : field->number_in(node);
+      // The properties only compare terms, so a simulation's large terms become their ranks.
+      if (const std::vector<int>& terms = rules->words().terms; name == "term" && !terms.empty())
+        value = static_cast<std::uint64_t>(std::ranges::find(terms, static_cast<int>(value)) -
+                                           terms.begin());
       return static_cast<std::uint8_t>(std::min<std::uint64_t>(value, 255));
     };
     return raft::Server{rules->leads(node) ? raft::Role::leader : raft::Role::follower,
@@ -244,10 +146,12 @@ ClusterProperty view_property(const Offered& one, const std::shared_ptr<const Ru
     property.reads.emplace_back("log_start");
   }
   if (one.holds != nullptr) {
-    property.holds = [rules, one](const Cluster& state) { return one.holds({*rules, state}); };
+    property.holds = [rules, one](const Cluster& state) {
+      return one.holds(SearchedLogs(*rules, state));
+    };
   } else if (one.holds_on_step != nullptr) {
     property.holds_on_step = [rules, one](const Cluster& before, const Cluster& after) {
-      return one.holds_on_step({*rules, before}, {*rules, after});
+      return one.holds_on_step(SearchedLogs(*rules, before), SearchedLogs(*rules, after));
     };
   } else if (is_own) {
     property.holds = [rules](const Cluster& state) {
@@ -304,6 +208,24 @@ void require_no_dummy(const Rules& rules, std::string_view property) {
 
 }  // namespace
 
+const Offered* offered_property(std::string_view name) {
+  const auto one = std::ranges::find(offered, name, &Offered::name);
+  return one == offered.end() ? nullptr : &*one;
+}
+
+Harm harm_of(std::string_view name, bool has_time_fault) {
+  if (name == without_terms && has_time_fault) return Harm::lease_overlap;
+  if (name == fencing) return Harm::lost_data;
+  const Offered* const one = offered_property(name);
+  return one == nullptr ? Harm::broken_rule : one->harm;
+}
+
+bool is_election_without_terms(const Vocabulary& words) {
+  const auto has = [&](const char* member) { return words.has(member); };
+  return has("role") && !words.has_service && near_misses(words).empty() &&
+         std::ranges::none_of(std::array{"term", "voted_for", "log", "commit"}, has);
+}
+
 std::vector<ClusterProperty> listed_view_properties(bool has_service) {
   std::vector<ClusterProperty> all;
   for (const Offered& one : offered) all.push_back(view_property(one, nullptr));
@@ -342,8 +264,8 @@ std::string obstacle_to(const Vocabulary& words, std::string_view name) {
       if (!words.has(member)) return "the view has no " + member;
     }
   }
-  const auto one = std::ranges::find(offered, name, &Offered::name);
-  const bool is_off = one != offered.end() && one->counts_majority && words.has("members");
+  const Offered* const one = offered_property(name);
+  const bool is_off = one != nullptr && one->counts_majority && words.has("members");
   return is_off ? "it counts a majority of all servers, and the view has members" : "";
 }
 

@@ -12,7 +12,9 @@
 #include <utility>
 #include <vector>
 
+#include "checks/subject/cause.h"
 #include "model/settings.h"
+#include "programs/properties/logs.h"
 #include "programs/rules/rules.h"
 #include "properties/property.h"
 #include "properties/property_choice.h"
@@ -23,6 +25,24 @@ inline constexpr std::string_view no_panic = "no_panic";
 inline constexpr std::string_view someone_elected = "leader_elected";
 /// This property replaces election safety if the view has no term.
 inline constexpr std::string_view without_terms = "single_leader";
+
+/// A built-in property. Without a function, it is `no_panic` or a property of the Raft model.
+struct Offered {
+  std::string_view name;
+  Harm harm = Harm::broken_rule;
+  bool is_default = false;
+  bool counts_majority = false;
+  bool (*holds)(const Logs&) = nullptr;
+  bool (*holds_on_step)(const Logs&, const Logs&) = nullptr;
+};
+
+/// Returns null for a property of leases, and for one that the user has written.
+[[nodiscard]] const Offered* offered_property(std::string_view name);
+/// Returns what a violation of this invariant does. `has_time_fault` says that the run of a lease
+/// has a slow call, a pause or a slow clock.
+[[nodiscard]] Harm harm_of(std::string_view name, bool has_time_fault);
+/// Returns whether peers show a role, and nothing suggests that their view has forgotten a term.
+[[nodiscard]] bool is_election_without_terms(const Vocabulary& words);
 
 /// Lists all properties and premises that any program may have. They cannot be evaluated.
 [[nodiscard]] std::vector<Property<kit::Cluster>> listed_view_properties(bool has_service);

@@ -7,13 +7,24 @@
 #include <fmt/ranges.h>
 #include <nlohmann/json.hpp>
 
-#include "programs/recovery/timed_node.h"
+#include "programs/simulation/runs/baseline.h"
+#include "programs/simulation/runs/recovery.h"
 
 namespace scrutineer::node {
 namespace {
 
 using recovery::Purpose;
 using Step = Meaning::Step;
+
+recovery::NodeStatus status_of(const Answer& answer, const Rules& rules) {
+  const std::vector<LogEntry>& log = log_of(answer.log);
+  return {recovery::role_of(answer.role, rules.words().leads(answer.role)),
+          answer.term,
+          rules.log_length(answer),
+          log.empty() ? 0 : log.back().term,
+          answer.commit,
+          answer.inputs.contains("fail")};
+}
 
 class ProgramNodes final : public recovery::Nodes {
  public:
@@ -115,7 +126,7 @@ class ProgramNodes final : public recovery::Nodes {
   [[nodiscard]] std::vector<std::string> waits(const kit::World& world, ServerId i) const override {
     const Transition* const history = rules_->history_in(i, world.node[at(i)]);
     if (history == nullptr) return {"it has panicked, or does not start"};
-    if (program_.reports_waits()) return TimedNode(program_, *rules_, *history).waits();
+    if (program_.reports_waits()) return simulation::waits_after(setup_, *history);
     const std::set<std::string>& inputs = history->answer->inputs;
     if (!inputs.empty()) return {fmt::format("it offers {}", fmt::join(inputs, ", "))};
     return {"it offers no input"};
@@ -129,21 +140,51 @@ class ProgramNodes final : public recovery::Nodes {
 
   [[nodiscard]] kit::Outcome refused_by(ServerId peer, ServerId me,
                                         kit::Value node) const override {
-    return unbounded_->after_input(me, node, refusal_of(peer));
+    return unbounded_->after_input(me, node, simulation::refusal_of(peer));
   }
 
-  [[nodiscard]] std::unique_ptr<recovery::RealNode> real_node(ServerId me,
-                                                              kit::Value node) const override {
-    const Transition* const history = rules_->history_in(me, node);
-    return history == nullptr ? nullptr : std::make_unique<TimedNode>(program_, *rules_, *history);
+  void measure_real_time(const kit::World& begin, recovery::Demands& demands,
+                         const Deadline& deadline) const override {
+    const simulation::Baseline baseline = simulation::measure_baseline(
+        setup_, deadline, [&](simulation::Driver& driver) { adopt(driver, begin, {}); });
+    if (!baseline.obstacle.empty())
+      return demands.notes.push_back("runs with real timers confirm nothing, since " +
+                                     baseline.obstacle);
+    demands.real = baseline.demand;
+    demands.election = baseline.election;
+    demands.warning = baseline.tenure_warning(setup_);
+    // A sample has no separate finding for a short tenure, so its runs must fail for that.
+    if (baseline.short_tenure && baseline.has_heartbeats)
+      demands.real.goal = recovery::Goal::steady;
+  }
+
+  [[nodiscard]] recovery::RunOutcome run_in_real_time(const kit::World& begin,
+                                                      const recovery::Scenario& scenario,
+                                                      const recovery::Demands& demands,
+                                                      const recovery::RealPlan& plan,
+                                                      const Deadline& deadline) const override {
+    simulation::Cluster cluster(setup_, deadline);
+    const auto driver = simulation::fault_free_driver(cluster, demands.election, plan.seed);
+    adopt(*driver, begin, scenario);
+    simulation::Recovery outcome =
+        await_recovery(*driver, demands.real, {.is_thorough = plan.explains});
+    return static_cast<recovery::RunOutcome&&>(outcome);
   }
 
  private:
+  void adopt(simulation::Driver& driver, const kit::World& begin,
+             const recovery::Scenario& scenario) const {
+    for (ServerId i = 1; i <= setup_.servers; ++i)
+      driver.cluster.adopt(i, rules_->history_in(i, begin.node[at(i)]), driver.chance.seed());
+    driver.end_faults({scenario});
+  }
+
   [[nodiscard]] const Meaning& meaning_of(const kit::Action& input) const {
     return rules_->meaning_of(with_faults.machine.kinds().input_of(input.kind));
   }
 
   CheckedProgram& program_;
+  const simulation::Setup setup_{program_, settings.values, {}};
   std::shared_ptr<const Rules> rules_, unbounded_;
   Shards<recovery::NodeStatus> statuses_;  // The result of `status` is cached for each local state.
 };

@@ -1,5 +1,6 @@
 // The handler calls of a node program. Each one translates an event of the kit into a request, and
 // the answer into an outcome.
+#include "programs/rules/commits.h"
 #include "programs/rules/rules.h"
 
 #include <algorithm>
@@ -110,6 +111,13 @@ kit::ValueEditor Rules::viewed(const Answer& answer) const {
   return node;
 }
 
+std::optional<kit::Value> Rules::value_showing(ServerId party, const Answer& answer,
+                                               bool runs) const {
+  if (party == no_server) return service_->value_after({.request = {}, .answer = &answer});
+  if (std::ranges::count(roles_, answer.role) == 0) return std::nullopt;
+  return viewed(answer).set(up(), runs ? 1 : 0).value();
+}
+
 kit::Value Rules::with_pending(kit::ValueEditor node, const Pending& pending) const {
   calls_.write(node_, pending, node);
   return node.value();
@@ -150,33 +158,27 @@ kit::Outcome Rules::outcome_of(const Transition& transition, kit::Value node,
   outcome.node = with_pending(viewed(answer).set(hidden(), transition.local), pending);
   outcome.node = with_announced(outcome.node, node, !answer.sent.empty() || leads(outcome.node));
   add_sent(transition, answer.sent.size(), outcome);
-  if (records() > 0 && leads(outcome.node) && !bounds_.has_any_term) {
-    outcome.records = 1U << (answer.term == 0 ? at(extent_.terms) : answer.term - 1);
+  for (unsigned k = 0; k < records() && leads(outcome.node) && !bounds_.has_any_term; ++k) {
+    if (at(term_of_record(k)) == answer.term) outcome.records = 1U << k;
   }
   if (!mark_.empty() && !bounds_.has_any_term) add_decided(answer, node, outcome);
   return outcome;
 }
 
-// Marks the entries that the step commits. A step may commit an entry and compact it at once. We
-// then read it from the previous log, but only at a leader: another node's entry may be stale.
+// Marks the entries that the step commits.
 void Rules::add_decided(const Answer& answer, kit::Value node, kit::Outcome& outcome) const {
   const Answer* const before = answer_in(node);
   const bool keeps_leading =
       before != nullptr && leads(node) && leads(outcome.node) && before->term == answer.term;
-  const auto entry_at = [&](const Answer& one, std::uint64_t k) -> const LogEntry* {
-    const std::vector<LogEntry>& log = log_of(one.log, words_.is_literal);
-    const std::uint64_t start = log_length(one) - log.size();
-    return k >= start && k - start < log.size() ? &log[k - start] : nullptr;
+  const auto log_in = [&](const Answer& one) {
+    return LogView{log_of(one.log, words_.is_literal), words_.is_literal ? 0 : one.log_start,
+                   one.commit};
   };
-  const std::uint64_t replaced = words_.is_literal ? 0 : answer.log_start;
-  const std::uint64_t first =
-      std::max(before == nullptr ? 0 : before->commit,
-               keeps_leading ? std::min(before->log_start, replaced) : replaced);
-  for (std::uint64_t k = first; k < std::min(answer.commit, log_length(answer)); ++k) {
-    const LogEntry* const one = entry_at(k < replaced ? *before : answer, k);
-    if (one == nullptr) continue;
-    outcome.marks.push_back(kit::value_of(mark_, std::array{one->entry, k + 1, answer.term}));
-  }
+  const auto mark = [&](const LogEntry& one, std::uint64_t index) {
+    outcome.marks.push_back(kit::value_of(mark_, std::array{one.entry, index, answer.term}));
+  };
+  for_each_new_commit(before == nullptr ? LogView() : log_in(*before), log_in(answer),
+                      keeps_leading, mark);
 }
 
 kit::Outcome Rules::gone_down(ServerId me, kit::Value node, std::uint64_t disk,

@@ -266,8 +266,13 @@ const kit::FieldPlace* Rules::member(std::string_view name) const {
 // Few programs lead in term 0, so its record comes last, and only where it is needed.
 unsigned Rules::records() const {
   if (!words_.has("role") || !words_.has("term")) return 0;
+  if (words_.is_of_simulation()) return static_cast<unsigned>(words_.led_terms.size());
   return static_cast<unsigned>(extent_.terms) + (words_.leads_in_term_0 ? 1 : 0);
 }
+int Rules::term_of_record(unsigned k) const {
+  return words_.is_of_simulation() ? words_.led_terms[k] : Protocol::term_of_record(k);
+}
+
 std::string Rules::record_text(unsigned k) const {
   return fmt::format("elected in term {}", term_of_record(k));
 }
@@ -372,11 +377,12 @@ CallBounds Rules::least_bounds_of(Steps steps) const {
 }
 
 bool Rules::is_beyond_terms(const Answer& answer) const {
-  return !bounds_.has_any_term && answer.term > at(bounds_.max_term);
+  return !bounds_.has_any_term && !words_.is_of_simulation() && answer.term > at(bounds_.max_term);
 }
 
 bool Rules::is_beyond_entries(const Answer& answer) const {
-  return bounds_.max_entries >= 0 && log_length(answer) > at(bounds_.max_entries);
+  return bounds_.max_entries >= 0 && !words_.is_of_simulation() &&
+         log_length(answer) > at(bounds_.max_entries);
 }
 
 std::string Rules::bound_in(const Answer& answer) const {

@@ -88,6 +88,10 @@ class Rules final : public kit::Protocol,
                                          const std::string& name) const;
   /// Returns the member of nodes with this name in the view, or null if there is none.
   [[nodiscard]] const kit::FieldPlace* member(std::string_view name) const;
+  /// Returns a value of the node or the service that has only the answer's view, for a property to
+  /// read. Returns nothing if the view has a role that these rules do not know.
+  [[nodiscard]] std::optional<kit::Value> value_showing(ServerId party, const Answer& answer,
+                                                        bool runs) const;
   /// Appends the requests of the first starts to `run`. The second overload appends the requests of
   /// one step.
   void add_exchanges(std::vector<Exchange>& run) const;
@@ -131,6 +135,7 @@ class Rules final : public kit::Protocol,
   [[nodiscard]] unsigned records() const override;
   [[nodiscard]] std::string_view record_name() const override { return "elected"; }
   [[nodiscard]] std::string record_text(unsigned k) const override;
+  [[nodiscard]] int term_of_record(unsigned k) const override;
   [[nodiscard]] std::span<const std::string_view> sights() const override { return sights_; }
   [[nodiscard]] unsigned seen_in(std::span<const int> signals) const override;
   [[nodiscard]] std::span<const kit::FieldPlace> mark_fields() const override { return mark_; }

@@ -12,6 +12,7 @@
 #include <set>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "model/kit/bounds.h"
 #include "programs/cache/transitions.h"
@@ -47,11 +48,15 @@ struct Vocabulary {
   // with a service set them.
   bool draws_first = false, draws_later = false, exits = false;
   bool keeps_announced = false;  // See `ballots.h`.
+  /// A simulated run has no bound on terms. So its trace lists all its terms, and the last few in
+  /// which a node has led. Both lists ascend.
+  std::vector<int> terms = {}, led_terms = {};
 
   static constexpr std::size_t calls_max = 16;
 
   bool operator==(const Vocabulary&) const = default;
   [[nodiscard]] bool has(const std::string& member) const { return members.contains(member); }
+  [[nodiscard]] bool is_of_simulation() const { return !terms.empty(); }
   [[nodiscard]] bool leads(std::string_view role) const;
   [[nodiscard]] bool compacts() const { return !is_literal && has("log_start"); }
   /// Returns whether a node may draw a token while another party holds an earlier one of its

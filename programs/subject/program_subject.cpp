@@ -13,6 +13,7 @@
 #include "programs/properties/lease_properties.h"
 #include "programs/properties/view_properties.h"
 #include "programs/recovery/program_nodes.h"
+#include "programs/simulation/simulator.h"
 #include "programs/subject/basis.h"
 #include "programs/subject/first_exchanges.h"
 #include "programs/subject/remarks.h"
@@ -29,14 +30,6 @@ constexpr std::size_t table_rows_without_state = 8192;
 constexpr std::size_t table_rows_with_service = std::size_t{1} << 22U;
 // The default limit on states if a local state grows without limit.
 constexpr std::uint64_t endless_states = 100'000;
-
-// The verdict does not need coverage, so this returns null if the time is up.
-std::shared_ptr<const Coverage> coverage_if_any(Program& program) try {
-  if (program.dialect.coverage.empty() || !program.is_live()) return nullptr;
-  return std::make_shared<const Coverage>(coverage_of(program));
-} catch (const WorkStopped&) {
-  return nullptr;
-}
 
 // Throws if the trace needs rules that track announced ballots. `with_all_words` then restarts.
 void require_announced(const Rules& rules, const Trace& trace) {
@@ -274,6 +267,21 @@ WalkOutcome ProgramSubject::simulate(const Values& values, const PropertyChoice&
   return outcome;
 }
 
+std::unique_ptr<simulation::Simulator> ProgramSubject::simulator(const Check& check) const {
+  std::vector<std::string> asked;
+  for (const std::string_view one : check.properties.names)
+    asked.push_back(asked_as(properties, one));
+  const auto subject_of =
+      [asked](const std::shared_ptr<CheckedProgram>& recorded) -> const Subject& {
+    static std::mutex making;
+    static std::deque<ProgramSubject> all;
+    const std::lock_guard lock(making);
+    return all.emplace_back(recorded).asking(asked);
+  };
+  return simulation::make_simulator(*program_, check, subject_of,
+                                    view_errors(program_->rules(check.settings)->words(), check));
+}
+
 HuntOutcome ProgramSubject::direct_runs(const Values& values, const PropertyChoice& choice,
                                         const SearchOptions& options) const {
   const served::Settings here = rulebook()->configured(values, choice.names_and_witnesses());
@@ -350,7 +358,7 @@ void ProgramSubject::check_vacuity(const Check& check, const CheckOptions& optio
     test_histories(*rules, options, outcome);
   }
   outcome.basis = basis_of(*rules, tests);
-  outcome.coverage = coverage_if_any(rules->program());
+  outcome.coverage = coverage_of(rules->program());
   KitSubject::check_vacuity(check, options, outcome);
   add_remarks(program_->rules(check.settings), check, options, tests, outcome);
 } catch (const WorkStopped& stopped) {

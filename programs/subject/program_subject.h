@@ -22,6 +22,10 @@ class ProgramSubject final : public served::KitSubject {
 
   [[nodiscard]] const sweep::Offer* sweep_offer() const override { return offer_.get(); }
   [[nodiscard]] bool runs_code() const override { return true; }
+  [[nodiscard]] bool has_simulator() const override {
+    return program_->has_simulation() && program_->is_live() && !starts_in_trace() &&
+           !leaves_states_out;
+  }
   [[nodiscard]] bool has_coverage() const override { return program_->has_coverage(); }
   [[nodiscard]] Origin origin() const override;
 
@@ -50,6 +54,7 @@ class ProgramSubject final : public served::KitSubject {
       const Setback& setback) const override;
   [[nodiscard]] WalkOutcome simulate(const Values& values, const PropertyChoice& choice,
                                      const SimulationOptions& options) const override;
+  [[nodiscard]] std::unique_ptr<simulation::Simulator> simulator(const Check& check) const override;
   [[nodiscard]] HuntOutcome hunt(const Values& values, const PropertyChoice& choice,
                                  const SearchOptions& options) const override;
   [[nodiscard]] std::optional<CheckOutcome> follow(const Values& values,

@@ -204,6 +204,15 @@ void remark_on_settings(const Rules& rules, const Check& check, const SpotCheckC
 
 }  // namespace
 
+std::vector<Remark> view_errors(const Vocabulary& words, const Check& check) {
+  std::vector<Remark> remarks;
+  if (!check.properties.companions_stop) remark_on_defaults(words, check, remarks);
+  std::erase_if(remarks, [&](const Remark& one) {
+    return !one.is_final || check.allowed.contains(one.subject);
+  });
+  return remarks;
+}
+
 void add_remarks(const std::shared_ptr<const Rules>& rules, const Check& check,
                  const CheckOptions& options, const SpotCheckCounts& tests, CheckOutcome& outcome) {
   // An unused `resume_2` only means that few threads were preempted at once, which needs no remark.

@@ -10,6 +10,9 @@
 
 namespace scrutineer::node {
 
+/// Returns the mistakes in the view that leave default properties out, unless the user allows them.
+[[nodiscard]] std::vector<Remark> view_errors(const Vocabulary& words, const Check& check);
+
 /// Appends to the remarks that every protocol gets (`checks/vacuity/`).
 void add_remarks(const std::shared_ptr<const Rules>& rules, const Check& check,
                  const CheckOptions& options, const SpotCheckCounts& tests, CheckOutcome& outcome);

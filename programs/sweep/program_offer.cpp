@@ -7,10 +7,12 @@
 
 #include <fmt/format.h>
 
+#include "checks/report/text.h"
 #include "checks/sweep/refining.h"
 #include "model/user_text.h"
 #include "programs/directed/directed_hunt.h"
 #include "programs/properties/lease_properties.h"
+#include "programs/properties/view_properties.h"
 #include "programs/sweep/margins.h"
 #include "programs/sweep/time_axes.h"
 #include "programs/traces/recording.h"
@@ -34,7 +36,40 @@ class ProgramOffer : public sweep::Offer {
 
   [[nodiscard]] BoundsPlan plan(PlanBuilder& builder, const Check& usual) const override {
     begin_plan(builder.plan);
-    return Offer::plan(builder, usual);
+    BoundsPlan plan = Offer::plan(builder, usual);
+    if (!usual.protocol->has_simulator()) return plan;
+    // Few bugs need more than three servers, and each election then takes more events.
+    const bool may_grow = plan.servers().values.size() > 1;
+    const auto with_servers = [&](const char* count) {
+      return may_grow ? Assignments{{"servers", count}} : Assignments();
+    };
+    plan.simulations = {{.settings = with_servers("3"), .weight = 5},
+                        {.settings = with_servers("5"), .is_extra = true}};
+    if (const sweep::Axis* const axis = plan.axis_of(faults::power_loss)) {
+      plan.simulations[1].settings.emplace_back(axis->key(), "true");
+      plan.simulations[1].switches = {axis->fault};
+    }
+    if (plan.simulations[1].settings.empty()) plan.simulations.pop_back();
+    return plan;
+  }
+
+  [[nodiscard]] std::optional<Cause> cause_of(const sweep::Attempt& violation) const override {
+    const CheckedProperty& one = *violation.violated();
+    Cause cause{.property = one.name, .line = story_of(violation.check, one).explanation.site};
+    if (one.liveness) {
+      cause.harm =
+          one.liveness->sequel.setback->has_two_leaders ? Harm::two_leaders : Harm::no_leader;
+      return cause;
+    }
+    sweep::LeastBounds least = sweep::least_bounds_of(violation);
+    cause.harm =
+        harm_of(one.name, least[&time_faults::slow_call] != 0 || least[&time_faults::pause] != 0 ||
+                              least[&time_faults::slow_clock] != 0);
+    return cause;
+  }
+  [[nodiscard]] bool lacks_terms(const Check& check) const override {
+    return !check.properties.companions_stop &&
+           is_election_without_terms(program_->rules(check.settings)->words());
   }
 
   [[nodiscard]] std::span<const Fault* const> faults() const override {
@@ -249,10 +284,28 @@ class LeaseOffer final : public ProgramOffer {
       builder.show_as_fixed("max_term");
     BoundsPlan plan = builder.finish(usual);
     widen_recovery(plan, builder.target, usual.settings);
+    plan.has_margins = true;
+    if (usual.protocol->has_simulator()) add_simulations(plan, builder.target);
     return plan;
   }
 
  private:
+  // Recovery is simulated with the wide times of its walks, and the invariants within the user's.
+  // Without such bounds nearly every lease has an overlap, which the margins describe better.
+  static void add_simulations(BoundsPlan& plan, const sweep::Target& target) {
+    Assignments wide = plan.settings_of(plan.recovery->bounds, target), servers;
+    bool has_users_bounds = false;
+    std::erase_if(wide, [&](const auto& one) {
+      const sweep::Axis* const axis = plan.axis_of(one.first);
+      if (axis == &plan.servers()) servers = {one};
+      const bool is_time = axis != nullptr && is_time_axis(*axis);
+      has_users_bounds |= is_time && target.fixed.contains(one.first);
+      return axis == nullptr || !(is_time || axis == &plan.servers() || axis->fault == &orphan);
+    });
+    plan.simulations = {{.settings = wide, .tests_invariants = false, .weight = 2},
+                        {.settings = servers, .weight = 2, .is_late = !has_users_bounds}};
+  }
+
   // Allows delays, pauses and crashes in the walks of recovery. These walks test no invariant,
   // since a long pause breaks every lease, and the margins already report that.
   static void widen_recovery(BoundsPlan& plan, const sweep::Target& target, const Settings& usual) {

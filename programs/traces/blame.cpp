@@ -1,6 +1,8 @@
 #include "programs/traces/blame.h"
 
 #include <algorithm>
+
+#include <fmt/format.h>
 #include <optional>
 
 #include "programs/wire/sites.h"
@@ -29,13 +31,19 @@ Site placed(Site site, const Exchange& one, const Story& story) {
 }
 
 const Site& best_site(const Exchange& one, const Culprit& culprit) {
-  if (one.answer->panic) return one.sites.back();
-  const Site* best = &one.sites.front();
-  for (const Site& site : one.sites) {
-    if (culprit.is_first_change && changes(site, culprit.member)) return site;
-    if (weight_of(site, culprit.member) >= weight_of(*best, culprit.member)) best = &site;
+  return one.answer->panic ? one.sites.back() : node::best_site(one.sites, culprit);
+}
+
+// A vote that a node gives and erases in one step shows in no view, so its message looks like a
+// denial. Only the sites can tell: the step changes the vote more than once.
+std::optional<Site> erased_vote(const Story& story, const Run& run, const Culprit& culprit) {
+  const auto changes_vote = [](const Site& site) { return changes(site, "voted_for"); };
+  for (const Exchange& one : run) {
+    if (one.step != culprit.denial || one.step == 0 || one.answer->voted_for != no_server) continue;
+    const auto last = std::find_if(one.sites.rbegin(), one.sites.rend(), changes_vote);
+    if (std::ranges::count_if(one.sites, changes_vote) > 1) return placed(*last, one, story);
   }
-  return *best;
+  return std::nullopt;
 }
 
 // A crash or a tick has no source line. So blame the node's last change of the member, or a later
@@ -54,12 +62,20 @@ std::optional<Site> site_before(const Story& story, const Run& run, const Culpri
   return of_member ? of_member : any;
 }
 
-std::optional<Site> blamed_site(const Story& story, const Run& run) {
+std::optional<Site> blamed_site(Story& story, const Run& run) {
   const Sentences& proof = story.explanation.proof;
   const auto blaming =
       std::ranges::find_if(proof, [](const Sentence& one) { return one.culprit.has_value(); });
   Culprit culprit =
       blaming != proof.end() ? *blaming->culprit : Culprit{story.length() - story.losses};
+  if (std::optional<Site> site = erased_vote(story, run, culprit)) {
+    story.explanation.proof.insert(
+        blaming + 1,
+        {fmt::format("{} did give its vote at step {}, but erased it in the same step.",
+                     story.lanes[site->lane].name, site->step),
+         {site->step}});
+    return site;
+  }
   const std::optional<std::size_t>& actor = story.moments.at(culprit.step).actor;
   if (culprit.server == no_server && actor) culprit.server = server_named(story.lanes[*actor].name);
   for (const Exchange& one : run) {
@@ -71,6 +87,15 @@ std::optional<Site> blamed_site(const Story& story, const Run& run) {
 }
 
 }  // namespace
+
+const Site& best_site(const std::vector<Site>& sites, const Culprit& culprit) {
+  const Site* best = &sites.front();
+  for (const Site& site : sites) {
+    if (culprit.is_first_change && changes(site, culprit.member)) return site;
+    if (weight_of(site, culprit.member) >= weight_of(*best, culprit.member)) best = &site;
+  }
+  return *best;
+}
 
 void add_sites(Story& story, const Run& run, bool has_finding) {
   for (const Exchange& one : run) {

@@ -32,6 +32,8 @@ json words_json(const Vocabulary& words, bool is_timed) {
         {"inputs", some.of_inputs}, {"reply", some.of_reply}, {"start", some.of_start}};
   }
   if (words.keeps_announced) all["keeps_announced"] = true;
+  if (words.is_of_simulation())
+    all.update({{"terms", words.terms}, {"led_terms", words.led_terms}});
   if (!is_timed) return all;
   all["service"] = {{"is_there", words.has_service},
                     {"calls", words.calls},
@@ -49,6 +51,9 @@ Vocabulary words_in(const json& all) {
       all.at("inputs"), all.at("types"),           all.at("start_points"),       all.at("members"),
       all.at("roles"),  all.at("leads_in_term_0"), all.value("is_literal", true)};
   words.keeps_announced = all.value("keeps_announced", false);
+  words.terms = all.value("terms", words.terms);
+  words.led_terms = all.value("led_terms", words.led_terms);
+  if (words.led_terms.size() > kit::terms_max) throw std::invalid_argument("it has too many terms");
   Choices& delays = words.choices[kit::StepVariant::delay];
   delays.of_inputs = all.value("choices", delays.of_inputs);
   delays.of_start = all.value("start_choices", delays.of_start);
@@ -83,6 +88,36 @@ Vocabulary words_in(const json& all) {
   return words;
 }
 
+json simulated_json(const SimulatedRun& run, json& sources) {
+  json all = {{"script", json::parse(run.script)}, {"needs", run.needs}};
+  if (run.site)
+    all.update({{"places", sites_json({*run.site}, sources)}, {"server", run.site->lane + 1}});
+  return all;
+}
+
+std::optional<SimulatedRun> simulated_run_in(const json& recording, const json& sources,
+                                             int servers) {
+  if (!recording.contains("simulation")) return std::nullopt;
+  const json& all = recording["simulation"];
+  SimulatedRun run{text_of_json(all.at("script")), all.at("needs"), {}};
+  if (!all.contains("places")) return run;
+  run.site = recorded_sites(all["places"], sources).at(0);
+  run.site->lane = at(JsonPlace(all).member("server").integer(1, servers)) - 1;
+  return run;
+}
+
+std::vector<json> recordings_in(const json& document, std::string_view property) {
+  std::vector<json> all;
+  if (document.contains("node")) all.push_back(document["node"]);
+  for (const json& one : document.value("properties", json::array())) {
+    if (!one.value("trace", json()).contains("node")) continue;
+    const json& recording = one["trace"]["node"];
+    if (recording.contains("simulation") && one.value("name", "") == property) return {recording};
+    if (!recording.contains("simulation") || all.empty()) all.push_back(recording);
+  }
+  return all;
+}
+
 }  // namespace
 
 void load_answers(Program& program, Run& run, const std::vector<std::string>& answers) {
@@ -106,6 +141,7 @@ std::size_t first_pause(const Run& run) {
 
 Run run_of(CheckedProgram& program, const served::Settings& settings,
            const Path<served::Model>& path) {
+  if (program.simulated_run()) return program.kept_run(path.steps.size());
   const auto rules = program.rules_of(settings.rules->extent());
   Run run;
   rules->add_exchanges(run);
@@ -137,11 +173,14 @@ nlohmann::ordered_json recording_json(CheckedProgram& program, const served::Set
     if (!one.changes.empty()) entry["changes"] = one.changes;
     if (!one.sites.empty()) entry["places"] = sites_json(one.sites, sources);
     if (!one.reasons.empty()) entry["why"] = one.reasons;
+    if (!one.twists.empty()) entry["faults"] = one.twists;
   }
   json all = {{"wire", 1},
               {"hello", json::parse(program.greeting())},
               {"words", words_json(rules->words(), rules->environment() != Environment{})},
               {"exchanges", std::move(exchanges)}};
+  if (program.simulated_run())
+    all["simulation"] = simulated_json(*program.simulated_run(), sources);
   if (!sources.empty()) all["sources"] = std::move(sources);
   return nlohmann::ordered_json::parse(text_of_json(all));
 }
@@ -161,13 +200,9 @@ std::set<std::string> setting_keys(const json& document) {
   return keys;
 }
 
-std::shared_ptr<CheckedProgram> recorded_program(const json& document) {
+std::shared_ptr<CheckedProgram> recorded_program(const json& document, std::string_view property) {
   try {
-    std::vector<json> recordings;
-    if (document.contains("node")) recordings.push_back(document["node"]);
-    for (const json& one : document.value("properties", json::array())) {
-      if (one.value("trace", json()).contains("node")) recordings.push_back(one["trace"]["node"]);
-    }
+    const std::vector<json> recordings = recordings_in(document, property);
     if (recordings.empty()) throw std::invalid_argument("there is none, so the file has no trace");
     const int servers =
         JsonPlace(document).member("settings").member("servers").integer(1, servers_max);
@@ -194,11 +229,13 @@ std::shared_ptr<CheckedProgram> recorded_program(const json& document) {
              one.value("line", ""), one.value("note", ""),
              one.value("changes", std::vector<std::string>()), one.value("pause", ""),
              recorded_sites(one.value("places", json()), sources),
-             one.value("why", std::vector<std::string>())});
+             one.value("why", std::vector<std::string>()),
+             one.value("faults", std::vector<std::string>())});
         answers.push_back(text_of_json(one.at("answer")));
       }
       load_answers(*program, run, answers);
-      checked->keep(program, words_in(recording.at("words")), std::move(run));
+      checked->keep(program, words_in(recording.at("words")), std::move(run),
+                    simulated_run_in(recording, sources, servers));
     }
     return checked;
   } catch (const std::bad_alloc&) {

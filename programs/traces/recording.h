@@ -26,8 +26,10 @@ namespace scrutineer::node {
 [[nodiscard]] nlohmann::ordered_json recording_json(CheckedProgram& program,
                                                     const served::Settings& settings,
                                                     const Path<served::Model>& path);
-/// Returns the program that a trace file or a result has recorded. Throws NotATrace.
-[[nodiscard]] std::shared_ptr<CheckedProgram> recorded_program(const nlohmann::json& document);
+/// Returns the program that a trace file or a result has recorded. Each simulated run has a
+/// program of its own; `property` chooses one, and "" the first. Throws NotATrace.
+[[nodiscard]] std::shared_ptr<CheckedProgram> recorded_program(const nlohmann::json& document,
+                                                               std::string_view property = {});
 /// Returns the keys of the settings in a trace file, a result or a checkpoint.
 [[nodiscard]] std::set<std::string> setting_keys(const nlohmann::json& document);
 

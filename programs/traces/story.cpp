@@ -89,6 +89,13 @@ Sentence needs_sentence(const CheckedProgram& checked, const served::KitTrace& t
   return sentence;
 }
 
+Sentence needs_sentence(const SimulatedRun& run) {
+  return {printable(fmt::format(
+              "A simulation has found this run. Apart from lost and late messages, it has {}.",
+              run.needs.empty() ? "no fault" : listed(run.needs))),
+          {}};
+}
+
 // Describes the event in plain words, since an action's name can be as cryptic as
 // "DelayIn_timeout_2(n1)".
 void describe_event(const Exchange& one, Moment& moment) {
@@ -109,12 +116,14 @@ void describe_event(const Exchange& one, Moment& moment) {
   if (!one.answer->exit.empty() && one.crash_point == 0) moment.twists.emplace_back("exits");
 }
 
-void describe_exchange(const Exchange& one, const Environment& environment, Story& story) {
+void describe_exchange(const Exchange& one, const CheckedProgram& checked, Story& story) {
+  const Environment& environment = checked.environment();
   Moment& moment = story.moments.at(one.step);
+  for (const std::string& twist : one.twists) moment.twists.push_back(printable(twist));
   const bool is_of_all = one.step == 0 || one.request.kind == Request::Kind::tick;
   const std::string who = is_of_all ? environment.name_of(one.server) + ": " : "";
   for (const std::string& change : one.changes) moment.changes.push_back(who + printable(change));
-  if (one.is_preview && one.step == 0 && one.server == 1) {
+  if (one.is_preview && one.step == 0 && one.server == 1 && !checked.simulated_run()) {
     moment.remarks.emplace_back(
         "a start may fail or race, so each Restart of a new node is its first start");
   }
@@ -133,10 +142,12 @@ void describe_exchange(const Exchange& one, const Environment& environment, Stor
   }
   if (one.crash_point == 0 || one.crash_point > one.answer->crash_points.size()) return;
   const CrashPoint& point = one.answer->crash_points[one.crash_point - 1];
-  moment.remarks.push_back(
-      fmt::format("n{} crashes inside this step, after {} of its {}; its disk {}", one.server,
-                  point.sent, count_text(one.answer->sent.size(), "message", "messages"),
-                  point.disk == 0 ? "is empty" : "has " + kit::datum_of(point.disk).text));
+  std::string& text = moment.remarks.emplace_back(
+      fmt::format("n{} crashes inside this step, after {} of its {}", one.server, point.sent,
+                  count_text(one.answer->sent.size(), "message", "messages")));
+  if (checked.simulated_run()) return;  // Its recording has a number in place of each disk.
+  text +=
+      point.disk == 0 ? "; its disk is empty" : "; its disk has " + kit::datum_of(point.disk).text;
 }
 
 // The short list of steps omits notes, so move the last few reasons into the explanation.
@@ -182,12 +193,17 @@ Story story_of(CheckedProgram& checked, served::KitTrace trace) {
   for (std::string* key : {&story.key, &story.brief_key}) {
     if (rules.words().has("log")) *key += "; 1:x an entry of term 1 with the value x";
   }
-  for (const Exchange& one : loaded) describe_exchange(one, dialect.environment, story);
+  for (const Exchange& one : loaded) describe_exchange(one, checked, story);
   const bool says_needs = checked.reports_pauses() ||
                           rules.words().choices != kit::ByStepVariant<Choices>() ||
                           trace.settings.machine->bounds().has_budget(kit::signal_budget);
+  const std::optional<SimulatedRun>& simulated = checked.simulated_run();
+  if (simulated) story.bounds = fmt::format("servers {}; a simulated run", dialect.servers);
   if (dialect.environment != Environment{}) {
     add_lease_story(story, trace, *story_rules, run);
+  } else if (simulated) {
+    if (!story.explanation.proof.empty())
+      story.explanation.proof.push_back(needs_sentence(*simulated));
   } else if (says_needs && !story.explanation.proof.empty() && story.length() > 0) {
     story.explanation.proof.push_back(needs_sentence(checked, trace, run));
   }
@@ -195,6 +211,11 @@ Story story_of(CheckedProgram& checked, served::KitTrace trace) {
   const bool has_finding = trace.property != no_property || trace.sequel.has_value();
   if (has_finding) add_reasons(run, dialect.environment, story);
   add_sites(story, run, has_finding);
+  if (simulated && simulated->site) {
+    story.explanation.site = simulated->site;
+    story.explanation.site->step = story.length();
+    story.has_sites = true;
+  }
   return story;
 }
 

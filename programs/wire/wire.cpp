@@ -350,6 +350,14 @@ std::string Environment::time_text(std::size_t ticks) const {
                      tick.substr(unit));
 }
 
+double Environment::tick_seconds() const {
+  static const std::map<std::string, double> units = {
+      {"ms", 0.001}, {"s", 1}, {"m", 60}, {"min", 60}};
+  const auto unit =
+      units.find(tick.substr(std::min(tick.find_first_not_of("0123456789. "), tick.size())));
+  return unit == units.end() ? 1 : std::strtod(tick.c_str(), nullptr) * unit->second;
+}
+
 std::string Request::party() const {
   return service == 0 ? fmt::format("n{}", server)
                       : json::parse(kit::datum_of(service).json).get<std::string>();

@@ -58,6 +58,8 @@ struct Environment {
   [[nodiscard]] std::string name_of(ServerId party) const;
   /// Formats a number of ticks in the program's unit, as in "1500 ms".
   [[nodiscard]] std::string time_text(std::size_t ticks) const;
+  /// A tick in an unknown unit counts as a second.
+  [[nodiscard]] double tick_seconds() const;
   bool operator==(const Environment&) const = default;
 };
 

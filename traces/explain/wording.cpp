@@ -25,6 +25,7 @@ std::string Citations::steps(const std::vector<std::size_t>& list) {
 
 void Citations::blame(Culprit culprit) {
   if (names_ != nullptr) culprit.step = names_->at(culprit.step);
+  if (names_ != nullptr) culprit.denial = names_->at(culprit.denial);
   if (!culprit_) culprit_ = std::move(culprit);
 }
 

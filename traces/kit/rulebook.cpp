@@ -250,7 +250,9 @@ std::shared_ptr<const kit::Protocol> Rulebook::rules_within(
 
 Settings Rulebook::configured(const scrutineer::Settings& values,
                               std::vector<std::string_view> asked, unsigned parts) const {
-  const kit::Bounds bounds = kit::bounds_of(values);
+  kit::Bounds bounds = kit::bounds_of(values);
+  if (described.bounds_of_simulation != nullptr)
+    bounds = described.bounds_of_simulation(bounds.servers);
   std::shared_ptr<const kit::Protocol> rules =
       described.rules ? described.rules(values, asked, parts)
                       : rules_within({bounds.servers, kit::max_term_of(values)}, values);

@@ -328,6 +328,8 @@ Sentences flaw_sentences(const Timeline& h, const std::vector<Election>& electio
     if (e.step == 0 || e.has_led_on || h.is_majority(votes)) continue;
     if (!cite.add_to(sentences, bad_ballot_clauses(h, e, cite))) unexplained.push_back(e);
     culprit = Culprit{e.step, "role"};
+    const auto denial = std::ranges::find(e.ballots, Kind::denial, &Ballot::kind);
+    if (denial != e.ballots.end()) culprit->denial = denial->cast;
     counts.push_back(fmt::format(
         "n{} {}with {}", e.leader, counts.empty() ? "led " : "",
         h.shows_votes() ? counted(votes, "valid vote") : "at most " + counted(votes, "vote")));

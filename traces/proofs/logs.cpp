@@ -112,9 +112,19 @@ class LogProof {
   }
   /// "step 8, Crash(n2): its log went from [1:n1] to empty".
   [[nodiscard]] std::string change_text(std::size_t k, ServerId i) {
-    cite.blame({k, "log", true});
-    return fmt::format("{}: its log went from {} to {}", h.step_and_cause(k, cite),
-                       log(k - 1, i).text(), log(k, i).text());
+    // A receiver has to trust the leader of its term, so a false leader's message is to blame.
+    const ServerId sender = h.sender_to(i, k);
+    const int term = h.voter(k, i).term;
+    const auto is_senders = [&](const Election& e) { return e.leader == sender && e.term == term; };
+    const bool is_usurped = sender != no_server && !h.is_crash(k) && h.sender(k).term == term &&
+
+                            std::ranges::none_of(h.elections(), is_senders) &&
+                            std::ranges::count(h.elections(), sender, &Election::leader) > 0;
+    cite.blame(is_usurped ? Culprit{h.sent_at(k), "(network)"} : Culprit{k, "log", true});
+    return fmt::format(
+        "{}: its log went from {} to {}{}", h.step_and_cause(k, cite), log(k - 1, i).text(),
+        log(k, i).text(),
+        is_usurped ? fmt::format(", although n{} never led term {}", sender, term) : "");
   }
 
   void say(const std::vector<std::string>& clauses) { cite.add_to(sentences, clauses); }

@@ -40,8 +40,9 @@ Json steps_json(const TraceModel& model, const Trace& path) {
 }
 
 int version_of(const TraceFile& trace) {
+  if (trace.model->is_simulated()) return trace_file_version;
   if (!trace.sequel) return 1;
-  return trace.sequel->setback ? trace_file_version : 2;
+  return trace.sequel->setback ? 3 : 2;
 }
 
 // Everything but the digest.
@@ -139,7 +140,12 @@ TraceFile read_own_file(const JsonPlace& top, std::string_view property, const C
                      protocol));
   const JsonPlace sequel = top.member("sequel");
   const bool has_setback = !sequel.is_missing() && sequel.value("").contains("down");
-  const int its_version = has_setback ? trace_file_version : sequel.is_missing() ? 1 : 2;
+  const bool is_simulated =
+      top.value("").contains(nlohmann::json::json_pointer("/node/simulation"));
+  const int its_version = is_simulated          ? trace_file_version
+                          : has_setback         ? 3
+                          : sequel.is_missing() ? 1
+                                                : 2;
   (void)top.member("version").integer(its_version, its_version);
   TraceFile trace;
   trace.program = top.member("program").string();

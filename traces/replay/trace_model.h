@@ -81,6 +81,8 @@ class TraceModel {
 
   /// Returns what a node program answered along the path, if the catalogue has a member for that.
   [[nodiscard]] virtual nlohmann::ordered_json recording(const Trace& path) const;
+  /// Returns whether the model has only one run, which a simulation has recorded.
+  [[nodiscard]] virtual bool is_simulated() const { return false; }
   /// Returns the trace with its explanation, ready for any format.
   [[nodiscard]] virtual Story story(const TraceFile& trace) const = 0;
   /// Returns the needed steps, one a line, in a form that no renaming of servers changes.

@@ -25,6 +25,7 @@ struct Setback {
   bool is_silent = false;  // calls to these nodes hang
   std::string claim = {};  // "no leader comes in any of 5 runs of 16 s with real timers"
   Sentences why = {};
+  bool has_two_leaders = false;  // A sweep ranks the finding by this; the file does not keep it.
 };
 /// "n3 stays down", "n3 stays silent"; empty if all are up.
 [[nodiscard]] std::string down_text(const Setback& setback);

@@ -5,6 +5,7 @@
 
 #include <fmt/format.h>
 
+#include "checks/report/simulated.h"
 #include "checks/report/text.h"
 #include "checks/suite/reports/suite_report.h"
 #include "model/version.h"
@@ -99,6 +100,10 @@ std::string comparisons_text(const RunResult& result) {
 std::string search_text(const SuiteRun& run, const RunResult& result) {
   if (!result.outcome) return "";
   const CheckOutcome& outcome = *result.outcome;
+  if (outcome.simulated) {
+    return fmt::format("<h2>The simulation</h2>\n<p>{}; {:.2f} s.</p>\n",
+                       effort_text(*outcome.simulated), outcome.seconds);
+  }
   if (run.is_hunt()) {
     return fmt::format("<h2>The hunt</h2>\n<p>{} states; {:.2f} s.</p>\n",
                        count_text(outcome.distinct), outcome.seconds);

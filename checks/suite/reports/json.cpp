@@ -18,7 +18,7 @@ Json outcome_json(const SuiteRun& run, const RunResult& result) {
 
   std::vector<const Story*> told;
   for (const Bug& bug : result.bugs) told.push_back(&bug.story);
-  const auto write = run.is_hunt() ? hunt_json : report_json;
+  const auto write = can_prove(run.method) ? report_json : hunt_json;
   Json json = Json::parse(write(run.check(result.reductions), *result.outcome, told));
   json.erase("seconds");
   json.erase("memory_bytes");

@@ -122,7 +122,7 @@ JunitSuite suite_of(const SuiteReport& report, const SuiteRun& run, const RunRes
     properties.emplace_back("distinct", std::to_string(result.outcome->distinct));
   }
   if (run.method != Method::check) properties.emplace_back("search", name_of(run.method));
-  if (result.outcome && !run.is_hunt()) {
+  if (result.outcome && can_prove(run.method)) {
     properties.emplace_back("generated", std::to_string(result.outcome->generated));
     properties.emplace_back("depth", std::to_string(result.outcome->depth));
   }

@@ -148,6 +148,9 @@ std::string_view standing_name(BugStanding standing, bool has_baseline) {
 }
 
 std::string bounds_line(const SuiteRun& run, const RunResult& result) {
+  if (run.method == Method::simulate)
+    return fmt::format("servers {}; a simulation with seed {}, which proves nothing",
+                       run.settings["servers"], run.simulation.seed);
   const ReductionNames& names = result.reductions.in_force;
   return fmt::format("{}; reductions {}{}", run.protocol->bounds_text(run.settings),
                      names.empty() ? "none" : fmt::format("{}", fmt::join(names, ", ")),

@@ -1,0 +1,58 @@
+#include "checks/recovery/run_outcome.h"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+namespace scrutineer::recovery {
+
+std::string_view RunOutcome::symptom_text() const {
+  if (has_two_leaders) return "two nodes lead for ever";
+  switch (late) {
+    case Goal::nothing: return "no leader comes";
+    case Goal::somebody: return "no leader gets a majority to follow it";
+    case Goal::majority: return "no leader gets all nodes to follow it and catch up";
+    case Goal::all:
+    case Goal::steady: break;
+  }
+  return "leaders come, but none stays";
+}
+
+std::string RunOutcome::real_evidence_text() const {
+  return fmt::format("in {} of {} runs of {} with real timers", has_two_leaders ? "each" : "any",
+                     real_runs, span);
+}
+
+std::vector<std::string> dropped_goals(const Demand& demand, std::string_view why_alone) {
+  std::vector<std::string> notes;
+  const auto note = [&](std::string_view what, std::string_view why) {
+    notes.push_back(fmt::format("recovers does not demand that {}, since {}", what, why));
+  };
+  constexpr std::string_view never = "that does not happen even without faults";
+  if (demand.goal == Goal::somebody) note("the others follow the leader", why_alone);
+  if (demand.goal == Goal::majority) note("all nodes follow the leader", never);
+  if (demand.goal == Goal::all) note("the leader stays", never);
+  if (demand.goal >= Goal::all && !demand.has_commits)
+    note("all nodes commit the leader's log", never);
+  return notes;
+}
+
+void explain_end_of_faults(Setback& setback, std::size_t steps, const std::string& lasting) {
+  setback.why.push_back(
+      {fmt::format("{} all that is in flight is lost{}. Nothing else fails, but {}.",
+                   steps == 0 ? "As the nodes start," : "Then",
+                   lasting.empty() ? "" : ", and " + lasting, setback.claim),
+       {steps + 1}});
+  if (!setback.is_silent) return;
+  setback.why.push_back(
+      {"Calls to a silent node hang, as if its process were frozen. The cluster needs that to "
+       "fail: a call to a dead host ends with the keep-alive of its connection.",
+       {}});
+}
+
+std::string node_sentence(ServerId i, const std::string& view,
+                          const std::vector<std::string>& waits) {
+  return fmt::format("n{} ends as {}{}{}.", i, view, waits.empty() ? "" : ": ",
+                     fmt::join(waits, "; "));
+}
+
+}  // namespace scrutineer::recovery

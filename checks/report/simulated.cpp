@@ -1,0 +1,140 @@
+#include "checks/report/simulated.h"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+#include <nlohmann/json.hpp>
+
+#include "model/user_text.h"
+#include "traces/formats/source.h"
+#include "traces/text/amounts.h"
+
+namespace scrutineer {
+namespace {
+
+using simulation::simulated_time_text;
+
+std::string tally_line(std::string_view label, const std::string& text) {
+  return fmt::format("{:<13}{}\n", label, printable(text));
+}
+
+std::string durations_text(const simulation::Durations& all) {
+  return fmt::format("{} (median), {} at worst", simulated_time_text(all.median()),
+                     simulated_time_text(all.worst()));
+}
+
+nlohmann::ordered_json durations_json(const simulation::Durations& all) {
+  if (all.count() == 0) return {};
+  return {{"median", all.median()}, {"worst", all.worst()}, {"samples", all.count()}};
+}
+
+// Returns the remarks of the runs, and remarks on what has gone wrong in them.
+std::vector<Remark> remarks_of(const simulation::Tally& tally) {
+  std::vector<Remark> all = tally.remarks;
+  const auto add = [&](const simulation::Mishaps& mishaps, std::string_view what) {
+    if (mishaps.count == 0) return;
+    const std::string text = fmt::format("{} {}: {}", count_text(mishaps.count, "run", "runs"),
+                                         what, mishaps.first_reason);
+    all.push_back({.subject = "", .text = text, .kind = Remark::Kind::warning});
+  };
+  add(tally.void_runs, "ended early");
+  add(tally.undecided, "may not recover, but that is not confirmed");
+  add(tally.unconfirmed, "may show a bug");
+  if (!tally.untested.empty())
+    all.push_back(
+        notice("", fmt::format("no simulated run has tested {}", fmt::join(tally.untested, ", "))));
+  return all;
+}
+
+}  // namespace
+
+std::string effort_text(const simulation::Tally& tally) {
+  std::uint64_t faults = 0;
+  for (const auto& [name, count] : tally.faults) faults += count;
+  return fmt::format("{}, {}, {}, {} of simulated time", count_text(tally.runs, "run", "runs"),
+                     count_text(tally.elections, "election", "elections"),
+                     count_text(faults, "fault", "faults"), simulated_time_text(tally.seconds));
+}
+
+std::string tally_text(const simulation::Tally& tally, bool is_full) {
+  if (!tally.obstacle.empty()) return tally_line("simulated", "nothing: " + tally.obstacle);
+  std::string text = tally_line("simulated", effort_text(tally));
+  if (is_full) {
+    std::vector<std::string> parts = {count_text(tally.events, "event", "events")};
+    for (const auto& [name, count] : tally.faults)
+      parts.push_back(fmt::format("{} {}", count_text(count), name));
+    text += tally_line("", fmt::to_string(fmt::join(parts, ", ")));
+  }
+  if (tally.failover.count() > 0)
+    text +=
+        tally_line("failover", "a lost leader is replaced after " + durations_text(tally.failover));
+  if (tally.resignation.count() > 0)
+    text += tally_line(
+        "cut off", "a leader that is cut off resigns after " + durations_text(tally.resignation));
+  for (const Remark& one : remarks_of(tally)) {
+    const bool is_warning = one.kind == Remark::Kind::warning;
+    if (is_full || one.kind != Remark::Kind::caveat)
+      text += tally_line(is_warning ? "warning" : "note", one.text);
+  }
+  return text;
+}
+
+nlohmann::ordered_json tally_json(const simulation::Tally& tally) {
+  std::vector<std::string> warnings, remarks;
+  for (const Remark& one : remarks_of(tally))
+    (one.kind == Remark::Kind::warning ? warnings : remarks).push_back(one.text);
+  if (!tally.obstacle.empty()) remarks.push_back(tally.obstacle);
+  return {{"runs", tally.runs},
+          {"events", tally.events},
+          {"elections", tally.elections},
+          {"leader_changes", tally.leader_changes},
+          {"faults", tally.faults},
+          {"simulated_seconds", tally.seconds},
+          {"recovered", tally.recovered},
+          {"failover", durations_json(tally.failover)},
+          {"resignation", durations_json(tally.resignation)},
+          {"achieved", tally.achieved},
+          {"warnings", warnings},
+          {"remarks", remarks}};
+}
+
+std::string simulated_verdict(const CheckOutcome& outcome,
+                              std::span<const simulation::Found> findings, std::uint64_t seed) {
+  const std::string runs = count_text(outcome.simulated->runs, "run", "runs");
+  if (findings.empty()) {
+    const std::string end =
+        is_limit(outcome.stop) ? "; " + WorkStopped{outcome.stop, "first"}.text() : "";
+    return fmt::format(
+        "INCOMPLETE: {} met no violation{}; nothing is proved\n  sampled with --seed {}\n", runs,
+        end, seed);
+  }
+  std::vector<std::string> parts;
+  for (const simulation::Found& one : findings)
+    parts.push_back(
+        printable(fmt::format("{} in {}", one.property.name, steps_text(one.property.length()))));
+  return fmt::format(
+      "VIOLATED: {}; found at random; not known to be the shortest\n  in {} with --seed {}{}\n",
+      fmt::join(parts, ", "), runs, seed,
+      findings[0].advice.empty() ? "" : "; " + findings[0].advice);
+}
+
+std::string causes_text(std::span<const Cause> causes) {
+  if (causes.size() < 2) return "";
+  std::string text;
+  for (const Cause& one : causes) {
+    text += tally_line(text.empty() ? "findings" : "",
+                       fmt::format("{}. {}: {}{}{}", &one - causes.data() + 1, name_of(one.harm),
+                                   one.property, one.line ? " at " + place_text(*one.line) : "",
+                                   one.symptom.empty() ? "" : "; " + one.symptom));
+  }
+  return text;
+}
+
+nlohmann::ordered_json cause_json(const Cause& cause) {
+  nlohmann::ordered_json json = {
+      {"harm", name_of(cause.harm)}, {"place", nullptr}, {"symptom", nullptr}};
+  if (cause.line) json["place"] = place_text(*cause.line);
+  if (!cause.symptom.empty()) json["symptom"] = cause.symptom;
+  return json;
+}
+
+}  // namespace scrutineer

@@ -1,0 +1,30 @@
+// Reports what a simulation of real code has tried, and lists causes.
+#pragma once
+
+#include <span>
+#include <string>
+
+#include <nlohmann/json_fwd.hpp>
+
+#include "checks/subject/simulator.h"
+
+namespace scrutineer {
+
+/// Returns labelled lines with the counts, the times and the warnings. `is_full` adds each kind of
+/// fault, and the other remarks.
+[[nodiscard]] std::string tally_text(const simulation::Tally& tally, bool is_full);
+/// Returns "1,200 runs, 9,000 elections, 31,000 faults, 2.1 h of simulated time".
+[[nodiscard]] std::string effort_text(const simulation::Tally& tally);
+/// `docs/json.md` describes the members.
+[[nodiscard]] nlohmann::ordered_json tally_json(const simulation::Tally& tally);
+
+/// Returns the last lines of the command `simulate`.
+[[nodiscard]] std::string simulated_verdict(const CheckOutcome& outcome,
+                                            std::span<const simulation::Found> findings,
+                                            std::uint64_t seed);
+
+/// Returns a numbered list with each cause's harm, property and line; "" for a single cause.
+[[nodiscard]] std::string causes_text(std::span<const Cause> causes);
+[[nodiscard]] nlohmann::ordered_json cause_json(const Cause& cause);
+
+}  // namespace scrutineer

@@ -1,0 +1,64 @@
+// What tells one finding from another, and how bad each one is.
+#pragma once
+
+#include <array>
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include "traces/site.h"
+
+namespace scrutineer {
+
+/// The worst harm comes first.
+enum class Harm : std::uint8_t {
+  lost_data,
+  two_leaders,
+  no_leader,
+  panic,
+  broken_rule,    // The run shows no harm, as when a node only changes its vote.
+  lease_overlap,  // Any lease has two leaders after a long enough delay, pause or drift.
+};
+
+[[nodiscard]] constexpr std::string_view name_of(Harm harm) {
+  constexpr std::array<std::string_view, 6> names = {"lost data", "two leaders", "no leader",
+                                                     "a panic",   "broken rule", "an overlap"};
+  return names.at(static_cast<std::size_t>(harm));
+}
+
+struct Cause {
+  std::string property;
+  Harm harm = Harm::broken_rule;
+  std::optional<SourceLine> line = {};  // The explanation blames this line.
+  /// Only `recovers` has a symptom, such as "no leader comes".
+  std::string symptom = {};
+  /// Identifies the state in which the cluster is stuck. Many lines may lead into one such state.
+  std::uint64_t stuck_state = 0;
+
+  [[nodiscard]] bool is_same(const Cause& other) const {
+    if (property != other.property || symptom != other.symptom) return false;
+    if (!line || !other.line || (stuck_state != 0 && stuck_state == other.stuck_state)) return true;
+    return line->file == other.line->file && line->line == other.line->line;
+  }
+};
+
+/// A fault or another unusual condition that occurs in the run of a finding.
+struct Need {
+  std::string text;  // A report prints this text, such as "a crash" or "five servers".
+  bool is_sure;      // A search has shown that the property holds if this need is not met.
+  std::string in_json = text;
+
+  [[nodiscard]] static Need of_preemption(bool is_sure) {
+    return {"a preemption", is_sure, "a delay"};
+  }
+};
+
+/// The advice for a run in which a node without a disk goes down. `key` bounds that fault.
+[[nodiscard]] inline std::string advice_on_lost_state(std::string_view key) {
+  return "a node without a disk forgets everything in a restart. Give it a disk for what it must "
+         "remember; or, if nodes never restart, say --set " +
+         std::string(key) + "=0";
+}
+
+}  // namespace scrutineer

@@ -1,0 +1,40 @@
+#include "checks/subject/simulator.h"
+
+#include <algorithm>
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include "model/contract.h"
+#include "traces/text/amounts.h"
+
+namespace scrutineer::simulation {
+
+std::string simulated_time_text(double seconds) {
+  constexpr double hour = 3600;
+  if (seconds >= hour) return fmt::format("{:.1f} h", seconds / hour);
+  return seconds < 10 ? fmt::format("{:.2g} s", seconds) : fmt::format("{:.0f} s", seconds);
+}
+
+void Durations::add(double seconds) {
+  constexpr std::size_t kept_max = 1000;
+  if (count_++ < kept_max) sorted_.insert(std::ranges::upper_bound(sorted_, seconds), seconds);
+  worst_ = std::max(worst_, seconds);
+}
+
+double Durations::median() const {
+  SCRUTINEER_REQUIRES(count_ > 0);
+  return sorted_[sorted_.size() / 2];
+}
+
+std::string Tally::shortcoming() const {
+  if (!obstacle.empty()) return obstacle;
+  if (unconfirmed.count > 0) return unconfirmed.first_reason;
+  if (2 * void_runs.count > runs) return "most runs ended early: " + void_runs.first_reason;
+  if (leader_changes == 0)
+    return fmt::format("{} saw no change of leader", count_text(runs, "run", "runs"));
+  if (undecided.count > recovered) return "recovery is undecided: " + undecided.first_reason;
+  return untested.empty() ? "" : fmt::format("no run has tested {}", fmt::join(untested, ", "));
+}
+
+}  // namespace scrutineer::simulation

@@ -1,0 +1,138 @@
+// A simulation of real code, as commands, sweeps and suites see it: many short runs with real
+// timers and random faults. It finds deep bugs, and proves nothing. `programs/simulation/` has the
+// implementation.
+#pragma once
+
+#include <array>
+#include <functional>
+#include <map>
+#include <memory>
+#include <optional>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "checks/subject/cause.h"
+#include "checks/subject/outcome.h"
+#include "explorer/deadline.h"
+#include "properties/liveness.h"
+
+namespace scrutineer::simulation {
+
+/// Good behaviour that no property demands. A gate demands it once the code has shown it.
+struct Achievement {
+  std::string_view name;  // A suite lists it under `keeps`.
+  std::string_view loss;  // This sentence says that the code lacks it.
+};
+inline constexpr Achievement steady_leader = {"steady_leader",
+                                              "leaders no longer stay in office without faults"};
+inline constexpr Achievement cut_off_leader_resigns = {
+    "cut_off_leader_resigns", "a leader that is cut off no longer resigns"};
+inline constexpr std::array achievements = {&steady_leader, &cut_off_leader_resigns};
+
+/// A suite takes this many runs by default.
+inline constexpr std::uint64_t usual_runs = 500;
+
+/// The part of a check that only a simulation reads.
+struct Request {
+  std::uint64_t seed = usual_seed;
+  std::uint64_t runs = usual_runs;
+  std::uint64_t depth_max = 1000;  // The faults of a run end after this many steps.
+  /// The user has set these keys. A simulation ignores the defaults of the bounds on faults, terms
+  /// and entries, which only serve to keep a search small.
+  std::set<std::string> given_keys = {};
+  std::set<std::string_view> keeps = {};  // The code must have these achievements.
+};
+
+/// Returns a text such as "0.42 s" or "3.1 h".
+[[nodiscard]] std::string simulated_time_text(double seconds);
+
+/// Measured times, in seconds.
+class Durations {
+ public:
+  void add(double seconds);
+  [[nodiscard]] std::uint64_t count() const { return count_; }
+  /// Both REQUIRE a measurement. The median comes from the first thousand.
+  [[nodiscard]] double median() const;
+  [[nodiscard]] double worst() const { return worst_; }
+
+ private:
+  std::vector<double> sorted_;
+  std::uint64_t count_ = 0;
+  double worst_ = 0;
+};
+
+/// How often something has gone wrong, and why it did the first time.
+struct Mishaps {
+  std::uint64_t count = 0;
+  std::string first_reason = {};
+
+  void add(const std::string& reason) {
+    if (count++ == 0) first_reason = reason;
+  }
+};
+
+/// What the runs so far have tried and measured.
+struct Tally {
+  std::string obstacle;  // If set, this says why no run can be simulated.
+  std::uint64_t runs = 0;
+  std::uint64_t events = 0;  // Each request to a node or to the store is an event.
+  std::uint64_t elections = 0;
+  std::uint64_t leader_changes = 0;  // In these elections, another node has taken over.
+  std::map<std::string_view, std::uint64_t> faults;
+  double seconds = 0;  // This much simulated time has passed.
+  std::uint64_t recovered = 0;
+  Mishaps void_runs;    // The runtime could not imitate a step.
+  Mishaps undecided;    // The cluster has not recovered, but that was not confirmed.
+  Mishaps unconfirmed;  // A violation did not come again in a replay.
+  /// The witnesses that no run has reached, and the properties that no run can evaluate.
+  std::set<std::string> untested;
+
+  Durations failover;     // A leader is lost, and another node leads this much later.
+  Durations resignation;  // A leader is cut off, and leads this much longer.
+  std::set<std::string_view> achieved;
+  std::vector<Remark> remarks;
+
+  std::uint64_t blocks = 0;                // This many blocks of the user's code have run.
+  std::uint64_t events_at_last_cause = 0;  // `events` had this value at the latest finding.
+
+  /// Says why these runs are too weak to pass as *sampled*; empty if they are enough.
+  [[nodiscard]] std::string shortcoming() const;
+};
+
+/// A violation with a new cause. It is shrunk, and the judge has replayed its trace.
+struct Found {
+  CheckedProperty property;
+  Cause cause;
+  std::vector<Need> needs = {};
+  std::string advice = {};   // The advice, if any, says how to switch off the run's fault.
+  bool loses_state = false;  // A node without a disk goes down.
+  std::map<std::string_view, int> least_bounds = {};  // A search would need these settings.
+};
+
+struct Effort {
+  std::uint64_t runs_max = UINT64_MAX;  // This limit includes the earlier runs.
+  Deadline deadline = {};
+  Deadline of_finding = deadline;  // Shrinking a finding may go on until this deadline.
+  unsigned threads = 0;
+  /// Called after each run. The runs end if it returns false.
+  std::function<bool(const Tally&)> goes_on = [](const Tally&) { return true; };
+};
+
+/// The seed and the number of runs decide all results, for any number of threads. The class is not
+/// thread-safe. Its functions throw kit::Refusal and WorkStopped.
+class Simulator {
+ public:
+  virtual ~Simulator() = default;
+
+  /// Takes further runs. Returns at the next new cause, or with nothing when the effort is spent.
+  [[nodiscard]] virtual std::optional<Found> go_on(const Effort& effort) = 0;
+  /// Takes the steps of a kept finding, as far as the code still has them. Returns nothing unless
+  /// they still do harm. Throws NotATrace. Use another simulator for runs.
+  [[nodiscard]] virtual std::optional<Found> follow(const std::string& script) = 0;
+  [[nodiscard]] virtual const Tally& tally() const = 0;
+  /// Returns null if the program reports no coverage.
+  [[nodiscard]] virtual std::shared_ptr<const Coverage> coverage() const = 0;
+};
+
+}  // namespace scrutineer::simulation

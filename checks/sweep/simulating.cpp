@@ -1,0 +1,271 @@
+#include "checks/sweep/simulating.h"
+
+#include <algorithm>
+
+#include <nlohmann/json.hpp>
+
+#include "checks/report/simulated.h"
+#include "checks/simulated_check.h"
+#include "checks/sweep/recovering.h"
+#include "checks/sweep/report.h"
+#include "checks/sweep/scheduler.h"
+#include "checks/sweep/time_budget.h"
+#include "model/user_text.h"
+
+namespace scrutineer::sweep {
+namespace {
+
+using simulation::Found;
+using simulation::Tally;
+
+// Each unit of a simulation's weight waits for this many events for each block that has run.
+constexpr std::uint64_t events_of_block = 300;
+constexpr std::uint64_t blocks_min = 25;
+constexpr std::uint64_t endless = 1'000'000;  // With this factor, only the time ends the patience.
+constexpr std::uint64_t factor_of_continue = 3;
+// A gate repeats about this many events at most, which takes seconds to a minute.
+constexpr std::uint64_t events_of_gate = 600'000;
+
+// One simulation of the plan, and its lines in the report.
+struct Session final : Section {
+  Session(BoundsPlan::Simulation its_plan, bool first)
+      : plan(std::move(its_plan)), is_first(first) {}
+
+  const BoundsPlan::Simulation plan;
+  const bool is_first;
+  std::optional<Searches::Simulating> running;
+  std::string error;
+  std::vector<Finding> held_back;  // See `BoundsPlan::has_margins`.
+
+  [[nodiscard]] const Tally& tally() const { return running.value().simulator->tally(); }
+  [[nodiscard]] bool has_runs() const { return running && error.empty() && tally().runs > 0; }
+
+  [[nodiscard]] std::string text() const override { return lines(false); }
+  [[nodiscard]] std::string full_text() const override { return lines(true); }
+  void add_to(nlohmann::ordered_json& result, const Invocation& invocation) const override {
+    if (!running) return;
+    nlohmann::ordered_json json = {{"settings", invocation.json_of(running->attempt.settings)},
+                                   {"seed", running->attempt.check.simulation.seed},
+                                   {"seconds", running->attempt.outcome.seconds}};
+    json.update(tally_json(tally()));
+    result["simulations"].push_back(std::move(json));
+  }
+
+ private:
+  [[nodiscard]] std::string lines(bool is_full) const {
+    const bool is_shown = is_first || is_full || (running && tally().unconfirmed.count > 0);
+    if (!is_shown || (!running && error.empty())) return "";
+    const std::string head =
+        is_first ? "" : fmt::format("also with    {}\n", text_of(plan.settings));
+    return head + (error.empty() ? tally_text(tally(), is_full)
+                                 : fmt::format("simulated    nothing: {}\n", printable(error)));
+  }
+};
+
+Finding finding_of(const Session& session, const Found& found, const BoundsPlan& plan) {
+  Finding finding{session.running->attempt};
+  finding.attempt.outcome = outcome_with(found, session.tally());
+  finding.attempt.check.simulation.runs = std::max<std::uint64_t>(session.tally().runs, 1);
+  std::tie(finding.needs, finding.advice, finding.cause) =
+      std::tie(found.needs, found.advice, found.cause);
+  for (const Fault* one : session.plan.switches) {
+    if (found.least_bounds.at(faults::crash.key) > 0) finding.add_need(*one, false);
+  }
+  const int servers = finding.attempt.check.settings["servers"];
+  if (session.plan.is_extra && servers > plan.servers_of(plan.recovery->bounds))
+    finding.add_need_of_servers(servers, false);
+  finding.loses_state = found.loses_state;
+  return finding;
+}
+
+// A search can prove that a run is a shortest one, and what it needs. So the worst finding gets
+// one.
+void search_for_same(Scheduler& scheduler, ResultTable& table, const Finding& finding,
+                     const Found& found) try {
+  auto least = found.least_bounds;
+  least["servers"] = finding.attempt.check.settings["servers"];
+  const std::optional<Bounds> bounds = table.plan.bounds_with(least);
+  Searches& searches = scheduler.searches;
+  if (!bounds || found.property.liveness || !scheduler.is_worst(finding) ||
+      scheduler.time_left() == Seconds())
+    return;
+  const Seconds time_max = scheduler.share_of_whole(time_budget::refining_search);
+  Attempt same = searches.run({.settings = table.plan.settings_of(*bounds, searches.target),
+                               .method = Method::cover,
+                               .time_max = time_max,
+                               .only = found.property.name});
+  if (same.violated() == nullptr || same.violated()->name != found.property.name) return;
+  table.result_at(*bounds).status = Status::violated;
+  scheduler.add_finding(searches.refined(std::move(same), table.plan, *bounds, time_max));
+} catch (const kit::RuleFault&) {
+  // The simulation's own trace will do, here and below.
+} catch (const kit::Refusal&) {
+} catch (const WorkStopped&) {
+}
+
+class Simulating final : public Strategy {
+ public:
+  Simulating(std::uint64_t seed, bool asks_recovery) : seed_(seed), asks_recovery_(asks_recovery) {}
+
+  [[nodiscard]] std::vector<Phase> phases() override {
+    const auto first = [this](Scheduler& scheduler, ResultTable& table, const Deadline& end) {
+      go_on(scheduler, table, scheduler.within_share(end, time_budget::first_simulation), 1);
+    };
+    const auto again = [this](bool is_last) {
+      return [this, is_last](Scheduler& scheduler, ResultTable& table, const Deadline& end) {
+        const auto is_open = [](const BoundsResult& one) {
+          return one.status == Status::hunted && !one.proof;
+        };
+        const bool lacks_proof = !scheduler.has_enough_proofs(table) && !scheduler.has_finding() &&
+                                 std::ranges::any_of(table.results, is_open);
+        if (is_last == table.plan.has_margins)
+          go_on(scheduler, table, end, lacks_proof && !is_last ? endless : 1,
+                !scheduler.has_finding());
+      };
+    };
+    return {{phase_end::first_simulation, first},
+            {phase_end::second_simulation, again(false)},
+            {phase_end::last_simulation, again(true)}};
+  }
+
+  // Real code often has several bugs, so only the patience and the time limit end this.
+  void look_further(Scheduler& scheduler, ResultTable& table, const Deadline& /*end*/) override {
+    go_on(scheduler, table,
+          scheduler.searches.deadline.later_by(
+              -scheduler.share_of_whole(time_budget::after_simulation)),
+          1);
+  }
+
+  void finish(Scheduler& scheduler, ResultTable& table) override {
+    const Sessions& all = sessions_of(table);
+    for (const auto& session : all) {
+      for (Finding& one : session->held_back) {
+        if (!scheduler.has_finding_of(one.property().name)) scheduler.add_finding(std::move(one));
+      }
+    }
+    record(table);
+    auto attempt = table.simulations.begin();
+    for (const auto& session : all) {
+      if (session->has_runs() && !scheduler.has_finding())
+        attempt++->outcome.coverage = session->running->simulator->coverage();
+    }
+    if (!table.has_simulated_recovery) return;
+    table.sections.insert(std::ranges::find(table.sections, all[0]),
+                          recovery_section(table.plan.varied, seed_, all[0]->tally(),
+                                           scheduler.has_finding_of(recovers_name)));
+  }
+
+ private:
+  using Sessions = std::vector<std::shared_ptr<Session>>;
+
+  // Makes new sessions for a new table, which also happens when the sweep restarts.
+  Sessions& sessions_of(ResultTable& table) {
+    Sessions& all = sessions_[table.plan.varied];
+    if (!all.empty() && std::ranges::count(table.sections, all[0]) > 0) return all;
+    all.clear();
+    for (const BoundsPlan::Simulation& one : table.plan.simulations) {
+      if (!one.tests_invariants && !asks_recovery(table)) continue;
+      table.sections.push_back(all.emplace_back(std::make_shared<Session>(one, all.empty())));
+    }
+    return all;
+  }
+
+  [[nodiscard]] bool asks_recovery(const ResultTable& table) const {
+    return asks_recovery_ && table.plan.recovery->obstacle.empty();
+  }
+
+  void go_on(Scheduler& scheduler, ResultTable& table, const Deadline& end, std::uint64_t patience,
+             bool is_late = false) {
+    if (scheduler.options.continues) patience *= factor_of_continue;
+    Sessions all = sessions_of(table);
+    std::erase_if(all, [&](const auto& one) { return one->plan.is_late && !is_late; });
+    int weights = 0;
+    for (const auto& one : all) weights += one->plan.weight;
+    for (const auto& one : all) {
+      const Seconds share = scheduler.left_until(end) * one->plan.weight /
+                            std::exchange(weights, weights - one->plan.weight);
+      if (share > Seconds() && one->error.empty() && (!one->plan.is_extra || all[0]->has_runs()))
+        run(scheduler, table, *one, Deadline(scheduler.searches.now()).later_by(share), patience);
+    }
+    record(table);
+  }
+
+  // The runs leave out the faults of postponed violations, or they would only find these again.
+  void begin(Scheduler& scheduler, const ResultTable& table, Session& session) const {
+    BoundsPlan::Simulation plan = session.plan;
+    plan.settings = with_changes(with_changes(table.plan.varied, table.plan.raised), plan.settings);
+    for (const Postponed& one : table.postponed)
+      plan.settings = with_changes(plan.settings, {{table.plan.axis_of(*one.fault)->key(), "0"}});
+    session.running = scheduler.searches.simulating(plan, seed_, asks_recovery(table));
+  }
+
+  void run(Scheduler& scheduler, ResultTable& table, Session& session, const Deadline& end,
+           std::uint64_t patience) const try {
+    Searches& searches = scheduler.searches;
+    if (!session.running) begin(scheduler, table, session);
+    simulation::Effort effort{.deadline = searches.deadline.not_after(end.end()),
+                              .of_finding = searches.deadline};
+    effort.goes_on = [&](const Tally& tally) {
+      return scheduler.time_left() > Seconds() &&
+             tally.events - tally.events_at_last_cause < patience * at(session.plan.weight) *
+                                                             events_of_block *
+                                                             std::max(tally.blocks, blocks_min);
+    };
+    for (;;) {
+      const Clock::time_point begin = searches.now();
+      const std::optional<Found> found = searches.simulate(*session.running->simulator, effort);
+      session.running->attempt.outcome.seconds += Seconds(searches.now() - begin).count();
+      if (!found) return;
+      take(scheduler, table, session, *found);
+    }
+  } catch (const kit::RuleFault& fault) {
+    session.error = fault.what();
+  } catch (const kit::Refusal& refusal) {
+    if (!session.plan.is_extra) throw;
+    session.error = refusal.what();
+  }
+
+  static void take(Scheduler& scheduler, ResultTable& table, Session& session, const Found& found) {
+    Finding finding = finding_of(session, found, table.plan);
+    if (table.plan.has_margins && !found.property.liveness)
+      return session.held_back.push_back(std::move(finding));
+    search_for_same(scheduler, table, finding, found);
+    scheduler.close(found.property.name);
+    scheduler.add_finding(std::move(finding));
+    if (!scheduler.options.continues && !scheduler.looks_further()) scheduler.stop();
+  }
+
+  // Tells the other strategies and the gate what the simulations have done so far.
+  void record(ResultTable& table) {
+    table.simulations.clear();
+    table.has_simulated_recovery = false;
+    for (const auto& session : sessions_of(table)) {
+      if (!session->has_runs()) continue;
+      const Tally& tally = session->tally();
+      Attempt& attempt = table.simulations.emplace_back(session->running->attempt);
+      attempt.check.simulation.runs =
+          std::clamp(tally.runs * events_of_gate / tally.events,
+                     std::min(tally.runs, simulation::usual_runs), tally.runs);
+      attempt.check.simulation.keeps = tally.achieved;
+      attempt.outcome.simulated = std::make_shared<const Tally>(tally);
+      if (!session->plan.is_extra && tally.shortcoming().empty())
+        attempt.outcome.verdict = Verdict::sampled;
+      if (session->is_first)
+        table.has_simulated_recovery =
+            asks_recovery(table) &&
+            tally.recovered >= tally.undecided.count + tally.void_runs.count;
+    }
+  }
+
+  const std::uint64_t seed_;
+  const bool asks_recovery_;
+  std::map<Assignments, Sessions> sessions_;  // The key holds the varied settings.
+};
+
+}  // namespace
+
+std::shared_ptr<Strategy> simulating(std::uint64_t seed, bool asks_recovery) {
+  return std::make_shared<Simulating>(seed, asks_recovery);
+}
+
+}  // namespace scrutineer::sweep

@@ -1,0 +1,434 @@
+#include "programs/simulation/cluster/cluster.h"
+
+#include <algorithm>
+#include <cctype>
+
+#include <fmt/format.h>
+
+#include "model/user_text.h"
+#include "programs/wire/json_text.h"
+#include "programs/wire/plain_text.h"
+
+namespace scrutineer::simulation {
+namespace {
+
+using Kind = Step::Kind;
+using node::member_in;
+using node::parts_of;
+
+// No machine is more punctual than this, so a smaller delay of a timer is not a pause.
+constexpr Time usual_lateness = std::chrono::milliseconds(2);
+
+std::string first_line(const std::string& text) {
+  return printable(node::beginning_of(text.substr(0, text.find('\n')), 400));
+}
+
+std::vector<std::string> lines_in(std::string_view answer, std::string_view name) {
+  constexpr std::size_t lines_max = 6;
+  std::vector<std::string> lines = texts_in(member_in(parts_of(answer), name));
+  lines.resize(std::min(lines.size(), lines_max));
+  for (std::string& one : lines) one = printable(node::beginning_of(one, 200));
+  return lines;
+}
+
+constexpr std::string_view waits_request = "{\"type\":\"waits\"}\n";
+
+std::string ask_after(Processes& processes, const node::Transition& history,
+                      std::string_view request) {
+  std::string lines;
+  for (const node::Request& one : node::requests_of(&history)) lines += one.line(true) + '\n';
+  return processes.ask(history.server, lines.append(request), history.length + 1);
+}
+
+// The numbers in a panic differ from run to run, except for its line.
+std::uint64_t hash_of_panic(std::string_view text) {
+  std::uint64_t hash = 0;
+  char last = ' ';
+  for (const char c : text) {
+    if (std::isdigit(static_cast<unsigned char>(c)) == 0) last = c;
+    if (last == c || last == ':') hash = hash_of(hash, c);
+  }
+  return hash;
+}
+
+}  // namespace
+
+Cluster::Cluster(const Setup& its_setup, const Deadline& deadline, Use use)
+    : setup(its_setup),
+      processes(its_setup, use),
+      deadline_(deadline),
+      records_(use != Use::run),
+      watch_(its_setup.watched, its_setup.servers) {
+  for (Party& one : parties_) one.pending.slots.resize(setup.calls.slots());
+}
+
+std::vector<ServerId> Cluster::leaders() const {
+  std::vector<ServerId> all;
+  for (ServerId i = 1; i <= setup.servers; ++i) {
+    if (leads(i)) all.push_back(i);
+  }
+  return all;
+}
+
+std::uint64_t Cluster::delivery_kind(const Message& message) const {
+  return hash_of(message.kind, statuses[at(message.to)].role);
+}
+
+// ---- requests that are not steps
+
+void Cluster::adopt(ServerId i, const node::Transition* history, std::uint32_t seed) {
+  is_adopted_ = true;
+  leave_bounds();
+  if (history == nullptr) return;
+  const std::string request = fmt::format("{{\"type\":\"real_time\",\"seed\":{}}}\n", seed);
+  Step start{Kind::start, i};
+  apply(start, i, Reply::of(ask_after(processes, *history, request)));
+}
+
+std::vector<std::string> waits_after(const Setup& setup, const node::Transition& history) {
+  Processes processes(setup, Use::run);
+  return lines_in(ask_after(processes, history, waits_request), R"("waits")");
+}
+
+void Cluster::stop(ServerId i) {
+  leave_bounds();
+  parties_[at(i)].is_up = false;
+  parties_[at(i)].pending.slots.assign(calls().slots(), {});
+  note_status(i);
+}
+
+std::vector<std::string> Cluster::waits(ServerId i) {
+  if (!setup.program.reports_waits() || !(*this)[i].is_up || is_over()) return {};
+  return lines_in(processes.ask(i, waits_request), R"("waits")");
+}
+
+std::vector<std::string> Cluster::fire_long_timers(ServerId i) {
+  if (!(*this)[i].is_up || is_over()) return {};
+  leave_bounds();
+  const std::string answer =
+      processes.ask(i, fmt::format("{{\"type\":\"long_timers\",\"seed\":1,\"now\":{}}}\n",
+                                   (*this)[i].clock.count()));
+  Step timer{.kind = Kind::timer, .node = i, .time = now, .skew = (*this)[i].clock - now};
+  apply(timer, i, Reply::of(answer));
+  return lines_in(answer, R"("fired")");
+}
+
+// ---- steps
+
+bool Cluster::take(Step step) {
+  if (!allows(step)) return false;
+  if (step.id == 0) step.id = last_id_ + 1;
+  last_id_ = std::max(last_id_, step.id);
+  step.time = now = std::max(now, step.time);
+  if (!setup.is_lease) step.skew = std::max(step.skew, (*this)[step.node].clock - now);
+  delivery_ = 0;
+  if (step.has_message()) {
+    const Message& message = messages[step.message];
+    std::tie(step.key, step.cause, step.nth) = std::tie(message.key, message.cause, message.nth);
+    if (step.kind == Kind::deliver) delivery_ = delivery_kind(message);
+    step.is_copy = step.kind == Kind::deliver && message.deliveries > 0;
+    step.is_orphan = message.to == no_server && calls().is_orphan(slot_of(step.message).value());
+  }
+  if (step.kind == Kind::tick) {
+    take_tick(step);
+  } else if (step.kind == Kind::lose) {
+    for (Message& one : messages) one.is_lost = true;
+  } else if (step.kind == Kind::drop) {
+    note_request(step);
+  } else if (!take_at_party(step)) {
+    return false;
+  }
+  steps.push_back(std::move(step));
+  return true;
+}
+
+std::string Cluster::ask(ServerId party, const std::string& request) {
+  deadline_.heed();
+  ++requests;
+  std::string answer = processes.ask(party, request);
+  if (records_) {
+    events.push_back({steps.size(), party, request.substr(0, request.size() - 1), answer,
+                      (*this)[party].view.text, processes.take_log(party)});
+  }
+  return answer;
+}
+
+bool Cluster::take_at_party(Step& step) {
+  const ServerId i = step.kind == Kind::serve ? no_server : step.node;
+  const std::string answer = ask(i, request_of(step));
+  const Reply reply = Reply::of(answer);
+  if (!reply.skipped.empty()) {
+    if (records_) events.pop_back();
+    if (step.kind == Kind::resume) parties_[at(i)].preempted.erase(step.cause);
+    if (step.kind == Kind::timer && (*this)[i].next_timer && step.key == (*this)[i].timer_key)
+      void_reason = "the node program skips the timer that it has named as its next one";
+    return false;
+  }
+  // A replay waits for a timer that is not due yet. A start that sleeps moves only its own clock.
+  const Time lead = std::max(Time(number_in(reply.now, "now")) - step.time - step.skew, Time());
+  if (step.kind == Kind::timer) step.time = now += lead;
+  if (records_ && step.kind != Kind::crash && (*this)[i].next_timer)
+    events.back().is_late = step.time + step.skew > *(*this)[i].next_timer + usual_lateness;
+  parties_[at(i)].clock = step.time + step.skew + (step.kind == Kind::timer ? Time() : lead);
+  note_request(step);
+  apply(step, i, reply);
+  return true;
+}
+
+// The properties see a tick as one step, since a lease may end at two parties at once.
+void Cluster::take_tick(const Step& tick) {
+  now += tick_time;
+  for (ServerId i = setup.servers; i >= no_server && !is_over(); --i) {
+    Party& party = parties_[at(i)];
+    const auto is_open = [](const node::OpenCall& one) { return one != node::OpenCall(); };
+    slow_ticks += std::ranges::any_of(party.pending.slots, is_open) ? 1 : 0;
+    paused_ticks += party.has_due() ? 1 : 0;
+    (void)tick_calls(i, tick, party.pending);
+    if (!party.is_up || tick.late.contains(i)) continue;
+    Step own = tick;
+    own.node = i;
+    own.seed += static_cast<std::uint32_t>(i);
+    apply(own, i, Reply::of(ask(i, request_of(own))));
+  }
+}
+
+// Updates the threads, messages and calls that the step uses up.
+void Cluster::note_request(const Step& step) {
+  Party& party = parties_[at(step.node)];
+  if (step.kind == Kind::resume) party.preempted.erase(step.cause);
+  if (step.kind == Kind::start && steps.size() >= setup.parties()) lose_messages_of(step.node);
+  if (!step.has_message()) return;
+  Message& message = messages[step.message];
+  if (message.to == no_server) {
+    const std::size_t slot = slot_of(step.message).value();
+    if (step.kind == Kind::serve) return calls().serve(party.pending, slot, step.message);
+    if (step.kind == Kind::fail) calls().abandon(party.pending, slot);
+    party.pending.slots[slot] = {};
+  } else if (step.kind == Kind::fail) {
+    close_calls(step.node, [&](const Message& one) {
+      return is_adopted_ ? one.to == message.to : &one == &message;
+    });
+  } else {
+    ++message.deliveries;
+    // An adopted node does not say which messages are calls, so each counts as one until it
+    // arrives.
+    if (!message.reply_to && !is_adopted_) return;
+    const Message& call = messages[message.reply_to.value_or(step.message)];
+    close_calls(call.from, [&](const Message& one) { return &one == &call; });
+  }
+}
+
+// ---- answers
+
+void Cluster::apply(Step& step, ServerId i, const Reply& reply) {
+  if (ends_run(step, i, reply)) return;
+  Twist& twist = step.twist;
+  if (twist.failure != kit::StepVariant::none) {
+    const std::string name = fmt::format("\"{}\"", node::fault_names[twist.failure]);
+    if (number_in(member_in(parts_of(reply.faults), name), "faults") < twist.failure_at)
+      std::tie(twist.failure, twist.failure_at) = std::pair(kit::StepVariant::none, 0U);
+  }
+  if (reply.preempted.empty() && reply.exit.empty()) twist.preempt = twist.one_in = 0;
+
+  std::vector<std::string_view> sent = parts_of(reply.send);
+  std::string_view disk = reply.disk;
+  const std::vector<std::string_view> points = parts_of(reply.crash_points);
+  twist.has_crash_point = twist.has_crash_point && !points.empty();
+  if (twist.has_crash_point) {
+    const std::size_t k = step.seed % points.size();
+    const std::vector<std::string_view> point = parts_of(points[k]);
+    sent.resize(std::min(sent.size(), number_in(member_in(point, R"("sent")"), "sent")));
+    disk = member_in(point, R"("disk")");
+    if (records_) events.back().crash_point = k + 1;
+  }
+  if (records_ && !reply.view.empty()) events.back().view = reply.view;
+  if (step.kind == Kind::serve && sent.size() != 1)
+    throw kit::Refusal("the store does not answer a call; accepted: exactly one message");
+  for (const std::string_view one : sent) post(step, one);
+  if (step.kind == Kind::crash || twist.has_crash_point || !reply.exit.empty())
+    return go_down(step, disk, !sent.empty());
+
+  Party& party = parties_[at(i)];
+  read_outlook(step, party, reply);
+  const bool ends_tick = step.kind == Kind::tick && i == no_server;
+  if (!std::exchange(party.is_up, true) || ends_tick ||
+      (!reply.view.empty() && reply.view != party.view.text)) {
+    show(step, i, reply.view, !sent.empty());
+  } else if (!sent.empty()) {
+    watch_.announce(i);
+  }
+}
+
+// The search reports the panics of an adopted node, so the others go on without it. A process that
+// ends there proves nothing, since a slow machine may be the cause.
+bool Cluster::ends_run(const Step& step, ServerId i, const Reply& reply) {
+  const bool is_doubtful = i == no_server || (is_adopted_ && processes.has_lost_one());
+  for (const std::string_view why : {reply.unsupported, reply.bound, is_doubtful ? reply.panic : "",
+                                     is_adopted_ ? reply.exit : ""}) {
+    if (void_reason.empty() && !why.empty()) void_reason = first_line(text_in(why));
+  }
+  if (!void_reason.empty() || reply.panic.empty()) return !void_reason.empty();
+  parties_[at(i)].panic = first_line(text_in(reply.panic));
+  if (is_adopted_) {
+    stop(i);
+  } else {
+    has_panic = true;
+    show(step, i, "", false);
+  }
+  return true;
+}
+
+void Cluster::read_outlook(Step& step, Party& party, const Reply& reply) {
+  party.next_timer.reset();
+  if (!reply.next.empty()) party.next_timer = Time(number_in(reply.next, "next"));
+  party.timer_key = static_cast<std::uint32_t>(number_in(reply.timer, "timer"));
+  longest_timer = std::max(longest_timer, Time(number_in(reply.longest, "longest")));
+  party.inputs = texts_in(reply.inputs);
+  party.due = texts_in(reply.due);
+  party.signals = texts_in(reply.signals);
+  for (std::string& one : party.signals) one = node::input_of_signal(one);
+  if (!reply.preempted.empty()) party.preempted[step.id] = number_in(reply.preempted, "preempted");
+  if (!party.has_due()) party.pending.overdue = 0;
+  for (const std::string_view id : parts_of(reply.gave_up)) {
+    close_calls(step.node,
+                [&](const Message& one) { return one.call_id == number_in(id, "gave_up"); });
+  }
+}
+
+void Cluster::post(const Step& step, std::string_view text) {
+  const std::vector<std::string_view> members = parts_of(text);
+  const auto number = [&](std::string_view name) {
+    return is_adopted_ ? 0 : number_in(member_in(members, name), name);
+  };
+  const std::string dest = text_in(member_in(members, R"("dest")"));
+  Message message{step.node, node::server_named(dest, setup.servers),
+                  std::string(member_in(members, R"("body")"))};
+  const std::uint64_t reply_to = number(R"("reply_to")");
+  const bool has_dest =
+      message.to != no_server || (setup.is_lease && dest == setup.program.environment().service);
+  if (!has_dest || !message.body.starts_with('{') || reply_to > messages.size()) {
+    throw kit::Refusal(fmt::format(
+        R"(the node program sends {}; accepted: {{"dest": NAME, "body": {{...}}}}, and as reply_to )"
+        "the id of a call that it has got",
+        node::quoted_line(text)));
+  }
+  if (step.kind == Kind::serve) {
+    messages[step.message].store_reply = std::move(message.body);
+    return;
+  }
+  std::uint64_t thread = number(R"("thread")");
+  if (reply_to != 0) {
+    message.reply_to = reply_to - 1;
+    messages[reply_to - 1].is_answered = true;
+    thread = messages[reply_to - 1].key;
+  }
+  message.kind = kind_of_body(message.body);
+  message.key =
+      static_cast<std::uint32_t>(hash_of(message.kind, message.from, message.to, thread) >> 33U);
+  message.cause = step.id;
+  for (auto one = messages.rbegin(); one != messages.rend() && one->cause == step.id; ++one)
+    message.nth += one->key == message.key ? 1U : 0U;
+  message.call_id = number(R"("id")");
+  message.call_name = member_in(members, R"("call")");
+  message.is_open = message.to != no_server && (message.call_id != 0 || is_adopted_);
+  if (message.is_open) parties_[at(step.node)].open_calls.push_back(messages.size());
+  messages.push_back(std::move(message));
+  if (messages.back().to == no_server) call_store(messages.size() - 1);
+}
+
+void Cluster::call_store(std::size_t message) {
+  std::string& name = messages[message].call_name;
+  if (name.empty()) name = R"("")";
+  if (std::ranges::count(call_names_, name) == 0) call_names_.push_back(name);
+  if (call_names_.size() > node::Vocabulary::calls_max) {
+    void_reason = fmt::format("the calls have more than {} names", node::Vocabulary::calls_max);
+    return;
+  }
+  const auto slot = std::ranges::find(call_names_, name) - call_names_.begin();
+  calls().send(parties_[at(messages[message].from)].pending,
+               {.body = message, .call = std::string(1, static_cast<char>('a' + slot))});
+}
+
+void Cluster::close_calls(ServerId i, FunctionRef<bool(const Message&)> is_meant) {
+  std::erase_if(parties_[at(i)].open_calls, [&](std::size_t k) {
+    messages[k].is_open = !is_meant(messages[k]);
+    return !messages[k].is_open;
+  });
+}
+
+void Cluster::lose_messages_of(ServerId i) {
+  if (!setup.bounds.are_messages_lost_in_crash()) return;
+  for (Message& one : messages) one.is_lost |= one.from == i || one.to == i;
+}
+
+// As in a search, the properties see what the disk has kept, from a start that has no other effect.
+void Cluster::go_down(const Step& step, std::string_view disk, bool has_sent) {
+  const ServerId i = step.node;
+  Party& party = parties_[at(i)];
+  party.is_up = false;
+  party.disk = disk.empty() ? "null" : disk;
+  has_lost_state |= party.disk == "null";
+  party.next_timer.reset();
+  party.preempted.clear();
+  calls().crash(party.pending);
+  close_calls(i, [](const Message&) { return true; });
+  lose_messages_of(i);
+  const std::string answer = ask(i, request_of({.node = i, .time = party.clock}));
+  const std::string_view view = Reply::of(answer).view;
+  if (records_) events.back().is_preview = true;
+  if (records_ && !view.empty()) events.back().view = view;
+  show(step, i, view, has_sent);
+}
+
+// ---- views
+
+// An empty text leaves the view as it is.
+void Cluster::show(const Step& step, ServerId i, std::string_view view, bool has_sent) {
+  Party& party = parties_[at(i)];
+  const View before = std::exchange(party.view, view.empty() ? party.view : View::of(view));
+  if (i != no_server) note_status(i);
+  const recovery::NodeStatus& status = party.view.status;
+  if (status.term > setup.term_max || status.entries > setup.entries_max || now > setup.time_max)
+    leave_bounds();
+  if (is_within_bounds_) watch(step, {i, party.view, before, party.is_up, has_sent, has_panic});
+}
+
+void Cluster::note_status(ServerId i) {
+  Party& party = parties_[at(i)];
+  const recovery::NodeStatus before =
+      std::exchange(statuses[at(i)], party.is_up ? party.view.status : recovery::NodeStatus());
+  if (statuses[at(i)].has_role_and_term_of(before)) return;
+  changed_at = now;
+  if (!leads(i)) return;
+  party.leads_since = now;
+  ++elections;
+  if (last_leader_ != no_server && last_leader_ != i) ++leader_changes;
+  last_leader_ = i;
+}
+
+void Cluster::watch(const Step& step, const PropertyWatch::Change& change) try {
+  Party& party = parties_[at(change.party)];
+  const View &before = change.view_before, &after = change.view;
+  const bool is_from_leader =
+      delivery_ != 0 && watch_.has_led(messages[step.message].from, after.status.term);
+  std::uint64_t signature =
+      hash_of(step.kind, delivery_, is_from_leader, after.status.role, after.vote == no_server,
+              after.status.term == before.status.term);
+  // A crash has no code, so it takes the signature of the change that it may have lost.
+  if (party.is_up) party.last_change = signature;
+  if (!party.is_up) signature = hash_of(Kind::crash, party.last_change);
+  if (has_panic) signature = hash_of_panic(party.panic);
+  const bool is_whole = steps.size() + 1 >= setup.parties() &&
+                        (step.kind != Kind::tick || change.party == no_server || has_panic);
+  for (const std::size_t p : watch_.see(change, is_whole)) {
+    if (setup.watched[p].kind == PropertyKind::reachable) {
+      witnessed.push_back(p);
+    } else {
+      violations.push_back({p, steps.size() + 1, signature, delivery_});
+    }
+  }
+} catch (const kit::RuleFault& fault) {
+  void_reason = first_line(fault.what());
+}
+
+}  // namespace scrutineer::simulation

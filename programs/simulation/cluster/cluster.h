@@ -1,0 +1,175 @@
+// A cluster of real nodes that only runs forward. It takes the steps that a driver or a replay
+// chooses, and keeps the messages, the views and the violations.
+#pragma once
+
+#include <array>
+#include <deque>
+#include <map>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "programs/simulation/cluster/processes.h"
+#include "programs/simulation/cluster/property_watch.h"
+#include "programs/simulation/cluster/setup.h"
+
+namespace scrutineer::simulation {
+
+struct Message {
+  ServerId from = no_server, to = no_server;  // A call to the store goes to `no_server`.
+  std::string body = {};
+  std::uint64_t kind = 0;                        // See `kind_of_body`.
+  std::uint32_t key = 0, cause = 0, nth = 0;     // See Step.
+  std::uint64_t call_id = 0;                     // The sender's number for a call to a peer, or 0.
+  std::optional<std::size_t> reply_to = {};      // The message answers this call.
+  std::string call_name = {}, store_reply = {};  // Only a call to the store has these JSON texts.
+  int deliveries = 0;
+  bool is_open = false;  // The sender waits for the reply to this call.
+  bool is_answered = false;
+  bool is_lost = false;
+};
+
+/// A node, or the store.
+struct Party {
+  View view;  // A node that is down shows the view with which it would start.
+  bool is_up = false;
+  std::string disk = "null";
+  Time clock{};
+  std::optional<Time> next_timer;  // This time is on the node's clock.
+  std::uint32_t timer_key = 0;
+  std::vector<std::string> inputs, due, signals;
+  std::map<std::uint32_t, std::uint64_t> preempted;  // The id of a step maps to its thread.
+  std::vector<std::size_t> open_calls;               // These messages are calls to peers.
+  node::Pending pending;  // The body of a call to the store is the index of its message.
+  std::string panic;
+  Time leads_since{};
+  std::uint64_t last_change = 0;  // The last step that changed the view had this signature.
+
+  /// Returns whether a tick now would be a pause.
+  [[nodiscard]] bool has_due() const { return is_up && !(due.empty() && preempted.empty()); }
+};
+
+/// One request with its answer, as a trace needs it.
+struct Event {
+  std::size_t step = 0;  // This is an index into `Cluster::steps`.
+  ServerId party = no_server;
+  std::string request = {}, answer = {}, view = {}, log = {};
+  std::size_t crash_point = 0;
+  bool is_preview = false;
+  bool is_late = false;  // A timer of the node is overdue, as after a pause.
+};
+
+struct Violation {
+  std::size_t property = 0;  // This is an index into `Setup::watched`.
+  std::size_t steps = 0;
+  /// Describes the last step without names and numbers. Equal signatures suggest the same cause.
+  std::uint64_t signature = 0;
+  std::uint64_t delivery = 0;  // If that step is a delivery, this is its `Cluster::delivery_kind`.
+};
+
+/// Not thread-safe. The functions throw kit::Refusal and WorkStopped.
+class Cluster {
+ public:
+  /// The setup must outlive the cluster. No party runs yet.
+  Cluster(const Setup& its_setup, const Deadline& deadline, Use use = Use::run);
+
+  /// Continues a node from a state of a search, by the wire's request `real_time`. Such a cluster
+  /// knows no single calls or timers, cannot restart a node, and watches no property.
+  void adopt(ServerId i, const node::Transition* history, std::uint32_t seed);
+  [[nodiscard]] bool is_adopted() const { return is_adopted_; }
+
+  [[nodiscard]] bool allows(const Step& step) const;
+  /// Returns whether the step was possible. `steps` then has it, without the twists that did not
+  /// happen, and with a later time if its timer was not due.
+  bool take(Step step);
+  /// The node takes no more steps. This is not a step, so the run can no longer become a trace.
+  void stop(ServerId i);
+  /// From now on, calls and pauses may last any time, and no property is watched.
+  void leave_bounds() { is_within_bounds_ = false; }
+
+  /// Both return texts with source lines. The second fires the timers that last over an hour.
+  [[nodiscard]] std::vector<std::string> waits(ServerId i);
+  std::vector<std::string> fire_long_timers(ServerId i);
+
+  [[nodiscard]] const Party& operator[](ServerId i) const { return parties_[at(i)]; }
+  [[nodiscard]] bool leads(ServerId i) const { return statuses[at(i)].leads(); }
+  [[nodiscard]] std::vector<ServerId> leaders() const;
+  [[nodiscard]] bool is_within_bounds() const { return is_within_bounds_; }
+  [[nodiscard]] bool is_over() const { return has_panic || !void_reason.empty(); }
+  /// Once a rule about terms or logs is broken, a stuck cluster is only a consequence.
+  [[nodiscard]] bool is_damaged() const {
+    return !violations.empty() && !setup.is_lease && (*this)[1].view.has_term;
+  }
+  /// Hashes the kind of a message with the role of its receiver.
+  [[nodiscard]] std::uint64_t delivery_kind(const Message& message) const;
+  /// Returns the slot of a call to the store; nothing if the call has ended.
+  [[nodiscard]] std::optional<std::size_t> slot_of(std::size_t message) const;
+
+  const Setup& setup;
+  Processes processes;
+  Time now{};
+  FaultCounts faults;  // The drivers count the faults that they cause.
+
+  // ---- others only read these members
+
+  Steps steps;
+  std::deque<Message> messages;
+  std::vector<Event> events;  // A cluster for `Use::run` records none.
+  recovery::NodeStatuses statuses;
+  std::vector<Violation> violations;
+  std::vector<std::size_t> witnessed;  // These are indices into `Setup::watched`.
+  std::string void_reason;             // If set, this says what the runtime could not imitate.
+  bool has_panic = false;
+  bool has_lost_state = false;  // A node without a disk has gone down.
+  std::uint64_t requests = 0, elections = 0, leader_changes = 0;
+  int slow_ticks = 0, paused_ticks = 0;  // A call or a due timer has waited for this many ticks.
+  Time longest_timer{};
+  Time changed_at{};  // A role or a term last changed at this time.
+
+ private:
+  [[nodiscard]] const node::CallRules& calls() const {
+    return is_within_bounds_ ? setup.calls : setup.unbounded_calls;
+  }
+  [[nodiscard]] bool allows_delivery(std::size_t message) const;
+  [[nodiscard]] bool allows_store_step(const Step& step) const;
+  [[nodiscard]] bool tick_calls(ServerId i, const Step& tick, node::Pending& pending) const;
+
+  // `requests.cpp` turns steps into requests.
+  [[nodiscard]] std::string head_of_request(const Step& step) const;
+  [[nodiscard]] std::string request_of(const Step& step) const;
+
+  [[nodiscard]] std::string ask(ServerId party, const std::string& request);
+  bool take_at_party(Step& step);
+  void take_tick(const Step& tick);
+  void note_request(const Step& step);
+  void apply(Step& step, ServerId i, const Reply& reply);
+  [[nodiscard]] bool ends_run(const Step& step, ServerId i, const Reply& reply);
+  void read_outlook(Step& step, Party& party, const Reply& reply);
+  void post(const Step& step, std::string_view text);
+  void call_store(std::size_t message);
+  void close_calls(ServerId i, FunctionRef<bool(const Message&)> is_meant);
+  void lose_messages_of(ServerId i);
+  void go_down(const Step& step, std::string_view disk, bool has_sent);
+  void show(const Step& step, ServerId i, std::string_view view, bool has_sent);
+  void note_status(ServerId i);
+  void watch(const Step& step, const PropertyWatch::Change& change);
+
+  const Deadline deadline_;
+  const bool records_;
+  std::array<Party, servers_max + 1> parties_;
+  PropertyWatch watch_;
+  std::vector<std::string> call_names_;  // The position of a name is its slot.
+  std::uint32_t last_id_ = 0;
+  std::uint64_t delivery_ = 0;  // The current step delivers a message of this kind.
+  ServerId last_leader_ = no_server;
+  bool is_adopted_ = false;
+  bool is_within_bounds_ = true;
+};
+
+/// Returns what a node waits for in a state of a search.
+[[nodiscard]] std::vector<std::string> waits_after(const Setup& setup,
+                                                   const node::Transition& history);
+/// Returns the name of the input that fails all open calls to a peer: "(refuse n2)".
+[[nodiscard]] std::string refusal_of(ServerId peer);
+
+}  // namespace scrutineer::simulation

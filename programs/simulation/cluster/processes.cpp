@@ -1,0 +1,60 @@
+#include "programs/simulation/cluster/processes.h"
+
+#include <thread>
+
+#include <nlohmann/json.hpp>
+
+namespace scrutineer::simulation {
+
+using Purpose = node::ProcessPool::Purpose;
+
+// New processes start together, so that they load in parallel.
+Processes::Processes(const Setup& setup, Use use) : setup_(setup), use_(use) {
+  for (ServerId i = setup.is_lease ? no_server : 1; i <= setup.servers && use == Use::confirmation;
+       ++i)
+    all_[at(i)] = std::make_unique<node::Process>(setup.program.command());
+}
+
+Processes::~Processes() {
+  for (std::unique_ptr<node::Process>& one : all_) {
+    if (one != nullptr && use_ != Use::confirmation)
+      setup_.program.pool().give_back(std::move(one));
+  }
+}
+
+std::string Processes::ask(ServerId party, std::string_view lines, std::size_t count) {
+  node::ProcessPool& pool = setup_.program.pool();
+  const Purpose purpose = use_ == Use::run ? Purpose::search : Purpose::replay;
+  // After an exception, the process must not go back to the pool.
+  std::unique_ptr<node::Process> process = std::move(all_[at(party)]);
+  if (process == nullptr) {
+    process = pool.take(use_ == Use::run ? setup_.hello : node::explaining(setup_.hello),
+                        {0, std::this_thread::get_id(), party}, 0);
+    process->position.reset();
+  } else if (process->greeting.empty()) {
+    (void)pool.greet(*process, node::explaining(setup_.hello), purpose);
+  }
+  node::Process::Response response = pool.ask_steps(*process, lines, count, purpose);
+  if (!response.end.empty()) {
+    has_lost_one_ = true;
+    last_log_ = process->take_log();
+    return node::line_of_end(response);
+  }
+  if (response.lines.size() > count) node::require_no_more(*process, response, count);
+  all_[at(party)] = std::move(process);
+  return std::move(response.lines.back());
+}
+
+std::string Processes::take_log(ServerId party) {
+  return all_[at(party)] != nullptr ? all_[at(party)]->take_log() : std::exchange(last_log_, {});
+}
+
+node::BlockSets Processes::take_blocks() {
+  node::BlockSets blocks;
+  for (ServerId i = 1; i <= setup_.servers && setup_.program.has_coverage(); ++i) {
+    if (all_[at(i)] != nullptr) blocks.add(node::object_in(ask(i, "{\"type\":\"ran\"}\n"))["ran"]);
+  }
+  return blocks;
+}
+
+}  // namespace scrutineer::simulation

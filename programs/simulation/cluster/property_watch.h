@@ -1,0 +1,86 @@
+// Evaluates the chosen properties after each step of a simulated run.
+//
+// The built-in properties are the same functions as in a search, but read the views directly. Only
+// a user's own property needs the kit's values, which stay in memory. The watch merely raises a
+// suspicion: the judge replays each finding's trace with the rules of a search.
+#pragma once
+
+#include <array>
+#include <functional>
+#include <map>
+#include <memory>
+
+#include "programs/properties/logs.h"
+#include "programs/rules/rules.h"
+#include "programs/simulation/cluster/reply.h"
+#include "properties/property.h"
+
+namespace scrutineer::simulation {
+
+/// What the properties see of the cluster. Index 0 is the store.
+struct Snapshot final : node::Logs {
+  explicit Snapshot(int its_servers) : size(its_servers) {}
+
+  int size;
+  std::array<const View*, servers_max + 1> views{};
+  std::array<node::Ballot, servers_max + 1> ballots{};
+  ServerSet up, have_led;
+  bool has_panic = false;
+  /// The same state for the functions of the Raft model, with the rank of each term in its place.
+  kit::Cluster ranked;
+
+  [[nodiscard]] int servers() const override { return size; }
+  [[nodiscard]] bool is_up(ServerId i) const override { return up.contains(i); }
+  [[nodiscard]] bool leads(ServerId i) const override { return is_up(i) && of(i).status.leads(); }
+  [[nodiscard]] std::uint64_t term(ServerId i) const override { return of(i).status.term; }
+  [[nodiscard]] const std::vector<node::LogEntry>& log(ServerId i) const override {
+    return of(i).log;
+  }
+  [[nodiscard]] std::uint64_t commit(ServerId i) const override { return of(i).status.commit; }
+  [[nodiscard]] std::uint64_t start(ServerId i) const override { return of(i).log_start; }
+  [[nodiscard]] const View& of(ServerId i) const { return *views[at(i)]; }
+};
+
+using WatchedProperty = Property<Snapshot>;
+
+/// Converts a property of these rules. Returns nothing if it reads messages or history, which a
+/// simulation does not keep in the kit's form. The result throws kit::RuleFault.
+[[nodiscard]] std::optional<WatchedProperty> watched_form(
+    const Property<kit::Cluster>& property, const std::shared_ptr<const node::Rules>& rules);
+
+/// Watches one run.
+class PropertyWatch {
+ public:
+  /// The properties must outlive the watch.
+  PropertyWatch(const std::vector<WatchedProperty>& properties, int servers)
+      : properties_(properties), now_(servers), before_(servers), is_decided_(properties.size()) {}
+
+  /// One party's step. `view` must stay at its address for the whole run.
+  struct Change {
+    ServerId party;
+    const View& view;
+    const View& view_before;
+    bool is_up;
+    bool has_sent;
+    bool has_panicked;
+  };
+  /// Records a step. With `evaluates`, returns the properties that it is the first to decide.
+  std::vector<std::size_t> see(const Change& change, bool evaluates);
+  /// Records a step that has sent a message, and has left the view as it was.
+  void announce(ServerId i) { announced_[at(i)] = now_.ballots[at(i)]; }
+  [[nodiscard]] bool has_led(ServerId i, std::uint64_t term) const {
+    return elected_.contains(term) && elected_.at(term).contains(i);
+  }
+
+ private:
+  void update_history(const Change& change);
+  void rank_terms();
+
+  const std::vector<WatchedProperty>& properties_;
+  Snapshot now_, before_;
+  std::array<node::Ballot, servers_max + 1> announced_{};
+  std::map<std::uint64_t, ServerSet> elected_;  // The key is the term.
+  std::vector<bool> is_decided_;
+};
+
+}  // namespace scrutineer::simulation

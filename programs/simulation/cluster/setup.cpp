@@ -1,0 +1,77 @@
+#include "programs/simulation/cluster/setup.h"
+
+#include <climits>
+
+namespace scrutineer::simulation {
+namespace {
+
+// The slots are named "a", "b" and so on. The bodies of a simulation are not interned, so the rules
+// must not look for calls that only read.
+node::CallRules call_rules(const node::CallBounds& bounds, node::Environment environment) {
+  std::set<std::string> names;
+  for (std::size_t k = 0; k < node::Vocabulary::calls_max && environment.has_service(); ++k)
+    names.emplace(1, static_cast<char>('a' + k));
+  environment.reads.clear();
+  return {bounds, environment, names};
+}
+
+// Returns INT_MAX unless the user has set this bound.
+int given_bound(const Settings& values, const Request& request, std::string_view key) {
+  const Setting* const setting = find_setting(values.table(), key);
+  const bool is_given = setting != nullptr && request.given_keys.contains(std::string(key));
+  return is_given && values.get(*setting) != no_bound ? values.get(*setting) : INT_MAX;
+}
+
+FaultCounts limits_of_faults(const Setup& setup, const Request& request) {
+  const Settings& values = setup.values;
+  FaultCounts most;
+  for (std::size_t k = 0; k < fault_texts.size(); ++k)
+    most.all[k] = given_bound(values, request, fault_texts[k].key);
+  if (setup.is_lease) {
+    if (values["max_failures"] != no_bound) most[Fault::failed_call] = values["max_failures"];
+    return most;
+  }
+  const auto is = [&](std::string_view key, std::string_view text) {
+    const Setting* const setting = find_setting(values.table(), key);
+    return setting != nullptr && value_text(*setting, values) == text;
+  };
+  if (setup.bounds.network != kit::Network::duplicating) most[Fault::duplicate] = 0;
+  if (setup.bounds.has_queues()) most[Fault::lost_message] = most[Fault::reordering] = 0;
+  if (is("clock", "exact")) most[Fault::pause] = 0;
+  if (is(node::lasting_cuts_key, "false")) most[Fault::lasting_cut] = 0;
+  if (setup.slowdown_max <= 1) most[Fault::slow_clock] = most[Fault::clock_jump] = 0;
+  return most;
+}
+
+}  // namespace
+
+Setup::Setup(node::CheckedProgram& its_program, const Settings& its_values, const Request& request)
+    : program(its_program),
+      values(its_values),
+      hello(program.hello_for(values)),
+      bounds(kit::bounds_of(values)),
+      call_bounds(node::CallBounds::of(values, program.environment())),
+      calls(call_rules(call_bounds, program.environment())),
+      unbounded_calls(
+          call_rules({no_bound, no_bound, call_bounds.max_drift, call_bounds.max_orphans},
+                     program.environment())),
+      depth_max(request.depth_max) {
+  if (const Setting* const setting = find_setting(values.table(), node::max_slowdown_key))
+    slowdown_max = values.get(*setting);
+  faults_max = limits_of_faults(*this, request);
+  term_max = at(given_bound(values, request, "max_term"));
+  entries_max = at(given_bound(values, request, "max_entries"));
+  if (is_lease) time_max = tick_time * given_bound(values, request, "max_ticks");
+  for (const auto& [name, most] : bounds.max_inputs) {
+    if (kit::own_budget_key(name).empty()) inputs_max[name] = most;
+  }
+}
+
+double Setup::seconds(Time time) const {
+  const double units = std::chrono::duration<double>(time).count();
+  return is_lease ? units * program.environment().tick_seconds() : units;
+}
+
+std::string Setup::text_of(Time time) const { return simulated_time_text(seconds(time)); }
+
+}  // namespace scrutineer::simulation

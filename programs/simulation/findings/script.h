@@ -1,0 +1,34 @@
+// The script of a finding: all that a replay needs. A trace stores it, so that `replay` and a kept
+// finding can take the steps in changed code.
+#pragma once
+
+#include <string>
+
+#include "model/function_ref.h"
+#include "programs/simulation/cluster/cluster.h"
+#include "programs/simulation/runs/conditions.h"
+
+namespace scrutineer::simulation {
+
+struct Script {
+  enum class Claim : std::uint8_t {
+    violation,     // The last step violates an invariant.
+    no_recovery,   // After the steps, the cluster does not recover under the conditions.
+    short_tenure,  // Leaders keep being deposed without any fault.
+  };
+
+  Claim claim = Claim::violation;
+  Steps steps = {};
+  Conditions conditions = {};
+
+  /// `docs/json.md` describes the members. `of_json` throws NotATrace.
+  [[nodiscard]] std::string json() const;
+  [[nodiscard]] static Script of_json(const std::string& text, int servers, bool is_lease);
+};
+
+/// Takes the steps in a new cluster until `is_enough`, and skips the impossible ones. If a step's
+/// own message is gone, it takes the newest one of that kind.
+void replay(Cluster& cluster, const Steps& steps, FunctionRef<bool()> is_enough);
+void replay(Cluster& cluster, const Steps& steps);
+
+}  // namespace scrutineer::simulation

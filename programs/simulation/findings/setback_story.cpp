@@ -1,0 +1,171 @@
+#include "programs/simulation/findings/setback_story.h"
+
+#include <algorithm>
+
+#include <fmt/format.h>
+#include <nlohmann/json.hpp>
+
+#include "model/user_text.h"
+#include "programs/traces/blame.h"
+#include "programs/wire/sites.h"
+#include "traces/explain/wording.h"
+#include "traces/formats/source.h"
+
+namespace scrutineer::simulation {
+namespace {
+
+using Kind = Step::Kind;
+
+// A line of the user's code, with a sentence about it.
+struct Clue {
+  std::optional<Site> site = {};
+  std::string sentence = {};
+};
+
+std::optional<Site> site_of(const Cluster& cluster, const Event& event, const std::string& member) {
+  const std::vector<Site> sites = notes_of(event, cluster.setup).sites;
+  if (sites.empty() || event.party == no_server) return std::nullopt;
+  Site site = node::best_site(sites, {0, member});
+  site.lane = at(event.party) - 1;
+  return site;
+}
+
+// The older of two leaders should have given way. This finds what it does instead, or else the line
+// that has made the other one leader.
+Clue clue_of_two_leaders(const Cluster& cluster, std::span<const Event> late) {
+  std::vector<ServerId> leaders = cluster.leaders();
+  if (leaders.size() < 2) return {};
+  std::ranges::stable_sort(leaders, {}, [&](ServerId i) { return cluster[i].leads_since; });
+  for (const Event& event : late) {
+    if (!cluster.setup.is_lease || event.party != leaders[0] ||
+        Reply::of(event.answer).send.size() <= 2)
+      continue;
+    if (const auto site = site_of(cluster, event, node::changes_network)) {
+      return {site,
+              fmt::format("n{} repeats its call at {}, and never notices that n{} has taken over.",
+                          leaders[0], place_text(*site), leaders[1])};
+    }
+  }
+  Clue clue;
+  bool has_led = false;
+  for (const Event& event : cluster.events) {
+    if (event.party != leaders.back()) continue;
+    const bool leads = View::of(event.view).status.leads();
+    if (!std::exchange(has_led, leads) && leads) clue.site = site_of(cluster, event, "role");
+  }
+  return clue;
+}
+
+// Picks a request that keeps coming, preferably at the node that the conditions single out.
+Clue clue_of_no_leader(const Cluster& cluster, std::span<const Event> late,
+                       const Conditions& conditions) {
+  std::map<std::uint32_t, Kind> kinds;
+  std::map<std::uint32_t, int> deliveries;
+  Clue clue;
+  int best = -1;
+  for (const Event& event : late) {
+    const Step& step = cluster.steps[event.step];
+    kinds[step.id] = step.kind;
+    if (step.kind != Kind::deliver || cluster.setup.is_lease) continue;
+    const Message& message = cluster.messages[step.message];
+    if (message.reply_to ||
+        ++deliveries[static_cast<std::uint32_t>(hash_of(message.kind, message.from, message.to))] <
+            2)
+      continue;
+    const recovery::NodeStatus &from = cluster.statuses[at(message.from)],
+                               &to = cluster.statuses[at(message.to)];
+    const bool is_well = to.follows(from) && to.commit >= from.commit;
+    const int weight =
+        (is_well ? 0 : 8) + (kinds[step.cause] == Kind::timer ? 4 : 0) +
+        (message.from == conditions.cut_node || message.to == conditions.slow_node ? 2 : 0) +
+        (std::tie(from.last_term, from.entries) > std::tie(to.last_term, to.entries) ? 1 : 0);
+    const auto site = weight > best && !is_well ? site_of(cluster, event, "") : std::nullopt;
+    if (!site) continue;
+    best = weight;
+    clue = {site, fmt::format("n{} gets {} from n{} again and again, and handles it at {}.",
+                              message.to, node::type_of_body(node::object_in(message.body)),
+                              message.from, place_text(*site))};
+  }
+  return clue;
+}
+
+Clue watch_stuck_cluster(const Context& context, Cluster& cluster, const Conditions& conditions,
+                         bool has_two_leaders) {
+  const auto driver = fault_free_driver(cluster, context.baseline.election, 1);
+  driver->end_faults(conditions);
+  (void)watch_leaders(*driver, Patience::short_span / 2);
+  const std::size_t first = cluster.events.size();
+  (void)watch_leaders(*driver, Patience::short_span / 2);
+  const auto late = std::span(cluster.events).subspan(first);
+  return has_two_leaders ? clue_of_two_leaders(cluster, late)
+                         : clue_of_no_leader(cluster, late, conditions);
+}
+
+}  // namespace
+
+std::optional<Found> explained_setback(const Context& context, const Script& script,
+                                       const Recovery& failure, bool is_last_fatal) {
+  const Conditions& conditions = script.conditions;
+  Cluster cluster(context.setup, {}, Use::confirmation);
+  replay(cluster, script.steps);
+  if (cluster.is_over()) return std::nullopt;
+  const Tracer tracer(context, cluster, script);
+  const Clue clue = watch_stuck_cluster(context, cluster, conditions, failure.has_two_leaders);
+  const std::size_t last = tracer.recording.length();
+  const std::string_view symptom =
+      conditions.is_harsh() ? "no majority hears a leader" : failure.symptom_text();
+  Setback setback{conditions.down, conditions.is_silent,
+                  fmt::format("{} {}", symptom, failure.real_evidence_text())};
+  setback.has_two_leaders = failure.has_two_leaders;
+  if (is_last_fatal && last > 0)
+    setback.why.push_back(
+        {fmt::format("Step {} is the fatal one: before it, the cluster recovers.", last), {last}});
+  recovery::explain_end_of_faults(setback, last, listed(conditions.clauses(context.setup.servers)));
+  if (!clue.sentence.empty()) setback.why.push_back({clue.sentence, {}});
+  for (const std::string& text : failure.sentences) setback.why.push_back({text, {}});
+  if (conditions.is_harsh()) setback.claim += conditions.qualifier();
+
+  std::optional<Found> found = tracer.of_setback(setback, clue.site);
+  if (!found) return found;
+  found->cause.symptom = fmt::format("{}{}", symptom, conditions.qualifier());
+  found->cause.stuck_state = failure.stuck_state;
+  if (conditions.cut_node != no_server)
+    found->advice =
+        fmt::format("if your links never stay cut, say --set {}=false", node::lasting_cuts_key);
+  if (conditions.slow_node != no_server)
+    found->advice = fmt::format("if your timers never differ that much, say --set {}=1",
+                                node::max_slowdown_key);
+  return found;
+}
+
+std::optional<Found> short_tenure_finding(const Context& context) {
+  const Baseline& baseline = context.baseline;
+  if (!baseline.short_tenure || !baseline.has_heartbeats || context.setup.is_lease)
+    return std::nullopt;
+  Cluster cluster(context.setup, {}, Use::confirmation);
+  const auto driver = fault_free_driver(cluster, baseline.election, 1);
+  driver->start_all();
+  const Tracer tracer(context, cluster, {Script::Claim::short_tenure});
+  const Tenure tenure = watch_leaders(*driver, long_span, [&] { return cluster.elections > 2; });
+  constexpr std::string_view symptom = "leaders keep being deposed without any fault";
+  Setback setback{.claim =
+                      fmt::format("{}, in each of {} runs with real timers", symptom, long_runs)};
+  setback.why.push_back({fmt::format("In each of {} runs with real timers, and {}.", long_runs,
+                                     baseline.tenure_warning(context.setup)),
+                         {}});
+  std::optional<Site> site;
+  if (tenure.first_defection) {
+    const Event& event = *std::ranges::find(cluster.events, *tenure.first_defection, &Event::step);
+    site = site_of(cluster, event, "role");
+    setback.why.push_back(
+        {fmt::format("In one run, all nodes follow one leader until n{} becomes {} at {}.",
+                     event.party, View::of(event.view).summary(),
+                     context.setup.text_of(cluster.steps[event.step].time)),
+         {}});
+  }
+  std::optional<Found> found = tracer.of_setback(setback, site);
+  if (found) found->cause.symptom = symptom;
+  return found;
+}
+
+}  // namespace scrutineer::simulation

@@ -1,0 +1,114 @@
+#include "programs/simulation/findings/tracing.h"
+
+#include <algorithm>
+
+#include <fmt/format.h>
+
+#include "explorer/paths/shortening.h"
+#include "programs/properties/view_properties.h"
+#include "traces/replay/replay.h"
+
+namespace scrutineer::simulation {
+namespace {
+
+// Ends the trace at the first violation. The rules may see it sooner than the run has.
+void cut_at_violation(TraceFile& file) {
+  const Property<TraceState> property = file.model->property(file.property);
+  for (std::size_t k = 0; k < file.length(); ++k) {
+    if (is_decided(property, k == 0 ? nullptr : &state_after(file.path, k - 1),
+                   state_after(file.path, k)))
+      file.path.steps.resize(k);
+  }
+}
+
+}  // namespace
+
+Tracer::Tracer(const Context& context, const Cluster& cluster, Script script)
+    : recording(cluster, context.words),
+      faults(faults_in(cluster)),
+      context_(context),
+      script_(std::move(script)) {
+  script_.steps = cluster.steps;
+  common_.loses_state = cluster.has_lost_state && !context.setup.is_lease;
+  if (common_.loses_state)
+    common_.advice =
+        advice_on_lost_state(faults[Fault::crash] > 0 ? "max_crashes" : kit::signal_bound.key);
+  // Each condition has been tried without. But only a search can show that a fault is needed.
+  for (std::string& text : script_.conditions.needs(context.setup.servers))
+    common_.needs.push_back({std::move(text), true});
+  FaultCounts needed = faults;
+  if (context.setup.faults_max[Fault::pause] > 0 &&
+      std::ranges::any_of(cluster.events, &Event::is_late))
+    needed[Fault::pause] = 1;
+  for (std::size_t k = 0; k < fault_texts.size(); ++k) {
+    if (!fault_texts[k].key.empty()) common_.least_bounds[fault_texts[k].key] = needed.all[k];
+    if (needed.all[k] == 0) continue;
+    common_.needs.push_back(static_cast<Fault>(k) == Fault::preemption
+                                ? Need::of_preemption(false)
+                                : Need{std::string(fault_texts[k].need), false});
+  }
+  for (const node::Exchange& one : recording.run()) {
+    int& terms = common_.least_bounds["max_term"];
+    int& entries = common_.least_bounds["max_entries"];
+    terms = std::max(terms, static_cast<int>(one.answer->term));
+    entries = std::max(
+        entries, static_cast<int>(one.answer->log_start + node::log_of(one.answer->log).size()));
+  }
+}
+
+std::optional<Found> Tracer::of_violation(const WatchedProperty& property) const {
+  std::optional<Found> found = traced({summary_of(property)}, {}, {});
+  const bool has_time_fault =
+      faults[Fault::slow_call] + faults[Fault::pause] + faults[Fault::slow_clock] > 0;
+  if (found) found->cause.harm = node::harm_of(property.name, has_time_fault);
+  return found;
+}
+
+std::optional<Found> Tracer::of_setback(const Setback& setback,
+                                        const std::optional<Site>& site) const {
+  const auto answer = std::make_shared<LivenessResult>();
+  answer->question = {LivenessKind::recovers, ""};
+  answer->verdict = Verdict::violated;
+  answer->settings = context_.setup.values;
+  answer->situations = answer->failing = 1;
+  answer->sequel = {.question = answer->question.name(),
+                    .name = answer->question.name(),
+                    .loses_all = true,
+                    .setback = setback};
+  CheckOutcome outcome;
+  add_answer(outcome, answer);
+  std::optional<Found> found = traced(outcome.properties[0], answer->sequel, site);
+  if (!found) return found;
+  answer->trace = found->property.trace;
+  found->cause.harm = setback.has_two_leaders ? Harm::two_leaders : Harm::no_leader;
+  return found;
+}
+
+std::optional<Found> Tracer::traced(CheckedProperty property, const std::optional<Sequel>& sequel,
+                                    const std::optional<Site>& site) const try {
+  std::vector<std::string> needs;
+  for (const Need& one : common_.needs) needs.push_back(one.text);
+  const auto program = recording.program({script_.json(), std::move(needs), site});
+  const Subject& subject = context_.subject_of(program);
+  const Settings values = moved_to(subject.settings, context_.setup.values);
+  const std::string name(property.of_trace());
+  const served::Settings here = subject.rulebook()->for_traces(values, name);
+  const auto path = recording.path(*program->rules_of(here.rules->extent()), *here.machine);
+  TraceFile file{std::string(subject.name),    "",    subject.model(values, name), name,
+                 served::trace_of(here, path), sequel};
+  if (!sequel) cut_at_violation(file);
+  if ((sequel && file.length() < recording.length()) || scrutineer::replay(file, false).fault)
+    return std::nullopt;
+
+  Found found = common_;
+  found.cause = {.property = property.name, .line = file.model->story(file).explanation.site};
+  property.verdict = PropertyVerdict::violated;
+  property.trace = std::move(file.path);
+  property.simulated_model = file.model;
+  found.property = std::move(property);
+  return found;
+} catch (const kit::RuleFault&) {
+  return std::nullopt;
+}
+
+}  // namespace scrutineer::simulation

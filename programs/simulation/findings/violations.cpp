@@ -1,0 +1,49 @@
+#include "programs/simulation/findings/violations.h"
+
+#include <algorithm>
+
+#include "programs/simulation/findings/shrinking.h"
+
+namespace scrutineer::simulation {
+namespace {
+
+bool replay_until_violated(Cluster& cluster, const Steps& steps, std::size_t property) {
+  const auto is_violated = [&] {
+    return std::ranges::count(cluster.violations, property, &Violation::property) > 0;
+  };
+  replay(cluster, steps, is_violated);
+  return is_violated();
+}
+
+}  // namespace
+
+Steps shrunk_violation(const Context& context, const Steps& steps, const Violation& first,
+                       const Violation& last) {
+  constexpr std::uint64_t budget = 40'000;
+  constexpr std::uint64_t cost_of_hang = budget / 8;
+  std::optional<FaultCounts> faults;
+  const auto try_steps = [&](const Steps& fewer) {
+    Cluster cluster(context.setup, faults ? context.deadline : Deadline());
+    bool fails = replay_until_violated(cluster, fewer, last.property) &&
+                 cluster.violations[0].signature == first.signature;
+    // A slow call or a pause breaks any lease, so the run must not gain one.
+    const FaultCounts now = faults_in(cluster);
+    for (const Fault one : {Fault::slow_call, Fault::pause})
+      fails &= !faults || now[one] == 0 || (*faults)[one] > 0;
+    if (fails || !faults) faults = now;
+    return Trial{fails ? std::optional(std::move(cluster.steps)) : std::nullopt,
+                 cluster.requests + (cluster.processes.has_lost_one() ? cost_of_hang : 0)};
+  };
+  return shrunk(try_steps(steps).taken.value_or(steps), context.setup.parties(), false, budget,
+                try_steps);
+}
+
+TracedViolation trace_violation(const Context& context, const Steps& steps, std::size_t property,
+                                Use use) {
+  Cluster cluster(context.setup, {}, use);
+  if (!replay_until_violated(cluster, steps, property)) return {};
+  const Tracer tracer(context, cluster, {});
+  return {tracer.of_violation(context.setup.watched[property]), tracer.faults};
+}
+
+}  // namespace scrutineer::simulation

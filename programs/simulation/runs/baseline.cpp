@@ -1,0 +1,235 @@
+#include "programs/simulation/runs/baseline.h"
+
+#include <algorithm>
+
+#include <fmt/format.h>
+
+namespace scrutineer::simulation {
+namespace {
+
+using recovery::Goal;
+
+constexpr std::uint64_t requests_of_measure = 15'000;
+constexpr int watched_span = 20;
+constexpr int heartbeats_min = 3;  // A new leader may still retry a few of its requests for votes.
+
+// Returns how long it has taken until the condition was met; nothing if it was not.
+std::optional<Time> time_until(Driver& driver, FunctionRef<bool()> is_met, Time end = Time::max()) {
+  const Time begin = driver.cluster.now;
+  const std::uint64_t last = driver.cluster.requests + requests_of_measure;
+  while (!is_met()) {
+    if (driver.cluster.requests >= last || !driver.advance(end)) return std::nullopt;
+  }
+  return driver.cluster.now - begin;
+}
+
+Goal goal_of(const Driver& driver, bool has_commits) {
+  return recovery::goal_met(driver.cluster.statuses, driver.setup.servers, driver.conditions().down,
+                            has_commits);
+}
+
+std::optional<Time> await_leader(Driver& driver) {
+  const Goal goal = driver.setup.is_lease ? Goal::somebody : Goal::majority;
+  return time_until(driver, [&] { return goal_of(driver, false) >= goal; });
+}
+
+// Returns the node that leads alone, after a while; or else `no_server`.
+ServerId await_single_leader(Driver& driver) {
+  const Cluster& cluster = driver.cluster;
+  (void)time_until(
+      driver, [] { return false; },
+      cluster.now + driver.chance.between(driver.election / 2, 2 * driver.election));
+  const auto is_single = [&] { return cluster.leaders().size() == 1; };
+  return time_until(driver, is_single, cluster.now + 5 * driver.election) ? cluster.leaders()[0]
+                                                                          : no_server;
+}
+
+Failover cut_off(Driver& driver, ServerId leader, Tenure& tenure) {
+  Cluster& cluster = driver.cluster;
+  const Time begin = cluster.now;
+  cluster.leave_bounds();
+  driver.impose(Conditions::isolating(leader, driver.setup.servers));
+  Failover times;
+  tenure = watch_leaders(driver, watched_span, [&] {
+    if (!times.resignation && !cluster.leads(leader)) times.resignation = cluster.now - begin;
+    if (!times.replacement && cluster.leaders().size() > (cluster.leads(leader) ? 1U : 0U))
+      times.replacement = cluster.now - begin;
+    return times.resignation && times.replacement;
+  });
+  return times;
+}
+
+class Measurer {
+ public:
+  Measurer(const Setup& setup, const Deadline& deadline, const std::function<void(Driver&)>& begin)
+      : setup_(setup), deadline_(deadline), begin_(begin) {}
+
+  Baseline run() && {
+    measure_election();
+    if (!result_.obstacle.empty()) return result_;
+    result_.demand = {Goal::steady};
+    for (int k = 0; k < 2; ++k) with_cluster([&](Driver& driver) { watch_one(driver); });
+    if (has_loss_) measure_tenure();
+    recovery::Demand& demand = result_.demand;
+    if (result_.short_tenure) demand.goal = Goal::majority;
+    // Without heartbeats, nothing makes a node follow the leader, or deposes a stale one.
+    if (setup_.is_lease || !result_.has_heartbeats) demand.goal = Goal::somebody;
+    demand.wants_one_leader =
+        setup_.is_lease || result_.has_heartbeats || (is_heard_ && !has_loss_);
+    return result_;
+  }
+
+ private:
+  void with_cluster(FunctionRef<void(Driver&)> work) {
+    Cluster cluster(setup_, deadline_);
+    cluster.leave_bounds();
+    const auto driver = fault_free_driver(cluster, result_.election, ++seed_);
+    begin_(*driver);
+    work(*driver);
+  }
+
+  // The lengths of timers do not tell how long an election takes, since code may poll a deadline or
+  // count ticks. And the first election may begin at once. So we also time a replacement.
+  void measure_election() {
+    constexpr int runs = 3;
+    // The minimum keeps messages far faster than elections.
+    const Time shortest = result_.election = setup_.is_lease ? 4 * tick_time : Time(10'000);
+    std::vector<Time> times;
+    std::string why = "they elect nobody even without faults";
+    bool replaces = true;
+    for (int k = 0; k < runs && replaces; ++k) {
+      with_cluster([&](Driver& driver) {
+        const Cluster& cluster = driver.cluster;
+        const std::optional<Time> first = await_leader(driver);
+        if (!cluster.void_reason.empty()) why = cluster.void_reason;
+        if (!first) {
+          result_.election *= 8;  // The nodes may have started too close to each other.
+          return;
+        }
+        const std::optional<Time> second = measure_failover(driver, false).replacement;
+        replaces = second.has_value() || cluster.requests < requests_of_measure;
+        times.push_back(std::max(
+            {*first,
+             second.value_or(std::min(cluster.longest_timer, 10 * std::max(*first, tick_time))),
+             shortest}));
+        std::ranges::sort(times);
+        result_.election = times[times.size() / 2];
+      });
+    }
+    if (times.empty()) result_.obstacle = why;
+    if (!times.empty()) result_.election = times[times.size() / 2];
+  }
+
+  void watch_one(Driver& driver) {
+    const Cluster& cluster = driver.cluster;
+    if (!await_leader(driver)) return;
+    bool has_all = false, has_commits = false, has_written = false;
+    const Time late = cluster.now + watched_span / 2 * driver.election;
+    Tenure tenure = watch_leaders(driver, watched_span, [&] {
+      has_all |= goal_of(driver, false) == Goal::all;
+      has_commits |= cluster.now > late && goal_of(driver, true) == Goal::all;
+      if (has_all && !has_written && !cluster.leaders().empty())
+        has_written = driver.write(cluster.leaders()[0]);
+      return false;
+    });
+    if (!has_all) result_.demand.goal = Goal::majority;
+    result_.demand.has_commits &= has_commits || goal_of(driver, true) == Goal::all;
+    result_.has_heartbeats |= tenure.heartbeats >= heartbeats_min;
+    has_loss_ |= tenure.losses > 0 && tenure.last_loss > late - watched_span / 4 * driver.election;
+    is_heard_ |= tenure.is_heard;
+
+    const ServerId leader = await_single_leader(driver);
+    if (leader == no_server || setup_.servers < 2 || result_.lone_tenure) return;
+    const Time begin = cluster.now;
+    const Failover times = result_.failovers.emplace_back(cut_off(driver, leader, tenure));
+    // A heartbeat that is slower than the timeouts shows only while nobody can depose its leader.
+    result_.has_heartbeats |= tenure.heartbeats >= heartbeats_min;
+    if (!times.resignation && !cluster.is_over()) result_.lone_tenure = cluster.now - begin;
+  }
+
+  void measure_tenure() {
+    constexpr int losses_min = 2;
+    Tenure sum;
+    bool keeps_losing = true;
+    for (int k = 0; k < long_runs && keeps_losing; ++k) {
+      with_cluster([&](Driver& driver) {
+        const Tenure one = watch_leaders(driver, long_span);
+        keeps_losing = one.losses >= losses_min && 2 * one.last_loss > driver.cluster.now;
+        sum.losses += one.losses;
+        sum.time_in_office += one.time_in_office;
+      });
+    }
+    if (keeps_losing) result_.short_tenure = sum.time_in_office / sum.losses;
+  }
+
+  const Setup& setup_;
+  const Deadline& deadline_;
+  const std::function<void(Driver&)>& begin_;
+  // The baseline has its own seeds, so that a replay measures the same one.
+  std::uint64_t seed_ = 0;
+  bool has_loss_ = false, is_heard_ = false;
+  Baseline result_;
+};
+
+}  // namespace
+
+Tenure watch_leaders(Driver& driver, int span, const std::function<bool()>& is_enough) {
+  const Cluster& cluster = driver.cluster;
+  const Time end = cluster.now + span * driver.election;
+  const std::uint64_t last = cluster.requests + requests_of_measure;
+  Tenure tenure;
+  std::array<int, servers_max + 1> heartbeats{};
+  std::array<Time, servers_max + 1> since{};
+  while (!is_enough() && cluster.requests < last) {
+    const recovery::NodeStatuses before = cluster.statuses;
+    const bool was_led = goal_of(driver, false) == Goal::all;
+    const std::size_t sent = cluster.messages.size();
+    for (const ServerId i : cluster.leaders()) since[at(i)] = cluster[i].leads_since;
+    if (!driver.advance(end)) break;
+    if (was_led && goal_of(driver, false) < Goal::all && !tenure.first_defection)
+      tenure.first_defection = cluster.steps.size() - 1;
+    for (ServerId i = 1; i <= driver.setup.servers; ++i) {
+      if (!before[at(i)].leads()) continue;
+      if (!cluster.leads(i)) {
+        ++tenure.losses;
+        tenure.last_loss = cluster.now;
+        tenure.time_in_office += cluster.now - since[at(i)];
+        heartbeats[at(i)] = 0;
+      } else if (cluster.messages.size() > sent && cluster.messages.back().from == i) {
+        tenure.is_heard |= cluster.now > since[at(i)] + 3 * driver.election;
+        if (cluster.steps.back().kind == Step::Kind::timer &&
+            before[at(i)].term == cluster.statuses[at(i)].term)
+          tenure.heartbeats = std::max(tenure.heartbeats, ++heartbeats[at(i)]);
+      }
+    }
+  }
+  return tenure;
+}
+
+Failover measure_failover(Driver& driver, bool cuts_off) {
+  const ServerId leader = await_leader(driver) ? await_single_leader(driver) : no_server;
+  if (leader == no_server || driver.setup.servers < (driver.setup.is_lease ? 2 : 3)) return {};
+  if (Tenure tenure; cuts_off) return cut_off(driver, leader, tenure);
+  driver.impose({{ServerSet::only(leader)}});
+  return {await_leader(driver)};
+}
+
+bool Baseline::resigns() const {
+  return !failovers.empty() && std::ranges::all_of(failovers, [](const Failover& one) {
+    return one.resignation.has_value();
+  });
+}
+
+std::string Baseline::tenure_warning(const Setup& setup) const {
+  if (!short_tenure || setup.is_lease) return "";
+  return fmt::format(
+      "even without faults, each leader is deposed after about {}{}", setup.text_of(*short_tenure),
+      has_heartbeats ? ", in spite of its heartbeats" : "; leaders send no heartbeats");
+}
+
+Baseline measure_baseline(const Setup& setup, const Deadline& deadline,
+                          const std::function<void(Driver&)>& begin) {
+  return Measurer(setup, deadline, begin).run();
+}
+
+}  // namespace scrutineer::simulation

@@ -1,0 +1,118 @@
+#include "programs/simulation/runs/driver.h"
+
+#include <algorithm>
+
+#include "programs/simulation/runs/lease_driver.h"
+#include "programs/simulation/runs/peer_driver.h"
+
+namespace scrutineer::simulation {
+namespace {
+
+using Kind = Step::Kind;
+
+void count_faults(const Step& step, FaultCounts& counts) {
+  if (step.kind == Kind::crash || step.twist.has_crash_point) ++counts[Fault::crash];
+  if (step.twist.preempt != 0) ++counts[Fault::preemption];
+  if (step.twist.failure == kit::StepVariant::failed_write) ++counts[Fault::failed_write];
+  if (step.twist.failure == kit::StepVariant::failed_dial) ++counts[Fault::failed_dial];
+  if (step.input.starts_with("(SIG")) ++counts[Fault::signal];
+}
+
+}  // namespace
+
+void Driver::start_all() {
+  for (ServerId i = setup.is_lease ? no_server : 1; i <= setup.servers; ++i)
+    (void)take({Kind::start, i});
+}
+
+void Driver::end_faults(const Conditions& conditions) {
+  // The calls that fail here may exceed a lease's bounds.
+  if (setup.is_lease) cluster.leave_bounds();
+  if (!cluster.is_adopted()) (void)cluster.take({Kind::lose});
+  impose(conditions);
+  for (ServerId i = 1; i <= setup.servers; ++i) {
+    if (conditions.down.contains(i)) continue;
+    break_calls(i);
+    for (const auto& [cause, thread] : std::map(cluster[i].preempted))
+      (void)take({.kind = Kind::resume, .node = i, .cause = cause});
+    (void)take({Kind::start, i});
+  }
+}
+
+void Driver::impose(const Conditions& conditions) {
+  conditions_ = conditions;
+  for (ServerId i = 1; i <= setup.servers; ++i) {
+    if (conditions.down.contains(i)) cluster.stop(i);
+  }
+}
+
+bool Driver::take(Step step) {
+  if (conditions_.down.contains(step.node)) return false;
+  if (const auto most = setup.inputs_max.find(step.input); most != setup.inputs_max.end()) {
+    // As in a sample of recovery, only a budget of 0 lasts beyond the bounds.
+    const auto spent = cluster.is_within_bounds()
+                           ? std::ranges::count(cluster.steps, step.input, &Step::input)
+                           : 0;
+    if (spent >= most->second) return false;
+  }
+  step.seed = chance.seed();
+  if (!cluster.take(std::move(step))) return false;
+  count_faults(cluster.steps.back(), cluster.faults);
+  return true;
+}
+
+void Driver::add_failure(Step& step, int of_write, int of_dial) {
+  if (may(Fault::failed_write) && chance.percent(of_write)) {
+    step.twist.failure = kit::StepVariant::failed_write;
+  } else if (may(Fault::failed_dial) && chance.percent(of_dial)) {
+    step.twist.failure = kit::StepVariant::failed_dial;
+  } else {
+    return;
+  }
+  step.twist.failure_at = static_cast<std::uint32_t>(chance.one_of({1, 1, 1, 2, 2, 3, 4, 5}));
+}
+
+void Driver::send_signal(ServerId i) {
+  if (!may(Fault::signal) || cluster[i].signals.empty()) return;
+  (void)take({.kind = Kind::input, .node = i, .input = chance.one_of(cluster[i].signals)});
+}
+
+void Driver::crash(ServerId i) {
+  if (!may(Fault::crash)) return;
+  (void)take({.kind = Kind::crash, .node = i, .twist = {.has_crash_point = chance.percent(50)}});
+}
+
+ServerId Driver::likely_leader(int odds) {
+  const std::vector<ServerId> leaders = cluster.leaders();
+  return !leaders.empty() && chance.percent(odds) ? chance.one_of(leaders) : any_node();
+}
+
+std::unique_ptr<Driver> fault_free_driver(Cluster& cluster, Time election, std::uint64_t seed) {
+  if (cluster.setup.is_lease) return std::make_unique<LeaseDriver>(cluster, election, seed);
+  return std::make_unique<PeerDriver>(cluster, election, seed);
+}
+
+FaultCounts faults_in(const Cluster& cluster) {
+  FaultCounts counts;
+  std::map<std::pair<ServerId, ServerId>, std::size_t> latest;
+  counts[Fault::slow_call] = cluster.slow_ticks;
+  counts[Fault::pause] = cluster.paused_ticks;
+  for (const Step& step : cluster.steps) {
+    count_faults(step, counts);
+    if (!step.late.is_empty()) ++counts[Fault::slow_clock];
+    if (!step.has_message()) continue;
+    const Message& message = cluster.messages[step.message];
+    if (message.to == no_server) {
+      if (step.kind == Kind::fail) ++counts[Fault::failed_call];
+    } else if (step.is_copy) {
+      ++counts[Fault::duplicate];
+    } else if (step.kind == Kind::deliver) {
+      std::size_t& last = latest[{message.from, message.to}];
+      if (step.message < last) ++counts[Fault::reordering];
+      last = std::max(last, step.message);
+    }
+  }
+  return counts;
+}
+
+}  // namespace scrutineer::simulation

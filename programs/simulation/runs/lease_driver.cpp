@@ -1,0 +1,211 @@
+#include "programs/simulation/runs/lease_driver.h"
+
+#include <algorithm>
+
+namespace scrutineer::simulation {
+
+using Kind = Step::Kind;
+using Phase = node::OpenCall::Phase;
+
+bool LeaseDriver::advance(Time end) {
+  if (cluster.is_over()) return false;
+  while (delivered_ < cluster.messages.size()) {
+    const std::size_t k = delivered_++;
+    const ServerId to = cluster.messages[k].to;
+    if (to != no_server && take({Kind::deliver, to, k})) return true;
+  }
+  Steps ready;
+  for (ServerId i = 1; i <= setup.servers; ++i) {
+    add_call_steps(i, ready);
+    add_own_steps(i, ready);
+  }
+  while (!ready.empty()) {
+    const auto chosen = ready.begin() + chance.below(static_cast<int>(ready.size()));
+    if (take(*chosen)) return true;
+    ready.erase(chosen);
+  }
+  if (cluster.now >= end) return false;
+  for (Client& one : clients_) one.calls_in_tick = 0;
+  return tick();
+}
+
+void LeaseDriver::add_call_steps(ServerId i, Steps& ready) const {
+  const auto& slots = cluster[i].pending.slots;
+  for (std::size_t slot = 0; slot < slots.size(); ++slot) {
+    if (slots[slot].phase == Phase::none) continue;
+    const std::size_t call = slots[slot].body;
+    const Fate& fate = fates_[call];
+    if (slots[slot].phase == Phase::asked && !fate.is_lost && fate.served <= cluster.now) {
+      ready.push_back({Kind::serve, i, call});
+    } else if (setup.calls.is_orphan(slot)) {
+      if (fate.is_lost) ready.push_back({Kind::drop, i, call});
+    } else if (fate.ended <= cluster.now) {
+      ready.push_back({fate.fails ? Kind::fail : Kind::deliver, i, call});
+    }
+  }
+}
+
+void LeaseDriver::add_own_steps(ServerId i, Steps& ready) const {
+  const Party& party = cluster[i];
+  const Client& client = clients_[at(i)];
+  if (!party.is_up && client.down_until <= cluster.now) ready.push_back({Kind::start, i});
+  if (!party.is_up || cluster.now < client.paused_until) return;
+  for (const auto& [cause, thread] : party.preempted)
+    ready.push_back({.kind = Kind::resume, .node = i, .cause = cause});
+  for (const std::string& name : party.due)
+    ready.push_back({.kind = Kind::input, .node = i, .input = name});
+  for (const std::string& name : party.inputs) {
+    const bool is_fault = name == "fail" || name == "expire";
+    if (!is_fault && client.next_input <= cluster.now && std::ranges::count(party.due, name) == 0)
+      ready.push_back({.kind = Kind::input, .node = i, .input = name});
+  }
+}
+
+bool LeaseDriver::take(Step step) {
+  Client& client = clients_[at(step.node)];
+  const Party& party = cluster[step.node];
+  const bool is_optional =
+      step.kind == Kind::input && std::ranges::count(party.due, step.input) == 0;
+  if (!Driver::take(std::move(step))) return false;
+  if (is_optional) client.next_input = cluster.now + tick_time;
+  if (!party.is_up) client.down_until = std::max(client.down_until, cluster.now + tick_time);
+  while (fates_.size() < cluster.messages.size()) {
+    const ServerId i = cluster.messages[fates_.size()].from;
+    ++clients_[at(i)].calls_in_tick;
+    fates_.push_back(fate_of_call(i));
+  }
+  return true;
+}
+
+bool LeaseDriver::is_spinning(ServerId i) const {
+  constexpr int calls_max = 24;
+  return clients_[at(i)].calls_in_tick > calls_max;
+}
+
+LeaseDriver::Fate LeaseDriver::fate_of_call(ServerId i) {
+  const bool is_cut = conditions().cut.contains(i, no_server);
+  return {cluster.now, cluster.now + (is_spinning(i) ? tick_time : Time()), is_cut, is_cut};
+}
+
+void LeaseDriver::break_calls(ServerId i) {
+  for (const node::OpenCall& call : cluster[i].pending.slots) {
+    if (call.phase != Phase::none) fates_[call.body] = {.fails = true, .is_lost = true};
+  }
+}
+
+// ---- faults
+
+namespace {
+
+class LeaseFaults final : LeaseDriver {
+ public:
+  LeaseFaults(Cluster& its_cluster, Time its_election, std::uint64_t seed, const Avoided& avoided)
+      : LeaseDriver(its_cluster, its_election, seed) {
+    faults_max_ = avoided.faults_max;
+    for (const Fault one : {Fault::failed_call, Fault::slow_call, Fault::pause, Fault::slow_clock,
+                            Fault::crash, Fault::signal}) {
+      if (chance.percent(50)) strikes_.push_back(one);
+    }
+  }
+
+  void run() {
+    start_all();
+    for (Client& one : clients_)
+      one.next_input = chance.percent(50) ? Time() : chance.up_to(election);
+    // A long lease needs many steps for one handover.
+    const std::uint64_t steps_max = setup.depth_max * at(1 + election_ticks_ / 16);
+    const Time end = election * chance.one_of({2, 4, 8, 12});
+    while (cluster.steps.size() < steps_max && cluster.is_within_bounds() && advance(end)) {
+    }
+  }
+
+ private:
+  [[nodiscard]] int maybe(std::initializer_list<int> odds) {
+    return chance.percent(50) ? chance.one_of(odds) : 0;
+  }
+
+  // Most violations need the longest time that the bound allows.
+  [[nodiscard]] Time time_within(int bound) {
+    const int most = bound == no_bound ? 2 * election_ticks_ : bound;
+    return tick_time * (bound != no_bound && chance.percent(50) ? most : chance.below(most + 1));
+  }
+
+  [[nodiscard]] bool lasts(Fault fault, ServerId i) { return cluster.now < until_[{fault, i}]; }
+
+  Fate fate_of_call(ServerId i) override {
+    Fate fate{cluster.now, cluster.now};
+    if (lasts(Fault::slow_call, i) || chance.percent(slow_call_) || is_spinning(i)) {
+      const Time delay = time_within(setup.call_bounds.max_delay);
+      if (delay > Time() && spend(Fault::slow_call)) fate.ended += delay;
+      if (chance.percent(50)) fate.served = fate.ended;
+    }
+    fate.fails = (lasts(Fault::failed_call, i) || chance.percent(failed_call_)) &&
+                 !is_spinning(i) && spend(Fault::failed_call);
+    fate.is_lost = fate.fails && chance.percent(lost_call_);
+    if (fate.fails && chance.percent(30)) fate.ended = cluster.now;
+    return fate;
+  }
+
+  bool take(Step step) override {
+    const ServerId i = step.node;
+    const bool runs_code =
+        step.kind == Kind::input || step.kind == Kind::deliver || step.kind == Kind::fail;
+    if (runs_code) {
+      if (may(Fault::preemption) && chance.percent(preemption_)) step.twist = {chance.seed(), 3};
+      add_failure(step, failed_write_, failed_write_);
+      step.twist.has_crash_point = may(Fault::crash) && chance.percent(crash_inside_);
+    }
+    const bool has_led = cluster.leads(i);
+    if (!LeaseDriver::take(std::move(step))) return false;
+    if (!has_led && cluster.leads(i) && chance.percent(at_leader_)) strike(i);
+    return true;
+  }
+
+  bool tick() override {
+    Step step{Kind::tick};
+    for (ServerId i = 1; i <= setup.servers; ++i) {
+      if (!lasts(Fault::slow_clock, i)) continue;
+      step.late.insert(i);
+      if (!cluster.allows(step) || !spend(Fault::slow_clock)) step.late.erase(i);
+    }
+    if (!take(step)) return false;
+    if (chance.below(election_ticks_ * strike_gap_ / 2) == 0) strike(likely_leader(70));
+    return true;
+  }
+
+  void strike(ServerId i) {
+    if (strikes_.empty()) return;
+    const Fault fault = chance.one_of(strikes_);
+    Client& client = clients_[at(i)];
+    until_[{fault, i}] = cluster.now + chance.between(election / 4, 3 * election);
+    if (fault == Fault::signal) send_signal(i);
+    if (fault == Fault::crash) {
+      crash(i);
+      client.down_until = cluster.now + (chance.percent(30) ? Time() : chance.up_to(2 * election));
+    }
+    if (fault != Fault::pause || client.paused_until >= cluster.now) return;
+    if (const Time length = time_within(setup.call_bounds.max_pause);
+        length > Time() && spend(fault))
+      client.paused_until = cluster.now + length;
+  }
+
+  const int election_ticks_ = static_cast<int>(election / tick_time);
+  // These members are the fault profile of this run. All chances are in percent.
+  const int slow_call_ = maybe({3, 20}), failed_call_ = maybe({3, 20});
+  const int lost_call_ = chance.one_of({0, 50, 100});
+  const int preemption_ = maybe({5, 30}), failed_write_ = maybe({0, 5}),
+            crash_inside_ = maybe({0, 2});
+  const int at_leader_ = maybe({30, 80});
+  const int strike_gap_ = chance.one_of({1, 2, 6});
+  std::vector<Fault> strikes_;
+  std::map<std::pair<Fault, ServerId>, Time> until_;
+};
+
+}  // namespace
+
+void cause_lease_faults(Cluster& cluster, Time election, std::uint64_t seed,
+                        const Avoided& avoided) {
+  LeaseFaults(cluster, election, seed, avoided).run();
+}
+
+}  // namespace scrutineer::simulation

@@ -1,0 +1,192 @@
+#include "programs/simulation/runs/recovery.h"
+
+#include <algorithm>
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include "traces/text/amounts.h"
+
+namespace scrutineer::simulation {
+namespace {
+
+using recovery::Goal;
+
+constexpr std::uint64_t requests_of_recovery = 60'000;
+constexpr int longest_timers = 3;  // A thorough run lasts this many times its longest timer.
+// A lease does not report its timers, so a thorough run waits this long for a leader.
+constexpr Time longest_backoff = 2048 * tick_time;
+
+class Waiter {
+ public:
+  Waiter(Driver& driver, const recovery::Demand& demand, const Patience& patience)
+      : driver_(driver), cluster_(driver.cluster), demand_(demand), patience_(patience) {}
+
+  Recovery run() && {
+    const Time election = driver_.election;
+    if (recovers_by(begin_ + std::min(patience_.span, Patience::short_span) * election))
+      return result_;
+    result_.stuck_state = stuck_state();
+    if (patience_.known != nullptr && patience_.known->contains(result_.stuck_state))
+      return result_;
+    const Time end = begin_ + patience_.span * election;
+    if (patience_.span > Patience::short_span && recovers_by(end)) return result_;
+    if (cluster_.now < end && !cluster_.is_over()) {
+      result_.inconclusive_reason = fmt::format("a run with real timers takes {} steps for {}",
+                                                count_text(requests_of_recovery), elapsed());
+    }
+    // The longest timer may grow meanwhile, as in an exponential backoff.
+    while (patience_.is_thorough && cluster_.now < thorough_end() && goes_on()) {
+      if (recovers_by(thorough_end())) return result_;
+    }
+    if (cluster_.is_over())
+      result_.inconclusive_reason = cluster_.has_panic ? "a node panics" : cluster_.void_reason;
+    result_.span = cluster_.setup.text_of(end - begin_);
+    if (result_.has_failed() && !demand_.wants_one_leader && result_.meets(demand_)) {
+      result_.is_recovered = true;
+      result_.has_lasting_overlap = result_.has_two_leaders;
+    }
+    if (patience_.is_thorough && result_.has_failed()) describe();
+    return result_;
+  }
+
+ private:
+  [[nodiscard]] std::string elapsed() const {
+    return cluster_.setup.text_of(cluster_.now - begin_);
+  }
+  [[nodiscard]] bool goes_on() const {
+    return !cluster_.is_over() && cluster_.requests < last_request_ && !is_blocked_;
+  }
+  [[nodiscard]] Time thorough_end() const {
+    if (cluster_.setup.is_lease)
+      return begin_ + (result_.has_two_leaders ? longest_backoff / 4 : longest_backoff);
+    return begin_ + longest_timers * cluster_.longest_timer * conditions_.slowdown / 100;
+  }
+  [[nodiscard]] std::uint64_t top_term() const {
+    return std::ranges::max(cluster_.statuses, {}, &recovery::NodeStatus::term).term;
+  }
+
+  [[nodiscard]] bool is_leader_heard() const {
+    return std::ranges::any_of(cluster_.leaders(), [&](ServerId leader) {
+      int hearers = 0;
+      for (ServerId j = 1; j <= cluster_.setup.servers; ++j) {
+        const bool has_term = cluster_.statuses[at(j)].term == cluster_.statuses[at(leader)].term;
+        if (cluster_[j].is_up && !conditions_.cut.contains(leader, j) &&
+            (has_term || demand_.goal == Goal::somebody))
+          ++hearers;
+      }
+      return 2 * hearers > cluster_.setup.servers;
+    });
+  }
+
+  // Returns whether the demand is met now.
+  bool look() {
+    if (conditions_.is_harsh()) return is_leader_heard();
+    const auto leaders = std::ranges::count_if(cluster_.statuses, &recovery::NodeStatus::leads);
+    Goal met = recovery::goal_met(cluster_.statuses, cluster_.setup.servers, conditions_.down,
+                                  demand_.has_commits);
+    if (met == Goal::all && cluster_.now >= steady_at()) met = Goal::steady;
+    // A node that leads just after the faults may hold a lease that nobody can renew or take.
+    if (cluster_.setup.is_lease && cluster_.now < begin_ + 2 * driver_.election) return false;
+    if (leaders == 1 || !demand_.wants_one_leader) result_.best = std::max(result_.best, met);
+    result_.late = std::max(result_.late, met);
+    result_.has_two_leaders = result_.has_two_leaders && leaders > 1;
+    if (met == Goal::majority && cluster_.now >= cluster_.changed_at + driver_.election) write();
+    return met >= demand_.goal &&
+           (leaders == 1 || !(demand_.wants_one_leader || patience_.watches_overlap));
+  }
+
+  [[nodiscard]] Time steady_at() const {
+    return std::max(cluster_.changed_at, begin_) + patience_.steady_span * driver_.election;
+  }
+
+  // Some code updates a follower only with the next entry, so each term's leader gets one write.
+  void write() {
+    for (const ServerId i : cluster_.leaders()) {
+      if (written_in_ != cluster_.statuses[at(i)].term && driver_.write(i))
+        written_in_ = cluster_.statuses[at(i)].term;
+    }
+  }
+
+  // Stale leaders have stepped down by the second half, so the result describes only that half.
+  bool recovers_by(Time end) {
+    for (const Time until : {cluster_.now + (end - cluster_.now) / 2, end}) {
+      if (!goes_on()) break;
+      result_.late = Goal::nothing;
+      result_.has_two_leaders = !conditions_.is_harsh();
+      late_messages_ = cluster_.messages.size();
+      late_term_ = top_term();
+      while (!(result_.is_recovered = look()) && cluster_.now < until && goes_on()) {
+        const Time next = cluster_.now < steady_at() ? std::min(steady_at(), until) : until;
+        is_blocked_ = !driver_.advance(next) && cluster_.now < next;
+      }
+      if (result_.is_recovered) return true;
+    }
+    return false;
+  }
+
+  [[nodiscard]] std::uint64_t stuck_state() const {
+    std::set<std::uint64_t> parts;
+    for (std::size_t k = late_messages_; k < cluster_.messages.size(); ++k)
+      parts.insert(cluster_.messages[k].kind);
+    // While the terms rise, the roles of one moment are a matter of chance.
+    const bool do_terms_rise = top_term() > late_term_;
+    for (ServerId i = 1; i <= cluster_.setup.servers && !do_terms_rise; ++i) {
+      if (cluster_[i].is_up) parts.insert(kit::hash_of_text(cluster_[i].view.role));
+    }
+    std::uint64_t hash = hash_of(kit::hash_of_text(result_.symptom_text()),
+                                 kit::hash_of_text(conditions_.qualifier()), do_terms_rise);
+    for (const std::uint64_t one : parts) hash = hash_of(hash, one);
+    return hash;
+  }
+
+  void describe() {
+    if (top_term() > first_term_ + 1) {
+      result_.sentences.push_back(
+          fmt::format("In that time the nodes went through {}, and {} took office.",
+                      count_text(top_term() - first_term_, "term", "terms"),
+                      count_text(cluster_.elections - first_elections_, "leader", "leaders")));
+    }
+    for (ServerId i = 1; i <= cluster_.setup.servers; ++i) {
+      if (!cluster_[i].panic.empty()) {
+        result_.sentences.push_back(fmt::format("n{} panics: \"{}\".", i, cluster_[i].panic));
+      } else if (cluster_[i].is_up) {
+        result_.sentences.push_back(
+            recovery::node_sentence(i, cluster_[i].view.summary(), cluster_.waits(i)));
+      }
+    }
+  }
+
+  Driver& driver_;
+  Cluster& cluster_;
+  const Conditions& conditions_ = driver_.conditions();
+  const recovery::Demand& demand_;
+  const Patience& patience_;
+  const Time begin_ = cluster_.now;
+  const std::uint64_t last_request_ = cluster_.requests + requests_of_recovery;
+  const std::uint64_t first_term_ = top_term(), first_elections_ = cluster_.elections;
+  std::size_t late_messages_ = 0;
+  std::uint64_t late_term_ = 0;
+  std::optional<std::uint64_t> written_in_;
+  bool is_blocked_ = false;  // The driver cannot let time pass.
+  Recovery result_;
+};
+
+}  // namespace
+
+Recovery await_recovery(Driver& driver, const recovery::Demand& demand, const Patience& patience) {
+  Recovery result = Waiter(driver, demand, patience).run();
+  if (!patience.is_thorough || !result.has_failed() || driver.setup.is_lease) return result;
+  // The user may have disabled a timer by making it very long, although recovery depends on it.
+  std::vector<std::string> fired;
+  for (ServerId i = 1; i <= driver.setup.servers; ++i) {
+    if (auto own = driver.cluster.fire_long_timers(i); fired.empty()) fired = std::move(own);
+  }
+  if (!fired.empty() && Waiter(driver, demand, {}).run().is_recovered) {
+    result.inconclusive_reason = fmt::format(
+        "the cluster recovers only after {}, which lasts over an hour", fmt::join(fired, " and "));
+  }
+  return result;
+}
+
+}  // namespace scrutineer::simulation

@@ -1,0 +1,219 @@
+#include "programs/simulation/runs/run.h"
+
+#include <algorithm>
+
+#include <fmt/format.h>
+
+#include "programs/simulation/runs/lease_driver.h"
+#include "programs/simulation/runs/peer_faults.h"
+#include "traces/explain/wording.h"
+
+namespace scrutineer::simulation {
+namespace {
+
+// Of each 16 runs, one only times a failover, and one has its lasting faults from the start.
+constexpr std::uint64_t runs_of_cycle = 16;
+constexpr std::uint64_t failover_run = 3, lasting_run = 7;
+
+class Runner {
+ public:
+  Runner(const Setup& setup, const Baseline& baseline, const Knowledge& known, std::uint64_t seed,
+         const Deadline& deadline)
+      : setup_(setup),
+        baseline_(baseline),
+        known_(known),
+        chance_(seed),
+        cluster_(setup, deadline) {}
+
+  RunRecord run(std::uint64_t number) && {
+    if (number % runs_of_cycle == failover_run && replaces_leaders()) {
+      const auto driver = new_driver();
+      driver->start_all();
+      result_.failover = measure_failover(*driver, baseline_.resigns() && chance_.percent(50));
+    } else if (number % runs_of_cycle == lasting_run && setup_.asks_recovery) {
+      new_driver()->start_all();
+      recover(harsh_conditions({}));
+    } else {
+      const ServerSet pair = cause_faults();
+      if (may_recover())
+        recover(chance_.percent(30) ? harsh_conditions(pair) : usual_conditions(pair));
+    }
+    return std::move(*this).finish();
+  }
+
+ private:
+  [[nodiscard]] std::unique_ptr<Driver> new_driver() {
+    return fault_free_driver(cluster_, baseline_.election, chance_.seed());
+  }
+  [[nodiscard]] bool replaces_leaders() const {
+    return std::ranges::any_of(baseline_.failovers,
+                               [](const Failover& one) { return one.replacement.has_value(); });
+  }
+
+  // Some runs keep each known cause, since it may lead to worse harm, or share its fault with
+  // another.
+  [[nodiscard]] Avoided draw_avoided() {
+    Avoided avoided{setup_.faults_max};
+    for (const Knowledge::KnownCause& one : known_.causes) {
+      if (chance_.below(1 + static_cast<int>(known_.causes.size())) != 0) continue;
+      if (!one.needed.empty()) avoided.faults_max[chance_.one_of(one.needed)] = 0;
+      if (one.needed.empty()) avoided.deliveries.insert(one.delivery);
+    }
+    return avoided;
+  }
+
+  // Returns the nodes that recovery should keep up.
+  ServerSet cause_faults() {
+    const Avoided avoided = draw_avoided();
+    if (setup_.is_lease) {
+      cause_lease_faults(cluster_, baseline_.election, chance_.seed(), avoided);
+      return {};
+    }
+    const FaultsOutcome outcome =
+        cause_peer_faults(cluster_, baseline_.election, chance_.seed(), known_, avoided);
+    result_.shape = outcome.shape;
+    if (!outcome.mutual_wait.empty())
+      result_.remarks.push_back(warning("mutual wait", outcome.mutual_wait));
+    return outcome.pair;
+  }
+
+  // Correct code may stop for good after a signal or a failed write.
+  [[nodiscard]] bool may_recover() const {
+    return setup_.asks_recovery && !cluster_.is_over() && !cluster_.is_damaged() &&
+           cluster_.faults[Fault::signal] + cluster_.faults[Fault::failed_write] == 0;
+  }
+
+  // If the members change, we cannot tell which nodes a quorum needs.
+  [[nodiscard]] int spare_nodes() const {
+    if (setup_.is_lease) return setup_.servers - 1;
+    return cluster_[1].view.has_members ? 0 : (setup_.servers - 1) / 2;
+  }
+
+  // A cluster is most easily stuck without its leader, or with only the nodes of a rare shape.
+  [[nodiscard]] ServerId victim(ServerSet spared) {
+    std::vector<ServerId> all;
+    for (ServerId i = 1; i <= setup_.servers; ++i) {
+      if (!spared.contains(i)) all.insert(all.end(), cluster_.leads(i) ? 3 : 1, i);
+    }
+    return chance_.one_of(all);
+  }
+
+  [[nodiscard]] ServerSet draw_down(ServerSet spared) {
+    ServerSet down;
+    if (!chance_.percent(spared.is_empty() ? 60 : 85)) return down;
+    for (int k = 0; k < spare_nodes() && (k == 0 || chance_.percent(70)); ++k) {
+      const ServerId i = victim(spared);
+      down.insert(i);
+      spared.insert(i);
+    }
+    return down;
+  }
+
+  [[nodiscard]] Conditions usual_conditions(ServerSet spared) {
+    const ServerSet down = draw_down(spared);
+    return {{down, !down.is_empty() && !setup_.is_lease && chance_.percent(30)}};
+  }
+
+  [[nodiscard]] Conditions harsh_conditions(ServerSet spared) {
+    const Fault fault = chance_.percent(50) ? Fault::slow_clock : Fault::lasting_cut;
+    if (setup_.is_lease || spare_nodes() == 0 || setup_.faults_max[fault] == 0)
+      return usual_conditions(spared);
+    ++cluster_.faults[fault];
+    Conditions conditions;
+    if (fault == Fault::slow_clock) {
+      conditions.down = draw_down(spared);
+      conditions.slow_node = victim(conditions.down);
+      conditions.slowdown = 100 * setup_.slowdown_max;
+      return conditions;
+    }
+    const ServerId i = conditions.cut_node = victim(spared);
+    const ServerId only = chance_.percent(30) ? victim(ServerSet::only(i)) : no_server;
+    const int ways = chance_.one_of({1, 1, 2, 3});
+    for (ServerId j = 1; j <= setup_.servers; ++j) {
+      if (j == i || (only != no_server && j != only)) continue;
+      if (ways != 2) conditions.cut.insert(j, i);
+      if (ways != 1) conditions.cut.insert(i, j);
+    }
+    return conditions;
+  }
+
+  void recover(const Conditions& conditions) {
+    result_.conditions = conditions;
+    result_.steps_with_faults = cluster_.steps.size();
+    const auto driver = new_driver();
+    driver->end_faults(conditions);
+    // Watching a steady leader takes more events than the faults did, so most runs are brief.
+    const bool is_brief = chance_.percent(80);
+    Patience patience{.known = &known_.stuck_states,
+                      .watches_overlap = !known_.has_lasting_overlap};
+    if (is_brief) patience.steady_span = 0;
+    const Recovery& recovery =
+        result_.recovery.emplace(await_recovery(*driver, baseline_.demand, patience));
+    if (recovery.has_lasting_overlap) {
+      result_.remarks.push_back(
+          warning("lasting overlap",
+                  "after a fault, two nodes can lead for ever, since leaders never send anything"));
+    }
+    if (recovery.is_recovered && conditions.is_harsh() && !is_brief &&
+        baseline_.demand.goal == recovery::Goal::steady)
+      remark_on_harsh(*driver);
+  }
+
+  void remark_on_harsh(Driver& driver) {
+    constexpr int losses_min = 3;
+    const Conditions& conditions = driver.conditions();
+    const Time begin = cluster_.now;
+    const Tenure tenure = watch_leaders(driver, Patience::short_span);
+    const auto remark = [&](const char* topic, const char* text) {
+      Remark& one = result_.remarks.emplace_back(warning(
+          topic, fmt::format("while {}, {}", listed(conditions.clauses(setup_.servers)), text)));
+      one.kind = Remark::Kind::caveat;
+    };
+    if (tenure.losses >= losses_min)
+      remark("unsteady", "leaders keep changing; textbook Raft does that too");
+    const ServerId i = conditions.cut_node;
+    bool is_deaf = cluster_.leaders() == std::vector{i} && cluster_[i].leads_since <= begin &&
+                   !baseline_.resigns();
+    for (ServerId j = 1; j <= setup_.servers; ++j)
+      is_deaf &= j == i || conditions.cut.contains(j, i);
+    if (is_deaf) remark("deaf leader", "it stays leader; textbook Raft does that too");
+  }
+
+  RunRecord finish() && {
+    result_.events = cluster_.requests;
+    result_.elections = cluster_.elections;
+    result_.leader_changes = cluster_.leader_changes;
+    result_.time = cluster_.now;
+    result_.faults = cluster_.faults;
+    result_.blocks = cluster_.processes.take_blocks();
+    result_.void_reason = cluster_.void_reason;
+    result_.violations = cluster_.violations;
+    result_.witnessed = cluster_.witnessed;
+    if (!result_.violations.empty() || (result_.recovery && result_.recovery->has_failed()))
+      result_.steps = std::move(cluster_.steps);
+    return std::move(result_);
+  }
+
+  const Setup& setup_;
+  const Baseline& baseline_;
+  const Knowledge& known_;
+  Chance chance_;
+  Cluster cluster_;
+  RunRecord result_;
+};
+
+}  // namespace
+
+RunRecord take_run(const Setup& setup, const Baseline& baseline, const Knowledge& known,
+                   std::uint64_t seed, std::uint64_t number, const Deadline& deadline) {
+  return Runner(setup, baseline, known, hash_of(seed, number), deadline).run(number);
+}
+
+Remark warning(std::string topic, std::string text) {
+  Remark remark = notice(std::string(recovers_name), std::move(text));
+  remark.kind = Remark::Kind::warning;
+  remark.topic = std::move(topic);
+  return remark;
+}
+
+}  // namespace scrutineer::simulation

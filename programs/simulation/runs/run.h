@@ -1,0 +1,39 @@
+// One whole run: faults, and then recovery.
+#pragma once
+
+#include <optional>
+#include <vector>
+
+#include "programs/simulation/runs/baseline.h"
+#include "programs/simulation/runs/knowledge.h"
+#include "programs/simulation/runs/recovery.h"
+
+namespace scrutineer::simulation {
+
+struct RunRecord {
+  std::uint64_t events = 0, elections = 0, leader_changes = 0;
+  Time time{};
+  FaultCounts faults;
+  node::BlockSets blocks;
+  std::string void_reason;
+  std::vector<Violation> violations;
+  std::vector<std::size_t> witnessed;
+  std::vector<Remark> remarks;
+  Failover failover;
+  std::optional<std::uint64_t> shape;  // See Knowledge.
+
+  std::optional<Recovery> recovery;
+  Conditions conditions;
+  std::size_t steps_with_faults = 0;
+  Steps steps;  // Only a run with a violation or without recovery keeps its steps.
+};
+
+/// The arguments decide the result. Throws what a cluster throws.
+[[nodiscard]] RunRecord take_run(const Setup& setup, const Baseline& baseline,
+                                 const Knowledge& known, std::uint64_t seed, std::uint64_t number,
+                                 const Deadline& deadline);
+
+/// Returns a remark that even a strict suite accepts. Each topic is reported once.
+[[nodiscard]] Remark warning(std::string topic, std::string text);
+
+}  // namespace scrutineer::simulation

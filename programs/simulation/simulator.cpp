@@ -1,0 +1,315 @@
+#include "programs/simulation/simulator.h"
+
+#include <algorithm>
+#include <bit>
+#include <deque>
+
+#include <fmt/format.h>
+
+#include "explorer/walks/numbered_runs.h"
+#include "programs/properties/lease_properties.h"
+#include "programs/properties/view_properties.h"
+#include "programs/simulation/findings/setback_story.h"
+#include "programs/simulation/findings/setbacks.h"
+#include "programs/simulation/findings/violations.h"
+
+namespace scrutineer::simulation {
+namespace {
+
+// Runs see new knowledge only at these numbers, so that it does not matter which have ended first.
+std::uint64_t next_update_after(std::uint64_t number) {
+  constexpr std::uint64_t first = 8, interval_max = 256;
+  if (number >= interval_max) return (number / interval_max + 1) * interval_max;
+  return std::max(first, std::bit_ceil(number + 1));
+}
+
+// One signature may hide several causes, so it gets another look now and then.
+bool is_due_for_a_look(std::uint64_t times) { return times == 1 || times == 8 || times == 64; }
+
+class ProgramSimulator final : public Simulator {
+ public:
+  ProgramSimulator(node::CheckedProgram& program, const Check& check, SubjectMaker subject_of,
+                   std::vector<Remark> remarks)
+      : setup_(program, check.settings, check.simulation),
+        seed_(check.simulation.seed),
+        subject_of_(std::move(subject_of)) {
+    program.require_unrefused(check.settings);
+    PropertyChoice choice = check.properties;
+    choice.witnesses.clear();
+    if (std::ranges::count(choice.names, node::fencing) > 0)
+      choice.witnesses = {node::second_writer};
+    const served::Settings here = check.protocol->rulebook()->configured(check.settings);
+    rules_ = program.rules_of(here.rules->extent());
+    for (const auto& one : here.rulebook->chosen(choice, here)) {
+      const std::optional<WatchedProperty> watched = watched_form(one, rules_);
+      if (watched) setup_.watched.push_back(*watched);
+      const bool is_allowed =
+          check.allowed.contains(one.name) || check.allowed.contains(one.premise_of);
+      if ((!watched || one.kind == PropertyKind::reachable) && !is_allowed)
+        tally_.untested.insert(one.name);
+    }
+    tally_.remarks = std::move(remarks);
+    setup_.asks_recovery = choice.recovery() != nullptr;
+  }
+
+  std::optional<Found> go_on(const Effort& effort) override {
+    Workers workers(effort.threads);
+    try {
+      if (!baseline_) begin(effort);
+      while (found_.empty() && tally_.obstacle.empty() && tally_.runs < effort.runs_max &&
+             effort.goes_on(tally_)) {
+        if (records_.empty()) take_batch(workers, effort);
+        const RunRecord record = std::move(records_.front());
+        records_.pop_front();
+        count(record);
+        look_at_violations(record, context_until(effort.of_finding));
+        if (record.recovery) look_at_recovery(record, context_until(effort.of_finding));
+      }
+    } catch (const WorkStopped& stopped) {
+      if (!suspicion_.empty())
+        tally_.unconfirmed.add(
+            fmt::format("{}, but {}", std::exchange(suspicion_, {}), stopped.text()));
+    }
+    if (found_.empty()) return std::nullopt;
+    Found next = std::move(found_.front());
+    found_.pop_front();
+    return next;
+  }
+
+  std::optional<Found> follow(const std::string& text) override {
+    const Script script = Script::of_json(text, setup_.servers, setup_.is_lease);
+    baseline_ =
+        script.claim == Script::Claim::violation ? Baseline() : measure_baseline(setup_, {});
+    const Context context = context_until({});
+    if (!baseline_->obstacle.empty()) return std::nullopt;
+    if (script.claim == Script::Claim::short_tenure) return short_tenure_finding(context);
+    if (script.claim == Script::Claim::no_recovery) return confirm_setback(context, script).found;
+    Cluster cluster(setup_, {});
+    replay(cluster, script.steps);
+    if (cluster.violations.empty()) return std::nullopt;
+    return trace_violation(context, script.steps, cluster.violations.back().property,
+                           Use::confirmation)
+        .found;
+  }
+
+  [[nodiscard]] const Tally& tally() const override { return tally_; }
+
+  [[nodiscard]] std::shared_ptr<const Coverage> coverage() const override {
+    return tally_.runs == 0 ? nullptr : node::coverage_of(rules_->program(), blocks_);
+  }
+
+ private:
+  [[nodiscard]] Context context_until(const Deadline& deadline) const {
+    return {setup_, *baseline_, rules_->words(), subject_of_, deadline};
+  }
+
+  void begin(const Effort& effort) {
+    const Baseline& baseline = baseline_.emplace(measure_baseline(setup_, effort.deadline));
+    if (!baseline.obstacle.empty()) {
+      tally_.obstacle = "runs with real timers show nothing, since " + baseline.obstacle;
+      return;
+    }
+    for (const Failover& one : baseline.failovers) count(one);
+    if (!baseline.short_tenure) tally_.achieved.insert(steady_leader.name);
+    if (baseline.resigns()) tally_.achieved.insert(cut_off_leader_resigns.name);
+    std::optional<Found> found;
+    if (setup_.asks_recovery) found = short_tenure_finding(context_until({}));
+    if (found) add(*std::move(found));
+    if (const std::string text = baseline.tenure_warning(setup_); !text.empty())
+      add(warning("short tenure", text));
+    if (baseline.lone_tenure) {
+      add(warning("cut off",
+                  fmt::format("a leader that is cut off does not resign: it still leads after {}",
+                              setup_.text_of(*baseline.lone_tenure))));
+    }
+    if (!setup_.asks_recovery || setup_.is_lease) return;
+    for (const std::string& text :
+         recovery::dropped_goals(baseline.demand, "the leader sends no heartbeats"))
+      tally_.remarks.push_back(notice(std::string(recovers_name), text));
+  }
+
+  // Adds at least one record, or throws.
+  void take_batch(Workers& workers, const Effort& effort) {
+    constexpr std::uint64_t runs_of_thread = 32;
+    const std::uint64_t first = tally_.runs;
+    if (first == next_update_)
+      std::tie(shared_, next_update_) = std::pair(known_, next_update_after(first));
+    const std::uint64_t size = workers.threads() == 1 ? 1 : runs_of_thread * workers.threads();
+    std::vector<RunRecord> records(std::min({first + size, next_update_, effort.runs_max}) - first);
+    NumberedRuns batch(records.size());
+    const std::size_t count = batch.take(workers, [&](std::size_t k) {
+      records[k] = take_run(setup_, *baseline_, shared_, seed_, first + k, effort.deadline);
+      return false;
+    });
+    // A later error comes again when its run is the first of a batch.
+    batch.rethrow(0);
+    for (std::size_t k = 0; k < count && !batch.has_thrown(k); ++k)
+      records_.push_back(std::move(records[k]));
+  }
+
+  // ---- counting
+
+  void count(const Failover& times) {
+    if (times.replacement) tally_.failover.add(setup_.seconds(*times.replacement));
+    if (times.resignation) tally_.resignation.add(setup_.seconds(*times.resignation));
+  }
+
+  void count(const RunRecord& record) {
+    ++tally_.runs;
+    tally_.events += record.events;
+    tally_.elections += record.elections;
+    tally_.leader_changes += record.leader_changes;
+    tally_.seconds += setup_.seconds(record.time);
+    for (std::size_t k = 0; k < fault_texts.size(); ++k) {
+      if (record.faults.all[k] > 0)
+        tally_.faults[fault_texts[k].plural] += at(record.faults.all[k]);
+    }
+    blocks_.add(record.blocks);
+    tally_.blocks = blocks_.size();
+    count(record.failover);
+    if (!record.void_reason.empty()) tally_.void_runs.add(record.void_reason);
+    for (const std::size_t p : record.witnessed) tally_.untested.erase(setup_.watched[p].name);
+    for (const Remark& one : record.remarks) add(one);
+    if (record.shape) ++known_.shapes[*record.shape];
+  }
+
+  void add(const Remark& remark) {
+    if (std::ranges::count(tally_.remarks, remark.topic, &Remark::topic) == 0)
+      tally_.remarks.push_back(remark);
+  }
+
+  // ---- causes
+
+  [[nodiscard]] bool is_known(const Cause& cause) const {
+    return std::ranges::any_of(causes_, [&](const Cause& other) { return other.is_same(cause); });
+  }
+
+  void add(Found found) {
+    if (is_known(found.cause)) return;
+    causes_.push_back(found.cause);
+    tally_.events_at_last_cause = tally_.events;
+    found_.push_back(std::move(found));
+  }
+
+  // What follows a run's first violation is mostly its consequence, and counts only if it is worse.
+  void look_at_violations(const RunRecord& record, const Context& context) {
+    const auto harm_of = [&](const Violation& one) {
+      return node::harm_of(setup_.watched[one.property].name, false);
+    };
+    std::vector<Violation> all = record.violations, worse;
+    std::ranges::stable_sort(
+        all, {}, [&](const Violation& one) { return std::pair(one.steps, harm_of(one)); });
+    for (const Violation& one : all) {
+      const bool is_own = node::offered_property(setup_.watched[one.property].name) == nullptr;
+      if (worse.empty() || is_own || harm_of(one) < harm_of(worse.back())) worse.push_back(one);
+    }
+    for (auto one = worse.rbegin(); one != worse.rend(); ++one) {
+      const Violation& first = all[0];
+      const bool is_due =
+          one->steps == first.steps
+              ? is_due_for_a_look(++sightings_[hash_of(one->property, one->signature)])
+              : ++sightings_[hash_of(first.property, harm_of(*one), 0)] == 1;
+      if (is_due) examine(record.steps, first, *one, context);
+    }
+  }
+
+  // The blamed line of the whole run is cheap, and mostly spares the shrinking.
+  void examine(const Steps& steps, const Violation& first, const Violation& last,
+               const Context& context) {
+    suspicion_ =
+        fmt::format("run {} has violated {}", tally_.runs, setup_.watched[last.property].name);
+    std::optional<Found> rough;
+    if (std::ranges::count(causes_, setup_.watched[last.property].name, &Cause::property) > 0)
+      rough = trace_violation(context, steps, last.property, Use::explanation).found;
+    if (rough && is_known(rough->cause)) return suspicion_.clear();
+    TracedViolation traced = trace_violation(context, shrunk_violation(context, steps, first, last),
+                                             last.property, Use::confirmation);
+    const std::string suspicion = std::exchange(suspicion_, {});
+    if (!traced.found)
+      return tally_.unconfirmed.add(
+          suspicion + ", but new processes do not repeat that; is the code deterministic?");
+    if (last.steps == first.steps && !is_known(traced.found->cause)) {
+      Knowledge::KnownCause& cause =
+          known_.causes.emplace_back(Knowledge::KnownCause{{}, first.delivery});
+      for (std::size_t k = 0; k < fault_texts.size(); ++k) {
+        if (traced.faults.all[k] > 0) cause.needed.push_back(static_cast<Fault>(k));
+      }
+    }
+    add(*std::move(traced.found));
+  }
+
+  void look_at_recovery(const RunRecord& record, const Context& context) {
+    const Recovery& recovery = *record.recovery;
+    known_.has_lasting_overlap |= recovery.has_lasting_overlap;
+    if (recovery.is_recovered) return (void)++tally_.recovered;
+    if (!recovery.has_failed()) return tally_.undecided.add(recovery.inconclusive_reason);
+    if (known_.stuck_states.contains(recovery.stuck_state)) return;
+    // Bad luck and slow recoveries come again and again, so each look doubles the wait for the
+    // next.
+    if (!std::has_single_bit(++sightings_[recovery.stuck_state]))
+      return tally_.undecided.add(
+          "a run was stuck like earlier ones, whose replays recovered later");
+    suspicion_ = fmt::format("run {} has not recovered", tally_.runs);
+    SetbackResult result = examine_setback(context, record, known_.stuck_states);
+    suspicion_.clear();
+    if (result.found || result.is_known) {
+      known_.stuck_states.insert(recovery.stuck_state);
+    } else if (result.inconclusive_reason.empty()) {
+      ++tally_.recovered;
+    } else {
+      tally_.undecided.add(result.inconclusive_reason);
+    }
+    if (!result.found) return;
+    known_.stuck_states.insert(result.found->cause.stuck_state);
+    add(*std::move(result.found));
+  }
+
+  Setup setup_;
+  const std::uint64_t seed_;
+  const SubjectMaker subject_of_;
+  std::shared_ptr<const node::Rules> rules_;
+  std::optional<Baseline> baseline_;
+  Knowledge known_, shared_;  // The runs read the second, which lags behind.
+  std::uint64_t next_update_ = 0;
+  std::deque<RunRecord> records_;  // These runs have ended, and are not counted yet.
+  std::map<std::uint64_t, std::uint64_t> sightings_;  // It counts signatures and stuck states.
+  std::vector<Cause> causes_;
+  std::deque<Found> found_;  // The caller has not got these yet.
+  std::string suspicion_;    // It is set while a run is being examined, which a limit may end.
+  node::BlockSets blocks_;
+  Tally tally_;
+};
+
+}  // namespace
+
+std::unique_ptr<Simulator> make_simulator(node::CheckedProgram& program, const Check& check,
+                                          SubjectMaker subject_of, std::vector<Remark> remarks) {
+  SCRUTINEER_REQUIRES(program.has_simulation());
+  return std::make_unique<ProgramSimulator>(program, check, std::move(subject_of),
+                                            std::move(remarks));
+}
+
+std::optional<node::Departure> departure_from(const node::Run& recorded, const std::string& script,
+                                              node::CheckedProgram& live, const Settings& values) {
+  if (!live.has_simulation())
+    throw kit::Refusal("the trace is a simulated run, and this program has no real timers");
+  const Setup setup(live, values, {});
+  Cluster cluster(setup, {}, Use::confirmation);
+  replay(cluster, Script::of_json(script, setup.servers, setup.is_lease).steps);
+  if (!cluster.void_reason.empty()) throw kit::Refusal(cluster.void_reason);
+  const Recording again(cluster, {});
+  for (std::size_t k = 0; k < recorded.size(); ++k) {
+    const node::Exchange& old = recorded[k];
+    const node::Exchange* const now = k < again.run().size() ? &again.run()[k] : nullptr;
+    const std::string who = live.environment().name_of(old.server);
+    if (now == nullptr || now->server != old.server || now->request != old.request)
+      return node::Departure{old.step, who + " no longer takes this step"};
+    const std::string difference =
+        node::visible_difference(*now->answer, *old.answer, old.is_preview);
+    if (!difference.empty())
+      return node::Departure{old.step, fmt::format("{} now does otherwise: {}", who, difference)};
+  }
+  return std::nullopt;
+}
+
+}  // namespace scrutineer::simulation
