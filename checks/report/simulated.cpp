@@ -17,6 +17,10 @@ std::string tally_line(std::string_view label, const std::string& text) {
   return fmt::format("{:<13}{}\n", label, printable(text));
 }
 
+std::string large_count_text(std::uint64_t count, std::string_view noun) {
+  return fmt::format("{} {}{}", count_text(count), noun, count == 1 ? "" : "s");
+}
+
 std::string durations_text(const simulation::Durations& all) {
   return fmt::format("{} (median), {} at worst", simulated_time_text(all.median()),
                      simulated_time_text(all.worst()));
@@ -32,8 +36,8 @@ std::vector<Remark> remarks_of(const simulation::Tally& tally) {
   std::vector<Remark> all = tally.remarks;
   const auto add = [&](const simulation::Mishaps& mishaps, std::string_view what) {
     if (mishaps.count == 0) return;
-    const std::string text = fmt::format("{} {}: {}", count_text(mishaps.count, "run", "runs"),
-                                         what, mishaps.first_reason);
+    const std::string text = fmt::format("{} {}: {}", large_count_text(mishaps.count, "run"), what,
+                                         mishaps.first_reason);
     all.push_back({.subject = "", .text = text, .kind = Remark::Kind::warning});
   };
   add(tally.void_runs, "ended early");
@@ -50,16 +54,16 @@ std::vector<Remark> remarks_of(const simulation::Tally& tally) {
 std::string effort_text(const simulation::Tally& tally) {
   std::uint64_t faults = 0;
   for (const auto& [name, count] : tally.faults) faults += count;
-  return fmt::format("{}, {}, {}, {} of simulated time", count_text(tally.runs, "run", "runs"),
-                     count_text(tally.elections, "election", "elections"),
-                     count_text(faults, "fault", "faults"), simulated_time_text(tally.seconds));
+  return fmt::format("{}, {}, {}, {} of simulated time", large_count_text(tally.runs, "run"),
+                     large_count_text(tally.elections, "election"),
+                     large_count_text(faults, "fault"), simulated_time_text(tally.seconds));
 }
 
 std::string tally_text(const simulation::Tally& tally, bool is_full) {
   if (!tally.obstacle.empty()) return tally_line("simulated", "nothing: " + tally.obstacle);
   std::string text = tally_line("simulated", effort_text(tally));
   if (is_full) {
-    std::vector<std::string> parts = {count_text(tally.events, "event", "events")};
+    std::vector<std::string> parts = {large_count_text(tally.events, "event")};
     for (const auto& [name, count] : tally.faults)
       parts.push_back(fmt::format("{} {}", count_text(count), name));
     text += tally_line("", fmt::to_string(fmt::join(parts, ", ")));
@@ -99,7 +103,7 @@ nlohmann::ordered_json tally_json(const simulation::Tally& tally) {
 
 std::string simulated_verdict(const CheckOutcome& outcome,
                               std::span<const simulation::Found> findings, std::uint64_t seed) {
-  const std::string runs = count_text(outcome.simulated->runs, "run", "runs");
+  const std::string runs = large_count_text(outcome.simulated->runs, "run");
   if (findings.empty()) {
     const std::string end =
         is_limit(outcome.stop) ? "; " + WorkStopped{outcome.stop, "first"}.text() : "";
@@ -108,13 +112,22 @@ std::string simulated_verdict(const CheckOutcome& outcome,
         end, seed);
   }
   std::vector<std::string> parts;
-  for (const simulation::Found& one : findings)
+  std::set<std::string> named;
+  for (const simulation::Found& one : findings) {
+    if (!named.insert(one.property.name).second) continue;
     parts.push_back(
         printable(fmt::format("{} in {}", one.property.name, steps_text(one.property.length()))));
+  }
   return fmt::format(
       "VIOLATED: {}; found at random; not known to be the shortest\n  in {} with --seed {}{}\n",
       fmt::join(parts, ", "), runs, seed,
       findings[0].advice.empty() ? "" : "; " + findings[0].advice);
+}
+
+std::string cause_text(const Cause& cause) {
+  return fmt::format("{}: {}{}{}", name_of(cause.harm), cause.property,
+                     cause.line ? " at " + place_text(*cause.line) : "",
+                     cause.symptom.empty() ? "" : "; " + cause.symptom);
 }
 
 std::string causes_text(std::span<const Cause> causes) {
@@ -122,9 +135,7 @@ std::string causes_text(std::span<const Cause> causes) {
   std::string text;
   for (const Cause& one : causes) {
     text += tally_line(text.empty() ? "findings" : "",
-                       fmt::format("{}. {}: {}{}{}", &one - causes.data() + 1, name_of(one.harm),
-                                   one.property, one.line ? " at " + place_text(*one.line) : "",
-                                   one.symptom.empty() ? "" : "; " + one.symptom));
+                       fmt::format("{}. {}", &one - causes.data() + 1, cause_text(one)));
   }
   return text;
 }

@@ -23,6 +23,8 @@ namespace scrutineer {
                                             std::span<const simulation::Found> findings,
                                             std::uint64_t seed);
 
+/// Returns a text such as "two leaders: election_safety at node.go:83".
+[[nodiscard]] std::string cause_text(const Cause& cause);
 /// Returns a numbered list with each cause's harm, property and line; "" for a single cause.
 [[nodiscard]] std::string causes_text(std::span<const Cause> causes);
 [[nodiscard]] nlohmann::ordered_json cause_json(const Cause& cause);

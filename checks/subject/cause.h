@@ -33,12 +33,12 @@ struct Cause {
   std::optional<SourceLine> line = {};  // The explanation blames this line.
   /// Only `recovers` has a symptom, such as "no leader comes".
   std::string symptom = {};
-  /// Identifies the state in which the cluster is stuck. Many lines may lead into one such state.
-  std::uint64_t stuck_state = 0;
+  /// Many lines may lead into one state, such as a stuck cluster. If not 0, this identifies it.
+  std::uint64_t signature = 0;
 
   [[nodiscard]] bool is_same(const Cause& other) const {
     if (property != other.property || symptom != other.symptom) return false;
-    if (!line || !other.line || (stuck_state != 0 && stuck_state == other.stuck_state)) return true;
+    if (!line || !other.line || (signature != 0 && signature == other.signature)) return true;
     return line->file == other.line->file && line->line == other.line->line;
   }
 };

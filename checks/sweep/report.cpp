@@ -392,12 +392,16 @@ std::string causes_text(const SweepResult& result) {
       if (one.cause) causes.push_back(*one.cause);
     }
   }
-  return scrutineer::causes_text(causes);
+  const std::string text = scrutineer::causes_text(causes);
+  if (text.empty() || result.others.empty()) return text;
+  return text + labelled("", "--continue shows the run of each");
 }
 
 std::string verdict_text(const SweepResult& result) {
   std::vector<std::string> parts;
+  std::set<std::string> named;
   for (const Finding& one : result.findings) {
+    if (!named.insert(one.property().name).second) continue;
     parts.push_back(violation_summary(one) + (one.is_shortest ? "" : " (not proved shortest)"));
   }
   std::string text = fmt::format("VIOLATED: {}", fmt::join(parts, ", "));

@@ -180,7 +180,7 @@ bool Scheduler::validate(BoundsResult& result) {
 
 void Scheduler::note_enough_proofs(const ResultTable& table) {
   const bool may_hold = state_ == State::running && !has_finding() && table.postponed.empty() &&
-                        table.plan.unobservable_reason.empty();
+                        table.plan.unobservable_reason.empty() && lost_finding_.empty();
   if (may_hold && proved_tables_.insert(&table).second &&
       proved_tables_.size() == result_.tables.size() && !table.plan.lacks_terms)
     options.on_enough_proofs();

@@ -86,6 +86,8 @@ class Scheduler {
   /// Removes the property from all later searches. From now on, the subject cannot raise its
   /// settings.
   void close(const std::string& property);
+  /// Records why a violation has not become a finding. The sweep can then no longer hold.
+  void note_lost_finding(std::string reason) { lost_finding_ = std::move(reason); }
   /// Ends all phases.
   void stop() { state_ = State::stopped; }
   bool has_open_invariant = true;

@@ -53,7 +53,7 @@ struct Session final : Section {
 
  private:
   [[nodiscard]] std::string lines(bool is_full) const {
-    const bool is_shown = is_first || is_full || (running && tally().unconfirmed.count > 0);
+    const bool is_shown = is_first || is_full;
     if (!is_shown || (!running && error.empty())) return "";
     const std::string head =
         is_first ? "" : fmt::format("also with    {}\n", text_of(plan.settings));
@@ -116,8 +116,8 @@ class Simulating final : public Strategy {
         const auto is_open = [](const BoundsResult& one) {
           return one.status == Status::hunted && !one.proof;
         };
-        const bool lacks_proof = !scheduler.has_enough_proofs(table) && !scheduler.has_finding() &&
-                                 std::ranges::any_of(table.results, is_open);
+        const bool lacks_proof =
+            !scheduler.has_finding() && std::ranges::any_of(table.results, is_open);
         if (is_last == table.plan.has_margins)
           go_on(scheduler, table, end, lacks_proof && !is_last ? endless : 1,
                 !scheduler.has_finding());
@@ -215,6 +215,8 @@ class Simulating final : public Strategy {
       const Clock::time_point begin = searches.now();
       const std::optional<Found> found = searches.simulate(*session.running->simulator, effort);
       session.running->attempt.outcome.seconds += Seconds(searches.now() - begin).count();
+      if (const simulation::Mishaps& lost = session.tally().unconfirmed; lost.count > 0)
+        scheduler.note_lost_finding(lost.first_reason);
       if (!found) return;
       take(scheduler, table, session, *found);
     }

@@ -8,6 +8,7 @@
 #include <nlohmann/json.hpp>
 
 #include "checks/report/hunt.h"
+#include "checks/report/simulated.h"
 #include "checks/subject/exit_status.h"
 #include "checks/sweep/offer.h"
 #include "checks/sweep/proved_runs.h"
@@ -306,9 +307,13 @@ class SweepCommand final : public Command {
       say("found        a violation after a restart without a disk; looking for one without a "
           "restart first");
     };
-    options_.on_finding = [&, this, found, is_first = true](const sweep::Finding& one) mutable {
+    options_.on_finding = [&, this, say, found,
+                           is_first = true](const sweep::Finding& one) mutable {
       const bool seeks_margins = sweep::offer_of(check).finds_margins() && !one.property().liveness;
-      if (reports_findings_last_ && !std::exchange(is_first, false)) return;
+      if (reports_findings_last_ && !std::exchange(is_first, false)) {
+        if (one.cause) say("also found   " + cause_text(*one.cause));
+        return;
+      }
       if (reports_findings_last_)
         return found(one.property(), seeks_margins ? "the margins (Ctrl-C skips them)"
                                                    : "other causes (Ctrl-C skips them)");

@@ -249,9 +249,12 @@ class ProgramSimulator final : public Simulator {
     if (!std::has_single_bit(++sightings_[recovery.stuck_state]))
       return tally_.undecided.add(
           "a run was stuck like earlier ones, whose replays recovered later");
-    suspicion_ = fmt::format("run {} has not recovered", tally_.runs);
-    SetbackResult result = examine_setback(context, record, known_.stuck_states);
-    suspicion_.clear();
+    SetbackResult result;
+    try {
+      result = examine_setback(context, record, known_.stuck_states);
+    } catch (const WorkStopped& stopped) {
+      result.inconclusive_reason = stopped.text();
+    }
     if (result.found || result.is_known) {
       known_.stuck_states.insert(recovery.stuck_state);
     } else if (result.inconclusive_reason.empty()) {
@@ -260,7 +263,7 @@ class ProgramSimulator final : public Simulator {
       tally_.undecided.add(result.inconclusive_reason);
     }
     if (!result.found) return;
-    known_.stuck_states.insert(result.found->cause.stuck_state);
+    known_.stuck_states.insert(result.found->cause.signature);
     add(*std::move(result.found));
   }
 

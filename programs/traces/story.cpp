@@ -215,6 +215,12 @@ Story story_of(CheckedProgram& checked, served::KitTrace trace) {
     story.explanation.site = simulated->site;
     story.explanation.site->step = story.length();
     story.has_sites = true;
+  } else if (simulated && trace.sequel) {
+    // A race that the shrunk run still needs tells more than its last step.
+    for (const Exchange& one : run) {
+      const std::optional<Site>& site = story.moments.at(one.step).site;
+      if (!one.reasons.empty() && site) story.explanation.site = site;
+    }
   }
   return story;
 }

@@ -23,8 +23,10 @@ struct Clue {
 };
 
 std::optional<Site> site_of(const Cluster& cluster, const Event& event, const std::string& member) {
-  const std::vector<Site> sites = notes_of(event, cluster.setup).sites;
+  std::vector<Site> sites = notes_of(event, cluster.setup).sites;
   if (sites.empty() || event.party == no_server) return std::nullopt;
+  // A handler decides early, and its last lines only pass the answer on.
+  if (member.empty()) std::ranges::reverse(sites);
   Site site = node::best_site(sites, {0, member});
   site.lane = at(event.party) - 1;
   return site;
@@ -128,7 +130,7 @@ std::optional<Found> explained_setback(const Context& context, const Script& scr
   std::optional<Found> found = tracer.of_setback(setback, clue.site);
   if (!found) return found;
   found->cause.symptom = fmt::format("{}{}", symptom, conditions.qualifier());
-  found->cause.stuck_state = failure.stuck_state;
+  found->cause.signature = failure.stuck_state;
   if (conditions.cut_node != no_server)
     found->advice =
         fmt::format("if your links never stay cut, say --set {}=false", node::lasting_cuts_key);

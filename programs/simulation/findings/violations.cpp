@@ -43,7 +43,12 @@ TracedViolation trace_violation(const Context& context, const Steps& steps, std:
   Cluster cluster(context.setup, {}, use);
   if (!replay_until_violated(cluster, steps, property)) return {};
   const Tracer tracer(context, cluster, {});
-  return {tracer.of_violation(context.setup.watched[property]), tracer.faults};
+  std::optional<Found> found = tracer.of_violation(context.setup.watched[property]);
+  // If a node forgets something as it goes down, each of its writes could have saved it.
+  const ServerId last = cluster.steps.back().node;
+  if (found && last != no_server && !cluster[last].is_up && !cluster.has_panic)
+    found->cause.signature = 1;
+  return {std::move(found), tracer.faults};
 }
 
 }  // namespace scrutineer::simulation

@@ -62,6 +62,7 @@ class FakeSearches : public sweep::Searches {
   std::function<bool(const Settings&)> has_new_calls = [](const Settings&) { return false; };
   sweep::LeastBounds least_bounds;  // the least bounds of every violation
   bool lacks_disk = false;
+  std::function<std::unique_ptr<simulation::Simulator>()> new_simulator;
   std::atomic<bool> signal{false};
 
   // ---- what the test reads
@@ -125,6 +126,18 @@ class FakeSearches : public sweep::Searches {
     if (cost_of_validation > left) attempt.outcome.stop = StopReason::time_limit;
     attempt.outcome.remarks = remarks(attempt.check.settings);
     attempt.outcome.verdict = earned_verdict(attempt.outcome);
+  }
+
+  [[nodiscard]] Simulating simulating(const sweep::BoundsPlan::Simulation& its_plan, std::uint64_t,
+                                      bool) override {
+    return {{its_plan.settings, target.check_with(its_plan.settings)}, new_simulator()};
+  }
+  [[nodiscard]] std::optional<simulation::Found> simulate(simulation::Simulator& simulator,
+                                                          simulation::Effort effort) override {
+    return simulator.go_on(effort);
+  }
+  [[nodiscard]] std::optional<Cause> cause_of(const sweep::Attempt& one) const override {
+    return new_simulator ? std::optional(Cause{one.violated()->name}) : std::nullopt;
   }
 
   [[nodiscard]] const sweep::Fault* state_erasing_fault(const sweep::Attempt& one) const override {

@@ -1,0 +1,101 @@
+// Tests how a sweep divides its time with a simulation, and how it lists causes. All is fake.
+#include "checks/sweep/simulating.h"
+
+#include <doctest/doctest.h>
+
+#include "tests/checks/sweep/fake_searches.h"
+
+namespace scrutineer::test {
+namespace {
+
+// Each run takes 10 ms and has 100 events, so the least patience lasts 75 runs.
+struct SimulatedSweep {
+  static constexpr double seconds_of_run = 0.01;
+
+  struct FakeSimulator final : simulation::Simulator {
+    explicit FakeSimulator(SimulatedSweep& its_owner) : owner(its_owner) {}
+
+    std::optional<simulation::Found> go_on(const simulation::Effort& effort) override {
+      simulation::Tally& sum = owner.tally;
+      while (effort.goes_on(sum) && effort.deadline.left(owner.fake.now()) > sweep::Seconds()) {
+        owner.fake.clock += seconds_of_run;
+        sum.events += 100;
+        sum.leader_changes = sum.recovered = ++sum.runs;
+        if (!owner.causes.contains(sum.runs)) continue;
+        sum.events_at_last_cause = sum.events;
+        simulation::Found found{{}, owner.causes.at(sum.runs)};
+        found.property.name = found.cause.property;
+        found.property.verdict = PropertyVerdict::violated;
+        found.property.trace.emplace();
+        return found;
+      }
+      return std::nullopt;
+    }
+    std::optional<simulation::Found> follow(const std::string&) override { return std::nullopt; }
+    [[nodiscard]] const simulation::Tally& tally() const override { return owner.tally; }
+    [[nodiscard]] std::shared_ptr<const Coverage> coverage() const override { return nullptr; }
+
+    SimulatedSweep& owner;
+  };
+
+  sweep::SweepResult run() {
+    fake.change_plan = [](sweep::BoundsPlan& plan) { plan.simulations.emplace_back(); };
+    fake.new_simulator = [this] { return std::make_unique<FakeSimulator>(*this); };
+    sweep::Strategies strategies = sweep::Offer().strategies();
+    strategies.push_back(sweep::simulating(1, true));
+    return fake.sweep({}, {{}}, strategies);
+  }
+
+  void plant(std::uint64_t run_number, const char* property, Harm harm, std::size_t line) {
+    causes[run_number] = {property, harm, SourceLine{"node.go", line}};
+  }
+
+  const sweep::Target target = fake_target();
+  FakeSearches fake{target, 100};
+  simulation::Tally tally;
+  std::map<std::uint64_t, Cause> causes;
+};
+
+}  // namespace
+
+TEST_CASE_FIXTURE(SimulatedSweep, "simulating: a small program that holds ends in seconds") {
+  CHECK(run().verdict == Verdict::holds);
+  CHECK(tally.runs == 75);
+  CHECK(fake.clock < 2);
+}
+
+TEST_CASE_FIXTURE(SimulatedSweep, "simulating: hopeless proofs give it most of the time") {
+  fake.cost_of_proof = [](const Settings&) { return 1e6; };
+  CHECK(run().verdict == Verdict::incomplete);
+  CHECK(static_cast<double>(tally.runs) * seconds_of_run > 50);
+}
+
+TEST_CASE_FIXTURE(SimulatedSweep, "simulating: a long proof that can end keeps its time") {
+  fake.cost_of_proof = [](const Settings& values) { return values["max_term"] == 1 ? 2 : 45; };
+  CHECK(run().verdict == Verdict::holds);
+}
+
+TEST_CASE_FIXTURE(SimulatedSweep, "simulating: it goes on while causes come, and sorts them") {
+  plant(10, "vote_once", Harm::broken_rule, 1);
+  plant(80, "election_safety", Harm::two_leaders, 2);
+  plant(150, "election_safety", Harm::two_leaders, 2);
+  plant(220, "election_safety", Harm::two_leaders, 3);
+  plant(290, "committed_stays", Harm::lost_data, 4);
+  plant(400, "no_panic", Harm::panic, 5);
+  const sweep::SweepResult result = run();
+  REQUIRE(result.findings.size() == 1);
+  std::vector<std::size_t> lines = {result.findings[0].cause.value().line.value().line};
+  for (const sweep::Finding& one : result.others)
+    lines.push_back(one.cause.value().line.value().line);
+  CHECK(lines == std::vector<std::size_t>{4, 2, 3, 1});
+  CHECK(tally.runs == 290 + 75);
+}
+
+TEST_CASE_FIXTURE(SimulatedSweep, "simulating: a violation that does not repeat is not green") {
+  tally.unconfirmed.add("run 3 has violated vote_once");
+  const sweep::SweepResult result = run();
+  CHECK(result.verdict == Verdict::incomplete);
+  CHECK(result.reason == "run 3 has violated vote_once");
+}
+
+}  // namespace scrutineer::test
