@@ -9,7 +9,7 @@ here=$(CDPATH='' cd -- "$(dirname -- "$0")" && pwd)
 . "$here/../skipping.sh"
 need_tools go
 case $3 in
-  estimates | gates | stores) need_python redis fakeredis lupa ;;
+  estimates | gates | simulation | stores) need_python redis fakeredis lupa ;;
   python_option) need_python redis fakeredis lupa loguru structlog ;;
   debug) need_python && need_package delve && need_package golang-go ;;
   drafts) need_tools gofmt gopls && need_python ;;

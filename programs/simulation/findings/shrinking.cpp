@@ -81,8 +81,21 @@ class ScriptShrinker final : Shrinker {
       if (steps_[k].twist == Twist()) continue;
       Steps plain = steps_;
       plain[k].twist = {};
-      (void)adopt(plain);
+      if (!adopt(plain)) delay_until_resume(std::move(plain), k);
     }
+  }
+
+  // A preemption may only have delayed step k, which can then come whole in place of its resume.
+  void delay_until_resume(Steps plain, std::size_t k) {
+    const auto resume = std::ranges::find_if(plain, [&](const Step& one) {
+      return one.kind == Step::Kind::resume && one.cause == plain[k].id;
+    });
+    if (resume == plain.end() || k < starts_) return;
+    Step whole = plain[k];
+    std::tie(whole.id, whole.time, whole.skew) = std::tie(resume->id, resume->time, resume->skew);
+    *resume = std::move(whole);
+    plain.erase(plain.begin() + static_cast<std::ptrdiff_t>(k));
+    (void)adopt(plain);
   }
 
   // An election or a renewal can go only as a whole, and seldom matches a chunk.

@@ -1,0 +1,237 @@
+"""Simulates the programs of simulation/, as they are and mended: findings, warnings and gates."""
+import json
+import shutil
+import unittest
+
+from running import HERE, ROOT, RUNS_ALL, expect, folder_of, quirky, result_of, run, sets
+
+CUT_OFF, DEAF = "cut-off-leader-stays", "deaf-node-holds-back-the-rest"
+BEATLESS, LEASE = "heartbeat-gone.py", "two-leaders-for-ever.py"
+FIXES = {
+    CUT_OFF: ("< n.size/2 {", "<= n.size/2 {"),
+    DEAF: ("n.wait() // the bug", "// the bug"),
+    BEATLESS: ("pass ", 'self.tell_all("Beat") '),
+    LEASE: ('self.client.expire("boss", 3)',
+            'self.leads = self.client.get("boss") == self.name and self.client.expire("boss", 3)'),
+    "no-term": ("go n.changed(", "n.changed("),
+}
+SEEDS = range(1, 6 if RUNS_ALL else 2)
+
+
+class Case(unittest.TestCase):
+    def setUp(self):
+        self.folder = folder_of(self)
+
+    def program(self, name, *changes):
+        """Copies a program over any earlier copy, and returns the options that name it."""
+        is_python = name.endswith(".py")
+        if is_python:
+            shutil.copy(HERE / "simulation" / name, self.folder)
+        else:
+            shutil.copytree(HERE / "simulation" / name, self.folder / name, dirs_exist_ok=True)
+        for old, new in changes:
+            file = self.folder / (name if is_python else f"{name}/node.go")
+            self.assertIn(old, file.read_text())
+            file.write_text(file.read_text().replace(old, new))
+        return ["--python" if is_python else "--go", name]
+
+    def mended(self, name, *changes):
+        return self.program(name, FIXES[name], *changes)
+
+    def call(self, *words, **variables):
+        return run(*words, cwd=self.folder, **variables)
+
+    def simulate(self, target, *words, runs=60, seed=1):
+        return self.call("simulate", *target, "--walks", runs, "--seed", seed, *words)
+
+    def causes(self, target, *words, **variables):
+        """Returns the harm, the property and the source line of each finding of a sweep."""
+        result = result_of("sweep", *target, *words, cwd=self.folder, **variables)
+        found = []
+        for one in result["findings"] + result["also_violated"]:
+            path, line = one["place"].split(":")
+            source = (self.folder / path).read_text().splitlines()[int(line) - 1]
+            found.append((one["harm"], one["property"], source.split("// ")[-1].split("# ")[-1]))
+        return found
+
+    def gate(self, target, lines):
+        text = f'[[run]]\n{target[0][2:]} = "{target[1]}"\nsearch = "simulate"\n{lines}\n'
+        (self.folder / "gate.toml").write_text(text)
+        return self.call("suite", "gate.toml", "--strict")
+
+    def runs_of_gate(self):
+        self.call("suite", "gate.toml", "--json", "result.json")
+        return json.loads((self.folder / "result.json").read_text())["runs"]
+
+
+class Findings(Case):
+    def test_two_lines_that_break_one_property_are_two_causes(self):
+        found = self.causes(self.program("second-cause-is-hidden"))
+        self.assertCountEqual(found[:2], [
+            ("two leaders", "election_safety", "another bug"),
+            ("two leaders", "election_safety", "a bug: it erases the vote that it has just given")])
+        self.assertEqual({one[0] for one in found[2:]}, {"broken rule"})
+
+    def test_two_leaders_come_before_a_hang(self):
+        found = self.causes(self.program("mild-finding-hides-two-leaders"))
+        self.assertEqual([one[0] for one in found[:2]], ["two leaders", "no leader"])
+
+    def test_two_holders_of_a_lease_for_ever_come_before_its_overlap(self):
+        found = self.causes(self.program(LEASE), "--continue")
+        self.assertEqual(found[0],
+                         ("two leaders", "recovers", "the bug: it never asks whose key this is"))
+        self.assertEqual([one[0] for one in found[1:]], ["an overlap"])
+        self.assertEqual([one[0] for one in self.causes(self.mended(LEASE))], ["an overlap"])
+
+    def test_check_wants_exactly_one_leader(self):
+        done = self.call("check", *self.program("two-leaders-for-ever"), "--property", "recovers",
+                         *sets(max_crashes=1))
+        expect(done, 1, "two nodes lead for ever")
+
+    def test_an_election_without_terms_is_swept_but_never_holds(self):
+        self.assertEqual(
+            self.causes(self.program("no-term")),
+            [("two leaders", "recovers", "the bug: two of these can overtake each other")])
+        expect(self.call("sweep", *self.mended("no-term"), "--write-suite", "gate.toml"), 2)
+        expect(self.call("suite", "gate.toml", "--strict"), 0, "sampled")
+        self.program("no-term")
+        expect(self.call("suite", "gate.toml"), 3, "recovers")
+
+    def test_a_lasting_cut_is_named_replayed_and_kept(self):
+        target = self.program(DEAF)
+        expect(self.call("sweep", *target, "--trace", "t.json", "--add-to-suite", "gate.toml"), 1,
+               "a lasting cut", "can send but hears nothing", "a poll is no sign of a leader")
+        expect(self.call("replay", "t.json", *target), 0)
+        expect(self.call("show", "t.json", "--output", "t.html"), 0)
+        self.assertIn("hears nothing", (self.folder / "t.html").read_text())
+        kept = self.runs_of_gate()[0]
+        self.assertEqual((kept["status"], kept["followed_trace"]), ("failed", True))
+        expect(self.simulate(target, *sets(lasting_cuts="false")), 2)
+        expect(self.call("replay", "t.json", *self.mended(DEAF)), 1, "the cluster recovers")
+        gate = self.folder / "gate.toml"
+        gate.write_text(gate.read_text().replace("runs = 500", "runs = 40"))
+        expect(self.call("suite", gate, "--strict"), 0, "sampled")
+
+    def test_a_slow_clock_is_named_with_its_rate(self):
+        # A refused request restarts the timer, and nobody votes for a node with a lower number.
+        target = self.mended(CUT_OFF, ('case m.Kind == "ask" &&', """\
+            case m.Kind == "ask" && m.From < n.me:
+                n.wait()
+            case m.Kind == "ask" &&"""))
+        expect(self.simulate(target, *sets(lasting_cuts="false"), runs=300), 1,
+               "times slower", "--set max_slowdown=1")
+        expect(self.simulate(target, *sets(lasting_cuts="false", max_slowdown=1)), 2)
+
+    def test_heartbeats_that_keep_no_leader_in_office_are_a_finding(self):
+        target = self.mended(CUT_OFF, ('n.wait()\n\t\tanswer("ack")', 'answer("ack")'))
+        expect(self.simulate(target, "--trace", "t.json"), 1, "in spite of its heartbeats")
+        expect(self.call("replay", "t.json", *target), 0)
+        expect(self.call("replay", "t.json", *self.mended(CUT_OFF)), 1)
+
+    def test_an_own_property_is_checked_within_the_given_bounds(self):
+        target = [*self.mended(CUT_OFF), "--holds", "a.term < 9"]
+        expect(self.simulate(target, "--trace", "t.json"), 1, "a.term < 9")
+        expect(self.call("replay", "t.json", *target[:2]), 0)
+        expect(self.simulate(target, "--max-term", 4), 2)
+
+    def test_threads_change_nothing(self):
+        def answer(threads):
+            done = self.simulate(self.program("second-cause-is-hidden"), "--continue", "--threads",
+                                 threads, "--trace", "t.json", runs=100)
+            expect(done, 1, "1. two leaders", "broken rule")
+            report = done.stdout[done.stdout.index("election_safety is violated"):]
+            return report, (self.folder / "t.json").read_text()
+
+        self.assertEqual(answer(1), answer(3))
+
+    def test_a_damaged_script_is_refused_with_its_place(self):
+        target = self.program("second-cause-is-hidden")
+        expect(self.simulate(target, "--trace", "t.json"), 1)
+        trace = json.loads((self.folder / "t.json").read_text())
+        trace["node"]["simulation"]["script"]["steps"][3]["node"] = 9
+        (self.folder / "t.json").write_text(json.dumps(trace))
+        expect(self.call("replay", "t.json", *target), 65, "/node/simulation/script/steps/3/node")
+
+
+class Warnings(Case):
+    def test_a_leader_that_is_cut_off(self):
+        expect(self.simulate(self.program(CUT_OFF), runs=8), 2, "cut off does not resign")
+        done = self.simulate(self.mended(CUT_OFF))
+        expect(done, 2, "cut off resigns after", "a lost leader is replaced after")
+        self.assertNotIn("warning", done.stdout)
+
+    def test_the_times_lie_within_the_timeouts(self):
+        self.gate(self.mended(CUT_OFF), "runs = 20")
+        times = self.runs_of_gate()[0]["result"]["simulation"]
+        # A timeout takes 0.3 to 0.6 s, and the code looks at it every 0.05 s.
+        self.assertTrue(0.25 <= times["failover"]["median"] <= 0.66, times)
+        self.assertTrue(0.3 <= times["resignation"]["worst"] <= 1.3, times)
+
+    def test_nodes_that_wait_for_each_other(self):
+        expect(self.call("sweep", *self.program("wait-for-each-other"), calls="60k"), 0,
+               "wait for each other until a deadline", "waits for the lock",
+               "two nodes can lead for ever, since leaders never send anything")
+
+    def test_leaders_without_heartbeats(self):
+        done = self.call("check", *self.program(BEATLESS), "--property", "recovers",
+                         "--situations", 10)
+        expect(done, 0, "each leader is deposed after about 0.")
+
+    def test_correct_programs_get_no_finding(self):
+        targets = [self.mended(name) for name in (DEAF, BEATLESS)]
+        targets += [["--go", ROOT / "examples/go" / name]
+                    for name in ("incident/correct", "service/http")]
+        for target in targets:
+            for seed in SEEDS:
+                with self.subTest(target=target, seed=seed):
+                    done = self.simulate(target, runs=500 if RUNS_ALL else 30, seed=seed)
+                    expect(done, 2, "runs met no violation")
+
+
+class Gates(Case):
+    def test_a_gate_keeps_what_the_code_achieved(self):
+        for name, loss in ((BEATLESS, "no longer stay in office"), (CUT_OFF, "no longer resigns")):
+            with self.subTest(name):
+                done = self.call("sweep", *self.mended(name), "--write-suite", "gate.toml",
+                                 calls="60k")
+                expect(done, 0, "steady_leader")
+                simulated = ["suite", "gate.toml", "--strict", "--only", "*/simulated"]
+                expect(self.call(*simulated), 0, "sampled")
+                self.program(name)
+                expect(self.call(*simulated), 3, loss)
+
+    def test_a_sweep_without_a_proof_says_what_it_tried_and_drops_no_proof(self):
+        proof = f'[[run]]\nname = "proof"  # by hand\ngo = "{CUT_OFF}"\nallow = ["max_term"]\n'
+        gate = self.folder / "gate.toml"
+        gate.write_text(proof)
+        for _ in range(2):
+            done = self.call("sweep", *self.program(CUT_OFF), "--servers", 5, "--max-term", 7,
+                             "--write-suite", gate, calls="60k")
+            expect(done, 2, "elections", "of simulated time", "blocks of", "keeps its other runs")
+        self.assertTrue(gate.read_text().startswith(proof))
+        runs = self.runs_of_gate()
+        self.assertEqual([(one["status"], one["result"]["verdict"]) for one in runs],
+                         [("passed", "holds"), ("passed", "sampled")])
+
+    def test_weak_runs_are_not_green(self):
+        target = self.mended(CUT_OFF)
+        expect(self.gate(target, 'runs = 10\nexpect.verdict = "holds"'), 3, "sampled")
+        expect(self.gate(target, 'runs = 100000000\nbudget.time = "1s"'), 2)
+        only_one_stands = self.mended(CUT_OFF, ("} else if time", "} else if n.me == 0 && time"))
+        expect(self.gate(only_one_stands, 'runs = 10\nproperties = ["election_safety"]'), 3,
+               "no change of leader")
+        nobody_wins = self.mended(CUT_OFF, ("2*len(n.yes) >", "len(n.yes) >"))
+        expect(self.gate(nobody_wins, "runs = 10"), 3, "elect nobody")
+
+    def test_mistakes_in_a_suite_are_named(self):
+        target = self.program(CUT_OFF)
+        expect(self.gate(target, 'keeps = ["steady"]'), 65, "gate.toml:4", "steady_leader")
+        expect(self.gate(target, "runs = 0"), 65, "gate.toml:4", "at least 1")
+        expect(self.gate(["--variant", "raft"], ""), 65, "real timers")
+
+    def test_a_program_without_real_timers_takes_walks(self):
+        expect(self.simulate(quirky("")), 2, "60 random walks")
+
+
+if __name__ == "__main__":
+    unittest.main()
