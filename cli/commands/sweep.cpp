@@ -310,13 +310,18 @@ class SweepCommand final : public Command {
     options_.on_finding = [&, this, say, found,
                            is_first = true](const sweep::Finding& one) mutable {
       const bool seeks_margins = sweep::offer_of(check).finds_margins() && !one.property().liveness;
-      if (reports_findings_last_ && !std::exchange(is_first, false)) {
-        if (one.cause) say("also found   " + cause_text(*one.cause));
+      if (reports_findings_last_) {
+        if (!std::exchange(is_first, false)) {
+          if (one.cause) say("also found   " + cause_text(*one.cause));
+        } else if (seeks_margins) {
+          found(one.property(), "the margins (Ctrl-C skips them)");
+        } else if (one.property().liveness || one.attempt.check.method == Method::simulate) {
+          found(one.property(), "other causes (Ctrl-C skips them)");
+        } else {
+          say("going on     to look for other causes (Ctrl-C skips them)");
+        }
         return;
       }
-      if (reports_findings_last_)
-        return found(one.property(), seeks_margins ? "the margins (Ctrl-C skips them)"
-                                                   : "other causes (Ctrl-C skips them)");
       progress.clear();
       report(one, streams);
     };

@@ -96,16 +96,16 @@ class Recovery(unittest.TestCase):
         self.assertEqual(result["recovery"][0]["verdict"], "violated")
         again = run(*result["findings"][0]["command"].split()[1:])
         expect(again, 1, "is the fatal one", "ends as candidate t1: elect.go:")
-        self.assertEqual(json.loads(trace.read_text())["version"], 3)
+        self.assertEqual(json.loads(trace.read_text())["version"], 4)
         expect(run(*sweep, "--no-recovery"), 0, "HOLDS")
 
         broken = source.read_text()
         source.write_text(broken.replace('if n.role == "candidate" {\n\t\treturn', "if false {\n"))
         expect(run("replay", trace, "--go", code), 1, "the cluster recovers")
         expect(run(*sweep, "--write-suite", gate), 0, "sampled: the cluster recovered from")
-        expect(run("suite", gate, "--only", "recovers"), 0)
+        expect(run("suite", gate, "--only", "simulated"), 0)
         source.write_text(broken)
-        expect(run("suite", gate, "--only", "recovers"), 3, "violated: recovers")
+        expect(run("suite", gate, "--only", "simulated"), 3, "violated: recovers")
 
     def test_the_open_call_of_a_dead_client_does_not_stop_the_clock(self):
         done = run("check", *python(ROOT / "examples" / "nodes" / "lease" / "node.py"),

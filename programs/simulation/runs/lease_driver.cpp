@@ -155,9 +155,13 @@ class LeaseFaults final : LeaseDriver {
       add_failure(step, failed_write_, failed_write_);
       step.twist.has_crash_point = may(Fault::crash) && chance.percent(crash_inside_);
     }
-    const bool has_led = cluster.leads(i);
+    const bool has_led = cluster.leads(i), is_served = step.kind == Kind::serve;
+    const std::string store = cluster[no_server].view.text;
     if (!LeaseDriver::take(std::move(step))) return false;
     if (!has_led && cluster.leads(i) && chance.percent(at_leader_)) strike(i);
+    // A node that changes the store without leading is half way through taking or freeing a lease.
+    const bool is_half_way = is_served && !has_led && store != cluster[no_server].view.text;
+    if (is_half_way && chance.percent(at_store_)) strike(i);
     return true;
   }
 
@@ -195,7 +199,7 @@ class LeaseFaults final : LeaseDriver {
   const int lost_call_ = chance.one_of({0, 50, 100});
   const int preemption_ = maybe({5, 30}), failed_write_ = maybe({0, 5}),
             crash_inside_ = maybe({0, 2});
-  const int at_leader_ = maybe({30, 80});
+  const int at_leader_ = maybe({30, 80}), at_store_ = chance.one_of({0, 30, 80});
   const int strike_gap_ = chance.one_of({1, 2, 6});
   std::vector<Fault> strikes_;
   std::map<std::pair<Fault, ServerId>, Time> until_;

@@ -36,6 +36,7 @@ struct PeerProfile {
   int loss_of_kinds;  // This chance applies to a quarter of the kinds of message.
   int preemption;     // A step may be preempted at the places of this run.
   bool reorders, has_slow_clock, ends_at_rare_shape;
+  bool shapes_have_event;  // A shape also says which kind of event has led to it.
   int idle_steps_max;  // With 0, a run may stay idle.
   std::uint32_t salt;  // It picks the kinds of message and the places of this run.
 
@@ -50,7 +51,7 @@ struct PeerProfile {
     strike_gap = election * chance.one_of({7, 20, 40}) / 10;
     write_gap = election * chance.one_of({15, 50, 300}) / 100;
     latency = election / chance.one_of({500, 50, 10});
-    time_to_fail = election * chance.one_of({1, 5, 30}) / 10;
+    time_to_fail = election * chance.one_of({1, 1, 5, 5, 30, 1000}) / 10;
     at_leader = maybe({30, 80});
     at_term = maybe({12, 30});
     at_entry = maybe({10, 25});
@@ -64,6 +65,7 @@ struct PeerProfile {
     reorders = chance.percent(50);
     has_slow_clock = chance.percent(20);
     ends_at_rare_shape = chance.percent(50);
+    shapes_have_event = chance.percent(50);
     idle_steps_max = chance.one_of({0, 6, 12, 30});
     salt = chance.seed();
   }
@@ -280,7 +282,8 @@ class PeerFaults final : PeerDriver {
       const NodeStatus &a = own.status, &b = other.status;
       const std::uint64_t shape = hash_of(
           kit::hash_of_text(own.role), kit::hash_of_text(other.role), order(a.term, b.term),
-          order(a.entries, b.entries), order(a.last_term, b.last_term), own.log_start > b.entries);
+          order(a.entries, b.entries), order(a.last_term, b.last_term), own.log_start > b.entries,
+          profile_.shapes_have_event ? cluster[i].last_change : 0);
       const auto known = known_.shapes.find(shape);
       const int times = 1 + (known == known_.shapes.end() ? 0 : std::min(known->second, 100));
       if (chance.below(2 * times * times * times) != 0) continue;
