@@ -170,7 +170,8 @@ class ProgramSimulator final : public Simulator {
     if (!record.void_reason.empty()) tally_.void_runs.add(record.void_reason);
     for (const std::size_t p : record.witnessed) tally_.untested.erase(setup_.watched[p].name);
     for (const Remark& one : record.remarks) add(one);
-    if (record.shape) ++known_.shapes[*record.shape];
+    for (const std::uint64_t shape : record.shapes) ++known_.shapes[shape];
+    known_.runs = tally_.runs;
   }
 
   void add(const Remark& remark) {

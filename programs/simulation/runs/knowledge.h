@@ -18,9 +18,10 @@ struct Knowledge {
 
   std::vector<KnownCause> causes;
   std::set<std::uint64_t> stuck_states;  // These have a finding; see `Recovery::stuck_state`.
-  /// A *shape* says how the roles, terms and logs of two nodes compare. This counts the runs whose
-  /// faults have ended at each shape.
-  std::map<std::uint64_t, int> shapes;
+  /// A *shape* says how the roles, terms and logs of two nodes compare. This counts the runs that
+  /// have met each shape.
+  std::map<std::uint64_t, std::uint64_t> shapes;
+  std::uint64_t runs = 0;
   bool has_lasting_overlap = false;  // See `Recovery::has_lasting_overlap`.
 };
 

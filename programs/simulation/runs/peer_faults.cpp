@@ -94,7 +94,8 @@ class PeerFaults final : PeerDriver {
     const std::uint64_t depth_max =
         std::min(setup.depth_max, steps_of_election * at(profile_.length));
     while (depth_ < depth_max && cluster.steps.size() < silent_timers_of_step * depth_max &&
-           !outcome_.shape && cluster.is_within_bounds() && advance(election * profile_.length)) {
+           outcome_.pair.is_empty() && cluster.is_within_bounds() &&
+           advance(election * profile_.length)) {
     }
     outcome_.mutual_wait = mutual_waits_.warning;
     return std::move(outcome_);
@@ -275,22 +276,31 @@ class PeerFaults final : PeerDriver {
   // A bug of recovery often needs one shape, which seldom lasts until the faults end by themselves.
   void end_at_rare_shape(ServerId i) {
     const auto order = [](std::uint64_t a, std::uint64_t b) { return a < b ? 0 : a == b ? 1 : 2; };
-    for (ServerId j = 1; j <= setup.servers && profile_.ends_at_rare_shape && !outcome_.shape;
-         ++j) {
+    for (ServerId j = 1; j <= setup.servers && outcome_.pair.is_empty(); ++j) {
       if (j == i || !cluster[i].is_up || !cluster[j].is_up) continue;
       const View &own = cluster[i].view, &other = cluster[j].view;
       const NodeStatus &a = own.status, &b = other.status;
       const std::uint64_t shape = hash_of(
           kit::hash_of_text(own.role), kit::hash_of_text(other.role), order(a.term, b.term),
-          order(a.entries, b.entries), order(a.last_term, b.last_term), own.log_start > b.entries,
-          profile_.shapes_have_event ? cluster[i].last_change : 0);
-      const auto known = known_.shapes.find(shape);
-      const int times = 1 + (known == known_.shapes.end() ? 0 : std::min(known->second, 100));
-      if (chance.below(2 * times * times * times) != 0) continue;
-      outcome_.shape = shape;
+          order(a.entries, b.entries), order(a.last_term, b.last_term), own.log_start > b.entries);
+      // The kind of event tells of hidden state, such as a timer that only some events restart.
+      const std::uint64_t with_event = hash_of(shape, cluster[i].last_change);
+      const bool is_new = outcome_.shapes.insert(shape).second;
+      const bool has_new_event = outcome_.shapes.insert(with_event).second;
+      const bool is_rare =
+          profile_.shapes_have_event ? has_new_event && picks(with_event) : is_new && picks(shape);
+      if (!is_rare || !profile_.ends_at_rare_shape) continue;
       outcome_.pair.insert(i);
       outcome_.pair.insert(j);
     }
+  }
+
+  // A shape that one run in 50 meets is always picked, and one that all runs meet hardly ever.
+  [[nodiscard]] bool picks(std::uint64_t shape) {
+    const auto known = known_.shapes.find(shape);
+    if (known == known_.shapes.end()) return chance.percent(50);
+    const auto percent = static_cast<int>(100 * known->second / known_.runs);
+    return chance.below(1 + percent * percent / 5) == 0;
   }
 
   // ---- the faults

@@ -6,7 +6,7 @@
 // entry or commit, and a run that has become idle gets its next election at once.
 #pragma once
 
-#include <optional>
+#include <set>
 #include <string>
 
 #include "programs/simulation/cluster/cluster.h"
@@ -15,9 +15,8 @@
 namespace scrutineer::simulation {
 
 struct FaultsOutcome {
-  /// The faults have ended early, because the nodes of `pair` have a rare shape (see Knowledge).
-  std::optional<std::uint64_t> shape = {};
-  ServerSet pair = {};
+  std::set<std::uint64_t> shapes = {};  // See `Knowledge::shapes`.
+  ServerSet pair = {};  // If set, the faults have ended early at a rare shape of these nodes.
   std::string mutual_wait = {};  // See `mutual_waits.h`.
 };
 

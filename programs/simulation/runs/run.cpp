@@ -71,7 +71,7 @@ class Runner {
     }
     const FaultsOutcome outcome =
         cause_peer_faults(cluster_, baseline_.election, chance_.seed(), known_, avoided);
-    result_.shape = outcome.shape;
+    result_.shapes = outcome.shapes;
     if (!outcome.mutual_wait.empty())
       result_.remarks.push_back(warning("mutual wait", outcome.mutual_wait));
     return outcome.pair;

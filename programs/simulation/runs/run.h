@@ -20,7 +20,7 @@ struct RunRecord {
   std::vector<std::size_t> witnessed;
   std::vector<Remark> remarks;
   Failover failover;
-  std::optional<std::uint64_t> shape;  // See Knowledge.
+  std::set<std::uint64_t> shapes;  // See `Knowledge::shapes`.
 
   std::optional<Recovery> recovery;
   Conditions conditions;
