@@ -14,7 +14,7 @@ std::string_view RunOutcome::symptom_text() const {
     case Goal::all:
     case Goal::steady: break;
   }
-  return "leaders come, but none stays";
+  return "no leader stays in office";
 }
 
 std::string RunOutcome::real_evidence_text() const {

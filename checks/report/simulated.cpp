@@ -63,9 +63,9 @@ std::string tally_text(const simulation::Tally& tally, bool is_full) {
   if (!tally.obstacle.empty()) return tally_line("simulated", "nothing: " + tally.obstacle);
   std::string text = tally_line("simulated", effort_text(tally));
   if (is_full) {
-    std::vector<std::string> parts = {large_count_text(tally.events, "event")};
+    std::vector<std::string> parts = {"events " + count_text(tally.events)};
     for (const auto& [name, count] : tally.faults)
-      parts.push_back(fmt::format("{} {}", count_text(count), name));
+      parts.push_back(fmt::format("{} {}", name, count_text(count)));
     text += tally_line("", fmt::to_string(fmt::join(parts, ", ")));
   }
   if (tally.failover.count() > 0)

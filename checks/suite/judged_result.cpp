@@ -38,6 +38,14 @@ bool is_in_baseline(const Bug& bug, const SuiteRun& run, const Baseline& baselin
   });
 }
 
+// A simulated cluster often gets stuck without any step, so only the blamed source tells two such
+// bugs apart. The line's number would change with each edit above it.
+std::string stuck_source(const TraceFile& trace, const Story& story) {
+  const std::optional<Site>& site = story.explanation.site;
+  if (!trace.model->is_simulated() || !trace.sequel || !site) return "";
+  return site->function + (site->excerpt.contains(site->line) ? site->excerpt.at(site->line) : "");
+}
+
 std::vector<Bug> bugs_of(const SuiteRun& run, const CheckOutcome& outcome,
                          const Baseline* baseline) {
   std::vector<Bug> bugs;
@@ -51,7 +59,7 @@ std::vector<Bug> bugs_of(const SuiteRun& run, const CheckOutcome& outcome,
     bug.story = trace.model->story(trace);
     add_shown_values(bug.story, trace, run.shown);
     bug.slice = trace.model->canonical_slice(trace.path, bug.story.explanation.is_needed);
-    bug.fingerprint = fingerprint(one.name, bug.slice);
+    bug.fingerprint = fingerprint(one.name, bug.slice + stuck_source(trace, bug.story));
     if (is_expected_violation(run.expectation, one)) {
       bug.standing = BugStanding::expected;
     } else if (baseline != nullptr && is_in_baseline(bug, run, *baseline)) {

@@ -214,7 +214,9 @@ std::string verdict_details(const SweepResult& result) {
     text += printable(fmt::format("  also violated: {}", fmt::join(others, ", "))) + '\n';
   if (!result.findings.empty()) return text;
   for (const ProvedRun& one : proved_runs(result)) {
-    text += fmt::format("  proved with {}\n", bounds_text(*one.proof));
+    text +=
+        fmt::format("  {}proved with {}\n", result.tables[0].plan.lacks_terms ? "no_panic is " : "",
+                    bounds_text(*one.proof));
   }
   const std::vector<std::string> faults = faults_left_out(result);
   return faults.empty() ? text : text + fmt::format("  no proof had {}\n", fmt::join(faults, ", "));
@@ -314,9 +316,6 @@ std::string table_text(const SweepResult& result, const Invocation& invocation) 
   const auto has_proof = [](const ResultTable& one) { return !one.validated_results().empty(); };
   if (!result.closed.empty() && std::ranges::any_of(result.tables, has_proof)) {
     text += "note         a proof leaves out the properties that had a finding before it\n";
-  }
-  for (const Finding& one : result.others) {
-    text += fmt::format("also broken  {}\n", printable(command_line_for(one, invocation)));
   }
   text += "not tried    any larger bounds\n";
   text += not_varied_text(invocation);

@@ -23,6 +23,7 @@ constexpr std::uint64_t events_of_block = 300;
 constexpr std::uint64_t blocks_min = 25;
 constexpr std::uint64_t endless = 1'000'000;  // With this factor, only the time ends the patience.
 constexpr std::uint64_t factor_of_continue = 3;
+constexpr std::uint64_t runs_min = 100;  // The report warns if the time allows fewer.
 // A gate repeats about this many events at most, which takes seconds to a minute.
 constexpr std::uint64_t events_of_gate = 600'000;
 
@@ -35,6 +36,7 @@ struct Session final : Section {
   const bool is_first;
   std::optional<Searches::Simulating> running;
   std::string error;
+  bool is_cut_short = false;       // The time has ended before the patience.
   std::vector<Finding> held_back;  // See `BoundsPlan::has_margins`.
 
   [[nodiscard]] const Tally& tally() const { return running.value().simulator->tally(); }
@@ -53,12 +55,14 @@ struct Session final : Section {
 
  private:
   [[nodiscard]] std::string lines(bool is_full) const {
-    const bool is_shown = is_first || is_full;
-    if (!is_shown || (!running && error.empty())) return "";
-    const std::string head =
-        is_first ? "" : fmt::format("also with    {}\n", text_of(plan.settings));
-    return head + (error.empty() ? tally_text(tally(), is_full)
-                                 : fmt::format("simulated    nothing: {}\n", printable(error)));
+    if (is_first ? !running && error.empty() : !is_full || (!has_runs() && error.empty()))
+      return "";
+    std::string text = is_first ? "" : fmt::format("also with    {}\n", text_of(plan.settings));
+    if (!error.empty()) return text + fmt::format("simulated    nothing: {}\n", printable(error));
+    text += tally_text(tally(), is_full);
+    if (is_first && is_cut_short && tally().runs < runs_min)
+      text += "warning      so few runs miss most bugs; give the sweep more time\n";
+    return text;
   }
 };
 
@@ -205,11 +209,13 @@ class Simulating final : public Strategy {
     if (!session.running) begin(scheduler, table, session);
     simulation::Effort effort{.deadline = searches.deadline.not_after(end.end()),
                               .of_finding = searches.deadline};
+    const auto is_patient = [&](const Tally& tally) {
+      const std::uint64_t blocks = std::max(tally.blocks, blocks_min);
+      return tally.events - tally.events_at_last_cause <
+             patience * at(session.plan.weight) * events_of_block * blocks;
+    };
     effort.goes_on = [&](const Tally& tally) {
-      return scheduler.time_left() > Seconds() &&
-             tally.events - tally.events_at_last_cause < patience * at(session.plan.weight) *
-                                                             events_of_block *
-                                                             std::max(tally.blocks, blocks_min);
+      return scheduler.time_left() > Seconds() && is_patient(tally);
     };
     for (;;) {
       const Clock::time_point begin = searches.now();
@@ -217,6 +223,7 @@ class Simulating final : public Strategy {
       session.running->attempt.outcome.seconds += Seconds(searches.now() - begin).count();
       if (const simulation::Mishaps& lost = session.tally().unconfirmed; lost.count > 0)
         scheduler.note_lost_finding(lost.first_reason);
+      session.is_cut_short = session.tally().obstacle.empty() && is_patient(session.tally());
       if (!found) return;
       take(scheduler, table, session, *found);
     }

@@ -46,9 +46,9 @@ class ShowCommand : public Command {
     refuse_option_as_file("--output", view_.output);
     const auto last = trace_.empty() ? std::optional(last_finding(streams)) : std::nullopt;
     if (last) trace_ = last->trace;
-    const OpenTrace trace = wants_outlook_ || node_options().is_typed()
-                                ? read_live_trace(trace_, property_, streams)
-                                : read_trace(trace_, property_, streams);
+    OpenTrace trace = read_trace(trace_, property_, streams);
+    if (wants_outlook_ || (node_options().is_typed() && !trace.model->is_simulated()))
+      trace = with_live_program(std::move(trace), trace_);
     require_legal(trace);
     const bool is_file = !view_.output.empty() && view_.output != "-";
     if (is_file) require_another_file();

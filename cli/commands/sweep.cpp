@@ -369,11 +369,21 @@ class SweepCommand final : public Command {
                     const Streams& streams) const {
     if (is_quiet_) return report(verdict_text(result), check, streams);
     std::string text = (is_brief_ ? sweep::summary_text : sweep::table_text)(result, invocation_);
-    if (!suite_file_.empty() && obstacle_to_gate(result).empty())
-      text += gate_text(gate_runs(result), suite_file_, !older_gate_with(result).empty());
+    if (!suite_file_.empty() && obstacle_to_gate(result).empty()) {
+      const std::vector<sweep::ProvedRun> runs = new_gate_runs(result);
+      if (!runs.empty()) text += gate_text(runs, suite_file_, !older_gate_with(result).empty());
+      if (runs.size() < gate_runs(result).size())
+        text += "gate         its older samples stay as they are; delete one to get it anew\n";
+    }
     if (is_brief_) report(std::exchange(text, {}), check, streams);
     for (const sweep::Finding& one : result.findings) {
       if (reports_findings_last_) report(one, streams);
+    }
+    for (const sweep::Finding& one : result.others) {
+      if (is_brief_) break;
+      report(std::exchange(text, {}), check, streams);
+      out(streams) << command_text("also broken  ", command_for(one, invocation_),
+                                   view_of(check, streams).columns);
     }
     report(text + causes_text(result) + verdict_text(result), check, streams);
   }
@@ -452,9 +462,15 @@ class SweepCommand final : public Command {
     return why;
   }
 
+  [[nodiscard]] std::vector<sweep::ProvedRun> new_gate_runs(
+      const sweep::SweepResult& result) const {
+    return runs_missing_in(suite_file_, gate_runs(result), result.verdict == Verdict::incomplete);
+  }
+
   // A sweep without a proof must not drop the proofs of an existing gate. Returns "" for a new one.
   [[nodiscard]] std::string older_gate_with(const sweep::SweepResult& result) const {
-    return result.verdict == Verdict::incomplete ? gate_with(suite_file_, gate_runs(result)) : "";
+    return result.verdict == Verdict::incomplete ? gate_with(suite_file_, new_gate_runs(result))
+                                                 : "";
   }
 
   void write_suite(const sweep::SweepResult& result, const Streams& streams) const {
@@ -465,7 +481,7 @@ class SweepCommand final : public Command {
     }
     std::string text = older_gate_with(result);
     if (text.empty())
-      text = suite_text(gate_runs(result), properties_.names(), suite_file_,
+      text = suite_text(new_gate_runs(result), properties_.names(), suite_file_,
                         kept_runs_in(suite_file_));
     write_text(suite_file_, text, streams);
     if (!was_typed(option::node_timeout)) return;

@@ -150,11 +150,15 @@ Settings settings_for(const Subject& program, const TraceFile& trace) {
 
 OpenTrace read_live_trace(const std::string& name, const std::string& property,
                           const Streams& streams, const std::set<std::string>& keys) {
-  OpenTrace trace = read_trace(name, property, streams);
+  return with_live_program(read_trace(name, property, streams), name, keys);
+}
+
+OpenTrace with_live_program(OpenTrace trace, const std::string& name,
+                            const std::set<std::string>& keys) {
   if (trace.model->is_simulated()) {
     throw ConfigurationError(fmt::format(
-        "{} is a simulated run, whose real timers no search can continue; accepted: show, replay, "
-        "or a trace from check or hunt",
+        "{} is a simulated run, whose real timers no search can continue; accepted: replay, "
+        "show without --outlook, or a trace from check or hunt",
         shown_name(name)));
   }
   const node::ProgramSubject* const live = live_program(trace, keys);

@@ -44,5 +44,8 @@ struct OpenTrace : TraceFile {
 [[nodiscard]] OpenTrace read_live_trace(const std::string& name, const std::string& property,
                                         const Streams& streams,
                                         const std::set<std::string>& keys = {});
+/// Does the same for a trace that has been read from the file `name`.
+[[nodiscard]] OpenTrace with_live_program(OpenTrace trace, const std::string& name,
+                                          const std::set<std::string>& keys = {});
 
 }  // namespace scrutineer::cli

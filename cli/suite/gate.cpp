@@ -43,27 +43,9 @@ std::vector<const toml::table*> runs_in(const toml::table& suite) {
   return runs;
 }
 
-// Returns the text of the runs that stay, with their comments. `has_rest` adds all but the runs.
-std::string tables_of(const std::string& path, bool has_rest,
-                      FunctionRef<bool(const toml::table&)> run_stays) {
-  std::istringstream lines(gate_file_text(path));
-  require_gate(path);
-  const toml::table suite = gate_table(path);
-  std::map<std::size_t, bool> beginnings;  // of tables, by line: whether the table stays
-  for (const auto& [key, node] : suite) beginnings[node.source().begin.line] = has_rest;
-  for (const toml::table* run : runs_in(suite))
-    beginnings[run->source().begin.line] = run_stays(*run);
-  std::string text, comments;  // a comment belongs to what follows it
-  bool stays = has_rest;
-  std::size_t number = 0;
-  for (std::string line; std::getline(lines, line);) {
-    if (beginnings.contains(++number)) stays = beginnings[number];
-    comments += line + '\n';
-    if (RE2::FullMatch(line, R"(\s*(#.*)?)")) continue;
-    if (stays) text += comments;
-    comments.clear();
-  }
-  return has_rest ? text + comments : text;
+// A new simulated run could have fewer runs, or lack an achievement that the code has just lost.
+bool is_kept(const toml::table& run) {
+  return run.contains("trace") || run["search"] == name_of(Method::simulate);
 }
 
 // The command `suite` says what is wrong with a trace.
@@ -123,19 +105,44 @@ std::string add_to_gate(const std::string& path, const sweep::Finding& finding,
 }
 
 std::string kept_runs_in(const std::string& path) {
-  if (!RE2::PartialMatch(gate_file_text(path), R"(\btrace["']?\s*=)")) return "";
-  const std::string text =
-      tables_of(path, false, [](const toml::table& run) { return run.contains("trace"); });
+  std::istringstream lines(gate_file_text(path));
+  if (!RE2::PartialMatch(lines.str(), R"(\btrace["']?\s*=|=\s*["']simulate)")) return "";
+  require_gate(path);
+  const toml::table suite = gate_table(path);
+  std::map<std::size_t, bool> beginnings;  // of tables, by line: whether the table stays
+  for (const auto& [key, node] : suite) beginnings[node.source().begin.line] = false;
+  for (const toml::table* run : runs_in(suite))
+    beginnings[run->source().begin.line] = is_kept(*run);
+  std::string text, comments;  // a comment belongs to what follows it
+  bool stays = false;
+  std::size_t number = 0;
+  for (std::string line; std::getline(lines, line);) {
+    if (beginnings.contains(++number)) stays = beginnings[number];
+    comments += line + '\n';
+    if (RE2::FullMatch(line, R"(\s*(#.*)?)")) continue;
+    if (stays) text += comments;
+    comments.clear();
+  }
   return text.empty() || text.starts_with('\n') ? text : '\n' + text;
+}
+
+std::vector<sweep::ProvedRun> runs_missing_in(const std::string& path,
+                                              std::vector<sweep::ProvedRun> runs, bool keeps_all) {
+  if (!keeps_all && kept_runs_in(path).empty()) return runs;
+  const toml::table suite = gate_table(path);
+  for (const toml::table* old : runs_in(suite)) {
+    std::erase_if(runs, [&](const sweep::ProvedRun& one) {
+      return (keeps_all || (is_kept(*old) && one.run.method == Method::simulate)) &&
+             (*old)["name"] == one.run.name;
+    });
+  }
+  return runs;
 }
 
 std::string gate_with(const std::string& path, const std::vector<sweep::ProvedRun>& runs) {
   if (runs_in(gate_table(path)).empty()) return "";
-  const auto stays = [&](const toml::table& old) {
-    return std::ranges::none_of(
-        runs, [&](const sweep::ProvedRun& one) { return old["name"] == one.run.name; });
-  };
-  return tables_of(path, true, stays) + further_runs_text(runs, path);
+  require_gate(path);
+  return gate_file_text(path) + further_runs_text(runs, path);
 }
 
 }  // namespace scrutineer::cli

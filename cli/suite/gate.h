@@ -16,12 +16,16 @@ void require_gate(const std::string& path);
 std::string add_to_gate(const std::string& path, const sweep::Finding& finding,
                         const std::string& settings_file);
 
-/// Returns the text of the runs that have a trace; empty if there is no such file. Throws
-/// ConfigurationError if the file seems to have some, but cannot be read.
+/// Returns the text of the runs that have a trace or simulate; empty if there is no such file.
+/// Throws ConfigurationError if the file seems to have some, but cannot be read.
 [[nodiscard]] std::string kept_runs_in(const std::string& path);
 
-/// Returns the text of an existing gate with these runs added, in place of any with the same names.
-/// Returns "" if the file has no runs yet.
+/// Removes the runs whose names the gate has among its kept runs; with `keeps_all`, among all.
+[[nodiscard]] std::vector<sweep::ProvedRun> runs_missing_in(const std::string& path,
+                                                            std::vector<sweep::ProvedRun> runs,
+                                                            bool keeps_all);
+
+/// Returns the text of an existing gate with these runs added; "" if the file has no runs yet.
 [[nodiscard]] std::string gate_with(const std::string& path,
                                     const std::vector<sweep::ProvedRun>& runs);
 

@@ -104,12 +104,16 @@ class ProgramSimulator final : public Simulator {
   }
 
   void begin(const Effort& effort) {
-    const Baseline& baseline = baseline_.emplace(measure_baseline(setup_, effort.deadline));
+    // A measurement cannot be resumed, so its second try gets all the time.
+    const Deadline& deadline =
+        std::exchange(has_begun_, true) ? effort.of_finding : effort.deadline;
+    const Baseline& baseline = baseline_.emplace(measure_baseline(setup_, deadline));
     if (!baseline.obstacle.empty()) {
       tally_.obstacle = "runs with real timers show nothing, since " + baseline.obstacle;
       return;
     }
     for (const Failover& one : baseline.failovers) count(one);
+    for (const Time one : baseline.replacements) count(Failover{one});
     if (!baseline.short_tenure) tally_.achieved.insert(steady_leader.name);
     if (baseline.resigns()) tally_.achieved.insert(cut_off_leader_resigns.name);
     std::optional<Found> found;
@@ -121,6 +125,10 @@ class ProgramSimulator final : public Simulator {
       add(warning("cut off",
                   fmt::format("a leader that is cut off does not resign: it still leads after {}",
                               setup_.text_of(*baseline.lone_tenure))));
+    }
+    if (baseline.vacancy) {
+      add(warning("vacancy", fmt::format("a leader that crashes is not replaced within {}",
+                                         setup_.text_of(*baseline.vacancy))));
     }
     if (!setup_.asks_recovery || setup_.is_lease) return;
     for (const std::string& text :
@@ -272,6 +280,7 @@ class ProgramSimulator final : public Simulator {
   const std::uint64_t seed_;
   const SubjectMaker subject_of_;
   std::shared_ptr<const node::Rules> rules_;
+  bool has_begun_ = false;
   std::optional<Baseline> baseline_;
   Knowledge known_, shared_;  // The runs read the second, which lags behind.
   std::uint64_t next_update_ = 0;

@@ -207,6 +207,8 @@ Story story_of(CheckedProgram& checked, served::KitTrace trace) {
   } else if (says_needs && !story.explanation.proof.empty() && story.length() > 0) {
     story.explanation.proof.push_back(needs_sentence(checked, trace, run));
   }
+  if (simulated && trace.sequel)
+    story.moments.back().remarks.push_back(trace.sequel->setback.value_or(Setback()).claim);
   story.is_of_code = true;
   const bool has_finding = trace.property != no_property || trace.sequel.has_value();
   if (has_finding) add_reasons(run, dialect.environment, story);

@@ -15,6 +15,7 @@ FIXES = {
             'self.leads = self.client.get("boss") == self.name and self.client.expire("boss", 3)'),
     "no-term": ("go n.changed(", "n.changed("),
 }
+IGNORED_BEAT = ('n.wait()\n\t\tanswer("ack")', 'answer("ack")')
 SEEDS = range(1, 6 if RUNS_ALL else 2)
 
 
@@ -77,11 +78,12 @@ class Findings(Case):
         self.assertEqual([one[0] for one in found[:2]], ["two leaders", "no leader"])
 
     def test_two_holders_of_a_lease_for_ever_come_before_its_overlap(self):
-        found = self.causes(self.program(LEASE), "--continue")
+        found = self.causes(self.program(LEASE), "--continue", calls="120k")
         self.assertEqual(found[0],
                          ("two leaders", "recovers", "the bug: it never asks whose key this is"))
         self.assertEqual([one[0] for one in found[1:]], ["an overlap"])
-        self.assertEqual([one[0] for one in self.causes(self.mended(LEASE))], ["an overlap"])
+        mended = self.causes(self.mended(LEASE), calls="40k")
+        self.assertEqual([one[0] for one in mended], ["an overlap"])
 
     def test_check_wants_exactly_one_leader(self):
         done = self.call("check", *self.program("two-leaders-for-ever"), "--property", "recovers",
@@ -92,7 +94,8 @@ class Findings(Case):
         self.assertEqual(
             self.causes(self.program("no-term")),
             [("two leaders", "recovers", "the bug: two of these can overtake each other")])
-        expect(self.call("sweep", *self.mended("no-term"), "--write-suite", "gate.toml"), 2)
+        expect(self.call("sweep", *self.mended("no-term"), "--write-suite", "gate.toml",
+                         calls="80k"), 2, "no_panic is proved")
         expect(self.call("suite", "gate.toml", "--strict"), 0, "sampled")
         self.program("no-term")
         expect(self.call("suite", "gate.toml"), 3, "recovers")
@@ -102,8 +105,9 @@ class Findings(Case):
         expect(self.call("sweep", *target, "--trace", "t.json", "--add-to-suite", "gate.toml"), 1,
                "a lasting cut", "can send but hears nothing", "a poll is no sign of a leader")
         expect(self.call("replay", "t.json", *target), 0)
-        expect(self.call("show", "t.json", "--output", "t.html"), 0)
+        expect(self.call("show", "t.json", *target, "--output", "t.html"), 0)
         self.assertIn("hears nothing", (self.folder / "t.html").read_text())
+        expect(self.call("show", "t.json", "--format", "mermaid"), 0, "stays cut")
         kept = self.runs_of_gate()[0]
         self.assertEqual((kept["status"], kept["followed_trace"]), ("failed", True))
         expect(self.simulate(target, *sets(lasting_cuts="false")), 2)
@@ -123,7 +127,7 @@ class Findings(Case):
         expect(self.simulate(target, *sets(lasting_cuts="false", max_slowdown=1)), 2)
 
     def test_heartbeats_that_keep_no_leader_in_office_are_a_finding(self):
-        target = self.mended(CUT_OFF, ('n.wait()\n\t\tanswer("ack")', 'answer("ack")'))
+        target = self.mended(CUT_OFF, IGNORED_BEAT)
         expect(self.simulate(target, "--trace", "t.json"), 1, "in spite of its heartbeats")
         expect(self.call("replay", "t.json", *target), 0)
         expect(self.call("replay", "t.json", *self.mended(CUT_OFF)), 1)
@@ -169,8 +173,17 @@ class Warnings(Case):
 
     def test_nodes_that_wait_for_each_other(self):
         expect(self.call("sweep", *self.program("wait-for-each-other"), calls="60k"), 0,
-               "wait for each other until a deadline", "waits for the lock",
+               "wait for each other until a deadline", "waits for the lock")
+
+    def test_two_leaders_for_ever_that_never_send_anything(self):
+        expect(self.simulate(self.program("wait-for-each-other"), runs=400), 2,
                "two nodes can lead for ever, since leaders never send anything")
+
+    def test_a_timeout_in_the_wrong_unit(self):
+        target = self.mended(CUT_OFF, (IGNORED_BEAT[0],
+                                       'n.due = time.Now().Add(30 * time.Minute); answer("ack")'))
+        expect(self.simulate(target, "--property", "election_safety", runs=1), 2,
+               "a leader that crashes is not replaced within")
 
     def test_leaders_without_heartbeats(self):
         done = self.call("check", *self.program(BEATLESS), "--property", "recovers",
@@ -189,25 +202,36 @@ class Warnings(Case):
 
 
 class Gates(Case):
-    def test_a_gate_keeps_what_the_code_achieved(self):
-        for name, loss in ((BEATLESS, "no longer stay in office"), (CUT_OFF, "no longer resigns")):
-            with self.subTest(name):
-                done = self.call("sweep", *self.mended(name), "--write-suite", "gate.toml",
-                                 calls="60k")
-                expect(done, 0, "steady_leader")
-                simulated = ["suite", "gate.toml", "--strict", "--only", "*/simulated"]
-                expect(self.call(*simulated), 0, "sampled")
-                self.program(name)
-                expect(self.call(*simulated), 3, loss)
+    def test_a_gate_fails_without_the_heartbeat_even_if_it_is_written_again(self):
+        write = ["--write-suite", "gate.toml"]
+        expect(self.call("sweep", *self.mended(BEATLESS), *write, calls="40k"), 0,
+               "keeps steady_leader", "so few runs miss most bugs")
+        simulated = ["suite", "gate.toml", "--strict", "--only", "*/simulated"]
+        expect(self.call(*simulated), 0, "sampled")
+        expect(self.call("sweep", *self.program(BEATLESS), *write, calls="20k"), 0)
+        expect(self.call(*simulated), 3, "no longer stay in office")
+
+    def test_a_gate_fails_if_a_leader_no_longer_resigns(self):
+        lines = 'runs = 10\nkeeps = ["cut_off_leader_resigns"]'
+        expect(self.gate(self.mended(CUT_OFF), lines), 0, "sampled", "10 simulated runs")
+        expect(self.gate(self.program(CUT_OFF), lines), 3, "no longer resigns")
+
+    def test_a_known_bug_without_steps_does_not_hide_another(self):
+        self.gate(self.mended(CUT_OFF, IGNORED_BEAT), "")
+        with_baseline = ["suite", "gate.toml", "--baseline", "known.txt"]
+        self.call(*with_baseline, "--update-baseline")
+        expect(self.call(*with_baseline), 0, "KNOWN")
+        self.mended(CUT_OFF, ("if 1+len(n.yes)", "if len(n.yes)"))
+        expect(self.call(*with_baseline), 3, "NEW", "is elected, and resigns at")
 
     def test_a_sweep_without_a_proof_says_what_it_tried_and_drops_no_proof(self):
         proof = f'[[run]]\nname = "proof"  # by hand\ngo = "{CUT_OFF}"\nallow = ["max_term"]\n'
         gate = self.folder / "gate.toml"
         gate.write_text(proof)
-        for _ in range(2):
+        for news in ("keeps its other runs", "stay as they are"):
             done = self.call("sweep", *self.program(CUT_OFF), "--servers", 5, "--max-term", 7,
-                             "--write-suite", gate, calls="60k")
-            expect(done, 2, "elections", "of simulated time", "blocks of", "keeps its other runs")
+                             "--write-suite", gate, calls="40k")
+            expect(done, 2, "elections", "of simulated time", "blocks of", news)
         self.assertTrue(gate.read_text().startswith(proof))
         runs = self.runs_of_gate()
         self.assertEqual([(one["status"], one["result"]["verdict"]) for one in runs],

@@ -66,6 +66,11 @@ std::string suite_run_text(const SuiteRun& run, const RunResult& result, bool ha
                                  printable(run.name), printable(found_line(result)));
   if (result.is_of_schedule) {
     text += fmt::format("  (the steps of its trace, {:.2f} s)", result.outcome->seconds);
+  } else if (result.outcome && result.outcome->simulated) {
+    text +=
+        fmt::format("  ({}, {:.2f} s)",
+                    count_text(result.outcome->simulated->runs, "simulated run", "simulated runs"),
+                    result.outcome->seconds);
   } else if (result.outcome) {
     text +=
         fmt::format("  ({}{} states, {}{:.2f} s)",

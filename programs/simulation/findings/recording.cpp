@@ -233,8 +233,9 @@ Path<served::Model> Recording::path(const node::Rules& rules, const kit::Machine
     const auto takes = [&](const kit::Action& action) {
       if (!is_action_of(shown, action, world, rules, machine)) return false;
       std::optional<kit::World> next = machine.after(world, action);
-      if (next) path.steps.emplace_back(action, *std::move(next));
-      return next.has_value();
+      if (!next) return false;
+      path.steps.emplace_back(action, *std::move(next));
+      return true;
     };
     if (std::ranges::none_of(machine.actions_to_try(world), takes)) break;
   }

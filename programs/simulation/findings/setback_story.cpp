@@ -58,6 +58,20 @@ Clue clue_of_two_leaders(const Cluster& cluster, std::span<const Event> late) {
   return clue;
 }
 
+// Finds a leader that gives up at a timer of its own, although nobody has deposed it.
+Clue clue_of_resignation(const Cluster& cluster, std::span<const Event> late) {
+  std::array<bool, servers_max + 1> has_led{};
+  for (const Event& event : late) {
+    const bool leads = View::of(event.view).status.leads();
+    const bool resigns = std::exchange(has_led[at(event.party)], leads) && !leads;
+    if (!resigns || cluster.steps[event.step].kind != Kind::timer) continue;
+    if (const auto site = site_of(cluster, event, "role"))
+      return {site,
+              fmt::format("n{} is elected, and resigns at {}.", event.party, place_text(*site))};
+  }
+  return {};
+}
+
 // Picks a request that keeps coming, preferably at the node that the conditions single out.
 Clue clue_of_no_leader(const Cluster& cluster, std::span<const Event> late,
                        const Conditions& conditions) {
@@ -99,8 +113,9 @@ Clue watch_stuck_cluster(const Context& context, Cluster& cluster, const Conditi
   const std::size_t first = cluster.events.size();
   (void)watch_leaders(*driver, Patience::short_span / 2);
   const auto late = std::span(cluster.events).subspan(first);
-  return has_two_leaders ? clue_of_two_leaders(cluster, late)
-                         : clue_of_no_leader(cluster, late, conditions);
+  if (has_two_leaders) return clue_of_two_leaders(cluster, late);
+  const Clue resignation = clue_of_resignation(cluster, late);
+  return resignation.site ? resignation : clue_of_no_leader(cluster, late, conditions);
 }
 
 }  // namespace

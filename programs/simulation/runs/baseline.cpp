@@ -107,7 +107,10 @@ class Measurer {
           return;
         }
         const std::optional<Time> second = measure_failover(driver, false).replacement;
+        if (second) result_.replacements.push_back(*second);
         replaces = second.has_value() || cluster.requests < requests_of_measure;
+        if (!replaces && !driver.conditions().down.is_empty())
+          result_.vacancy = cluster.now - *first;
         times.push_back(std::max(
             {*first,
              second.value_or(std::min(cluster.longest_timer, 10 * std::max(*first, tick_time))),

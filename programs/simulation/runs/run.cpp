@@ -11,9 +11,14 @@
 namespace scrutineer::simulation {
 namespace {
 
-// Of each 16 runs, one only times a failover, and one has its lasting faults from the start.
-constexpr std::uint64_t runs_of_cycle = 16;
-constexpr std::uint64_t failover_run = 3, lasting_run = 7;
+// Of each 16 runs, one only times a failover, and one has only lasting faults. The latter are cheap
+// and have few forms, so every other one of the first runs is such a run.
+constexpr std::uint64_t runs_of_cycle = 16, first_runs = 128;
+constexpr std::uint64_t failover_run = 3;
+
+bool has_only_lasting_faults(std::uint64_t number) {
+  return number % (number < first_runs ? 2 : runs_of_cycle) == 1;
+}
 
 class Runner {
  public:
@@ -26,13 +31,20 @@ class Runner {
         cluster_(setup, deadline) {}
 
   RunRecord run(std::uint64_t number) && {
-    if (number % runs_of_cycle == failover_run && replaces_leaders()) {
+    if (number % runs_of_cycle == failover_run && !baseline_.replacements.empty()) {
       const auto driver = new_driver();
       driver->start_all();
       result_.failover = measure_failover(*driver, baseline_.resigns() && chance_.percent(50));
-    } else if (number % runs_of_cycle == lasting_run && setup_.asks_recovery) {
-      new_driver()->start_all();
-      recover(harsh_conditions({}));
+    } else if (has_only_lasting_faults(number) && setup_.asks_recovery && !setup_.is_lease) {
+      const auto driver = new_driver();
+      driver->start_all();
+      const Time end = chance_.percent(50) ? Time() : chance_.up_to(2 * baseline_.election);
+      while (cluster_.steps.size() < setup_.depth_max && driver->advance(end)) {
+      }
+      const bool has_silent_node = spare_nodes() > 0 && chance_.percent(25);
+      if (may_recover())
+        recover(has_silent_node ? Conditions{{ServerSet::only(victim({})), true}}
+                                : harsh_conditions({}));
     } else {
       const ServerSet pair = cause_faults();
       if (may_recover())
@@ -44,10 +56,6 @@ class Runner {
  private:
   [[nodiscard]] std::unique_ptr<Driver> new_driver() {
     return fault_free_driver(cluster_, baseline_.election, chance_.seed());
-  }
-  [[nodiscard]] bool replaces_leaders() const {
-    return std::ranges::any_of(baseline_.failovers,
-                               [](const Failover& one) { return one.replacement.has_value(); });
   }
 
   // Some runs keep each known cause, since it may lead to worse harm, or share its fault with
