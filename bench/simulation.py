@@ -60,7 +60,7 @@ def simulate(program: str, node: Path, folder: Path, runs: int, threads: int) ->
     suite.write_text(f'[[run]]\nnode = ["{node}"]\nsearch = "simulate"\nruns = {runs}\n')
     command = [program, "suite", str(suite), "--jobs", str(threads), "--json", str(result)]
     peak = 0
-    with subprocess.Popen(command, stdout=subprocess.DEVNULL) as process:
+    with subprocess.Popen([*command, "--quiet"], stdout=subprocess.DEVNULL) as process:
         while process.poll() is None:
             peak = max(peak, resident_kibibytes(process.pid))
             time.sleep(0.5)

@@ -142,7 +142,9 @@ class ProgramSimulator final : public Simulator {
     const std::uint64_t first = tally_.runs;
     if (first == next_update_)
       std::tie(shared_, next_update_) = std::pair(known_, next_update_after(first));
-    const std::uint64_t size = workers.threads() == 1 ? 1 : runs_of_thread * workers.threads();
+    // Threads are idle at the end of a batch, but a large one delays the first findings.
+    const std::uint64_t size =
+        workers.threads() == 1 ? 1 : std::max(runs_of_thread * workers.threads(), first / 2);
     std::vector<RunRecord> records(std::min({first + size, next_update_, effort.runs_max}) - first);
     NumberedRuns batch(records.size());
     const std::size_t count = batch.take(workers, [&](std::size_t k) {

@@ -202,19 +202,20 @@ class Warnings(Case):
 
 
 class Gates(Case):
-    def test_a_gate_fails_without_the_heartbeat_even_if_it_is_written_again(self):
-        write = ["--write-suite", "gate.toml"]
-        expect(self.call("sweep", *self.mended(BEATLESS), *write, calls="40k"), 0,
-               "keeps steady_leader", "so few runs miss most bugs")
+    def test_a_gate_fails_without_the_heartbeat(self):
+        done = self.call("sweep", *self.mended(BEATLESS), "--write-suite", "gate.toml", calls="40k")
+        expect(done, 0, "keeps steady_leader", "so few runs miss most bugs")
         simulated = ["suite", "gate.toml", "--strict", "--only", "*/simulated"]
         expect(self.call(*simulated), 0, "sampled")
-        expect(self.call("sweep", *self.program(BEATLESS), *write, calls="20k"), 0)
+        self.program(BEATLESS)
         expect(self.call(*simulated), 3, "no longer stay in office")
 
-    def test_a_gate_fails_if_a_leader_no_longer_resigns(self):
-        lines = 'runs = 10\nkeeps = ["cut_off_leader_resigns"]'
+    def test_a_gate_fails_if_a_leader_no_longer_resigns_even_after_a_new_sweep(self):
+        lines = 'name = "sweep/servers=3/simulated"\nruns = 10\nkeeps = ["cut_off_leader_resigns"]'
         expect(self.gate(self.mended(CUT_OFF), lines), 0, "sampled", "10 simulated runs")
-        expect(self.gate(self.program(CUT_OFF), lines), 3, "no longer resigns")
+        done = self.call("sweep", *self.program(CUT_OFF), "--write-suite", "gate.toml", calls="60k")
+        expect(done, 0, "stay as they are")
+        expect(self.call("suite", "gate.toml", "--only", "*/simulated"), 3, "no longer resigns")
 
     def test_a_known_bug_without_steps_does_not_hide_another(self):
         self.gate(self.mended(CUT_OFF, IGNORED_BEAT), "")
@@ -230,7 +231,7 @@ class Gates(Case):
         gate.write_text(proof)
         for news in ("keeps its other runs", "stay as they are"):
             done = self.call("sweep", *self.program(CUT_OFF), "--servers", 5, "--max-term", 7,
-                             "--write-suite", gate, calls="40k")
+                             "--write-suite", gate, calls="60k")
             expect(done, 2, "elections", "of simulated time", "blocks of", news)
         self.assertTrue(gate.read_text().startswith(proof))
         runs = self.runs_of_gate()
