@@ -95,7 +95,7 @@ class Recovery(unittest.TestCase):
         self.assertEqual([one["property"] for one in result["findings"]], ["recovers"])
         self.assertEqual(result["recovery"][0]["verdict"], "violated")
         again = run(*result["findings"][0]["command"].split()[1:])
-        expect(again, 1, "is the fatal one", "ends as candidate t1: elect.go:")
+        expect(again, 1, "is the fatal one", "ends as candidate t", "waits for its timer")
         self.assertEqual(json.loads(trace.read_text())["version"], 4)
         expect(run(*sweep, "--no-recovery"), 0, "HOLDS")
 

@@ -190,6 +190,16 @@ class Warnings(Case):
                          "--situations", 10)
         expect(done, 0, "each leader is deposed after about 0.")
 
+    def test_a_node_with_the_role_exited_is_restarted(self):
+        def with_role(role):
+            # A leader that resigns takes no further part.
+            return self.mended(CUT_OFF, ('n.role = "follower"\n', f'n.role = "{role}"\n'),
+                               ("} else if time", f'}} else if n.role != "{role}" && time'),
+                               ("if m.Term >", f'if n.role == "{role}" {{ return }}; if m.Term >'))
+
+        expect(self.simulate(with_role("idle"), runs=30), 1, "recovers is violated")
+        expect(self.simulate(with_role("exited"), runs=30), 2, "30 runs met no violation")
+
     def test_correct_programs_get_no_finding(self):
         targets = [self.mended(name) for name in (DEAF, BEATLESS)]
         targets += [["--go", ROOT / "examples/go" / name]

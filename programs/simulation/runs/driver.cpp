@@ -46,6 +46,14 @@ void Driver::impose(const Conditions& conditions) {
   }
 }
 
+void Driver::restart_exited() {
+  for (ServerId i = 1; i <= setup.servers && !cluster.is_adopted(); ++i) {
+    if (cluster.statuses[at(i)].role != recovery::Role::exited) continue;
+    cluster.leave_bounds();  // The user's bounds may allow no crash.
+    (void)take({Kind::crash, i});
+  }
+}
+
 bool Driver::take(Step step) {
   if (conditions_.down.contains(step.node)) return false;
   if (const auto most = setup.inputs_max.find(step.input); most != setup.inputs_max.end()) {

@@ -27,6 +27,8 @@ class Driver {
   void end_faults(const Conditions& conditions);
   /// Adds the conditions to a cluster without faults.
   virtual void impose(const Conditions& conditions);
+  /// Ends each node that shows the role `exited`, so that it restarts as after a crash.
+  void restart_exited();
   /// Takes at most one step before `end`. Returns false if the time or the run is over.
   virtual bool advance(Time end) = 0;
   /// Gives a client's write to this node, if it takes one.

@@ -117,6 +117,7 @@ class Waiter {
       late_messages_ = cluster_.messages.size();
       late_term_ = top_term();
       while (!(result_.is_recovered = look()) && cluster_.now < until && goes_on()) {
+        driver_.restart_exited();
         const Time next = cluster_.now < steady_at() ? std::min(steady_at(), until) : until;
         is_blocked_ = !driver_.advance(next) && cluster_.now < next;
       }

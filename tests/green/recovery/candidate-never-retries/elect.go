@@ -19,6 +19,7 @@ type Node struct {
 	role     string
 	term     int
 	peers    []string
+	heard    bool
 }
 
 func Start(me string, peers []string) *Node {
@@ -53,7 +54,7 @@ func (n *Node) Vote(a Ask, yes *bool) error {
 	defer n.mu.Unlock()
 	n.see(a.Term)
 	if *yes = a.Term == n.term && (n.vote == "" || n.vote == a.From); *yes {
-		n.vote = a.From
+		n.vote, n.heard = a.From, true
 	}
 	return nil
 }
@@ -62,7 +63,7 @@ func (n *Node) Beat(a Ask, _ *bool) error {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	if n.see(a.Term); a.Term == n.term {
-		n.role = "follower"
+		n.role, n.heard = "follower", true
 	}
 	return nil
 }
@@ -75,6 +76,10 @@ func (n *Node) tick() {
 			p, a := p, Ask{n.term, n.me}
 			go call(p, "Node.Beat", a)
 		}
+		return
+	}
+	if n.heard {
+		n.heard = false
 		return
 	}
 	if n.role == "candidate" {
