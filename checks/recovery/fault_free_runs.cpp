@@ -205,7 +205,7 @@ class RoundRun {
   int elections_ = 0;
   int writes_ = 0;
   std::size_t overlaps_ = 0;  // This many measurements in a row have seen several leaders.
-  std::vector<Goal> goals_;  // Each measurement appends the goal that the cluster has met.
+  std::vector<Goal> goals_;   // Each measurement appends the goal that the cluster has met.
 };
 
 }  // namespace

@@ -96,7 +96,7 @@ class TickRun {
 
   FaultFreeCluster cluster_;
   int tick_ = 0;
-  int led_at_ = -1;  // A node last led in this tick.
+  int led_at_ = -1;    // A node last led in this tick.
   int alone_at_ = -1;  // Exactly one node last led in this tick.
 };
 

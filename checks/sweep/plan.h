@@ -80,7 +80,7 @@ struct BoundsPlan {
   /// The nodes may lead side by side for a while, so only the sample of recovery tests the
   /// election.
   bool lacks_terms = false;
-  bool has_covers = true;                // Proofs may use the covering search.
+  bool has_covers = true;           // Proofs may use the covering search.
   bool needs_trial = false;         // A search of one state first looks for a mistake in the view.
   bool has_short_headings = false;  // The report abbreviates the headings of its columns.
 

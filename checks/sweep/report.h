@@ -15,7 +15,7 @@ struct Invocation {
   std::vector<std::string> target;  // These words name the target and its settings.
   Assignments not_varied;           // The sweep has kept these settings of the rules at one value.
   std::vector<std::string> assumptions;
-  SettingTable settings;  // The table has all settings that the target accepts.
+  SettingTable settings;             // The table has all settings that the target accepts.
   bool has_usual_properties = true;  // The sweep asks what `simulate` would by default.
 
   [[nodiscard]] nlohmann::ordered_json json_of(const Assignments& values) const;

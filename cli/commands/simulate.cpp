@@ -124,7 +124,7 @@ class PartialSearchCommand : public Command {
     std::string verdict_line;
     std::function<std::string(const std::vector<Story>&, const RenderOptions&)> report;
     std::function<std::string()> json = {};
-    std::string seed = {};  // that repeats it
+    std::string seed = {};      // that repeats it
     bool is_simulated = false;  // each property is a finding, and the report is brief by itself
   };
   virtual Found search(Check& check, const std::atomic<bool>& stop, const Streams& streams) = 0;

@@ -152,8 +152,8 @@ namespace detail {
 struct WalkSlab {
   WalkStatistics statistics;
   std::vector<std::optional<WalkFinding>> findings;  // by property
-  bool is_stopped = false;     // by a violation, or because every property is decided
-  WalkFinding place;           // of the last attempt to take a step
+  bool is_stopped = false;  // by a violation, or because every property is decided
+  WalkFinding place;        // of the last attempt to take a step
 };
 
 template <TransitionSystem Model>

@@ -70,7 +70,7 @@ struct Exchange {
   /// Where the node crashes inside the step, counting from 1. 0 means no crash.
   std::size_t crash_point = 0;
   const Answer* answer = nullptr;
-  std::string log = {};   // The program's standard error during this step.
+  std::string log = {};  // The program's standard error during this step.
   /// The request's text, if it differs from `request.line()`. A simulated step may have several.
   std::string line = {};
   std::string note = {};  // It may have several lines.

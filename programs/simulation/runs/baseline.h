@@ -31,8 +31,8 @@ struct Failover {
 };
 
 struct Baseline {
-  std::string obstacle = {};  // If set, this says why nobody is elected.
-  Time election{};            // The code needs this long to replace a leader.
+  std::string obstacle = {};            // If set, this says why nobody is elected.
+  Time election{};                      // The code needs this long to replace a leader.
   std::vector<Time> replacements = {};  // Crashed leaders got a successor after these times.
   std::optional<Time> vacancy = {};     // A crashed leader still had no successor after this long.
   recovery::Demand demand = {recovery::Goal::nothing};

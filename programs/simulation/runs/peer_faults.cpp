@@ -37,8 +37,8 @@ struct PeerProfile {
   int preemption;     // A step may be preempted at the places of this run.
   bool reorders, has_slow_clock, ends_at_rare_shape;
   bool shapes_have_event;  // A shape also says which kind of event has led to it.
-  int idle_steps_max;  // With 0, a run may stay idle.
-  std::uint32_t salt;  // It picks the kinds of message and the places of this run.
+  int idle_steps_max;      // With 0, a run may stay idle.
+  std::uint32_t salt;      // It picks the kinds of message and the places of this run.
 
   PeerProfile(Chance& chance, Time election) {
     const auto maybe = [&](std::initializer_list<int> odds) {
