@@ -4,6 +4,7 @@
 #include <fmt/ranges.h>
 #include <nlohmann/json.hpp>
 
+#include "checks/report/summary_lines.h"
 #include "model/user_text.h"
 #include "traces/formats/source.h"
 #include "traces/text/amounts.h"
@@ -12,14 +13,6 @@ namespace scrutineer {
 namespace {
 
 using simulation::simulated_time_text;
-
-std::string tally_line(std::string_view label, const std::string& text) {
-  return fmt::format("{:<13}{}\n", label, printable(text));
-}
-
-std::string large_count_text(std::uint64_t count, std::string_view noun) {
-  return fmt::format("{} {}{}", count_text(count), noun, count == 1 ? "" : "s");
-}
 
 std::string durations_text(const simulation::Durations& all) {
   return fmt::format("{} (median), {} at worst", simulated_time_text(all.median()),
@@ -36,8 +29,8 @@ std::vector<Remark> remarks_of(const simulation::Tally& tally) {
   std::vector<Remark> all = tally.remarks;
   const auto add = [&](const simulation::Mishaps& mishaps, std::string_view what) {
     if (mishaps.count == 0) return;
-    const std::string text = fmt::format("{} {}: {}", large_count_text(mishaps.count, "run"), what,
-                                         mishaps.first_reason);
+    const std::string text = fmt::format("{} {}: {}", count_text(mishaps.count, "run", "runs"),
+                                         what, mishaps.first_reason);
     all.push_back({.subject = "", .text = text, .kind = Remark::Kind::warning});
   };
   add(tally.void_runs, "ended early");
@@ -54,30 +47,30 @@ std::vector<Remark> remarks_of(const simulation::Tally& tally) {
 std::string effort_text(const simulation::Tally& tally) {
   std::uint64_t faults = 0;
   for (const auto& [name, count] : tally.faults) faults += count;
-  return fmt::format("{}, {}, {}, {} of simulated time", large_count_text(tally.runs, "run"),
-                     large_count_text(tally.elections, "election"),
-                     large_count_text(faults, "fault"), simulated_time_text(tally.seconds));
+  return fmt::format("{}, {}, {}, {} of simulated time", count_text(tally.runs, "run", "runs"),
+                     count_text(tally.elections, "election", "elections"),
+                     count_text(faults, "fault", "faults"), simulated_time_text(tally.seconds));
 }
 
 std::string tally_text(const simulation::Tally& tally, bool is_full) {
-  if (!tally.obstacle.empty()) return tally_line("simulated", "nothing: " + tally.obstacle);
-  std::string text = tally_line("simulated", effort_text(tally));
+  if (!tally.obstacle.empty()) return labelled("simulated", "nothing: " + tally.obstacle);
+  std::string text = labelled("simulated", effort_text(tally));
   if (is_full) {
     std::vector<std::string> parts = {"events " + count_text(tally.events)};
     for (const auto& [name, count] : tally.faults)
       parts.push_back(fmt::format("{} {}", name, count_text(count)));
-    text += tally_line("", fmt::to_string(fmt::join(parts, ", ")));
+    text += labelled("", fmt::to_string(fmt::join(parts, ", ")));
   }
   if (tally.failover.count() > 0)
     text +=
-        tally_line("failover", "a lost leader is replaced after " + durations_text(tally.failover));
+        labelled("failover", "a lost leader is replaced after " + durations_text(tally.failover));
   if (tally.resignation.count() > 0)
-    text += tally_line(
-        "cut off", "a leader that is cut off resigns after " + durations_text(tally.resignation));
+    text += labelled("cut off",
+                     "a leader that is cut off resigns after " + durations_text(tally.resignation));
   for (const Remark& one : remarks_of(tally)) {
     const bool is_warning = one.kind == Remark::Kind::warning;
     if (is_full || one.kind != Remark::Kind::caveat)
-      text += tally_line(is_warning ? "warning" : "note", one.text);
+      text += labelled(is_warning ? "warning" : "note", one.text);
   }
   return text;
 }
@@ -103,7 +96,7 @@ nlohmann::ordered_json tally_json(const simulation::Tally& tally) {
 
 std::string simulated_verdict(const CheckOutcome& outcome,
                               std::span<const simulation::Found> findings, std::uint64_t seed) {
-  const std::string runs = large_count_text(outcome.simulated->runs, "run");
+  const std::string runs = count_text(outcome.simulated->runs, "run", "runs");
   if (findings.empty()) {
     const std::string end =
         is_limit(outcome.stop) ? "; " + WorkStopped{outcome.stop, "first"}.text() : "";
@@ -111,16 +104,11 @@ std::string simulated_verdict(const CheckOutcome& outcome,
         "INCOMPLETE: {} met no violation{}; nothing is proved\n  sampled with --seed {}\n", runs,
         end, seed);
   }
-  std::vector<std::string> parts;
-  std::set<std::string> named;
-  for (const simulation::Found& one : findings) {
-    if (!named.insert(one.property.name).second) continue;
-    parts.push_back(
-        printable(fmt::format("{} in {}", one.property.name, steps_text(one.property.length()))));
-  }
+  ViolationList violations;
+  for (const simulation::Found& one : findings) violations.add(one.property);
   return fmt::format(
       "VIOLATED: {}; found at random; not known to be the shortest\n  in {} with --seed {}{}\n",
-      fmt::join(parts, ", "), runs, seed,
+      printable(violations.text()), runs, seed,
       findings[0].advice.empty() ? "" : "; " + findings[0].advice);
 }
 
@@ -134,8 +122,8 @@ std::string causes_text(std::span<const Cause> causes) {
   if (causes.size() < 2) return "";
   std::string text;
   for (const Cause& one : causes) {
-    text += tally_line(text.empty() ? "findings" : "",
-                       fmt::format("{}. {}", &one - causes.data() + 1, cause_text(one)));
+    text += labelled(text.empty() ? "findings" : "",
+                     fmt::format("{}. {}", &one - causes.data() + 1, cause_text(one)));
   }
   return text;
 }

@@ -104,10 +104,7 @@ class Recovering final : public Strategy {
       if (!table.plan.simulations.empty()) first(scheduler, table, end);
     };
     const auto second = [this](Scheduler& scheduler, ResultTable& table, const Deadline& end) {
-      const auto is_open = [](const BoundsResult& one) {
-        return one.status == Status::hunted && !one.proof;
-      };
-      if (std::ranges::any_of(table.results, is_open))
+      if (table.has_partly_searched_bounds())
         go_on(scheduler, table, scheduler.within_share(end, time_budget::recovery_sample),
               UINT64_MAX);
     };

@@ -10,6 +10,7 @@
 
 #include "checks/report/json.h"
 #include "checks/report/simulated.h"
+#include "checks/report/summary_lines.h"
 #include "checks/subject/basis.h"
 #include "checks/sweep/offer.h"
 #include "checks/sweep/proved_runs.h"
@@ -20,8 +21,6 @@
 
 namespace scrutineer::sweep {
 namespace {
-
-constexpr std::size_t label_width = 13;
 
 std::string_view name_of(Status status) {
   constexpr std::array<std::string_view, 5> names = {"not tried", "only hunted", "proved",
@@ -157,10 +156,6 @@ std::string smallest_text(const ResultTable& table, Status status) {
   return text_of(nonzero) + (shown.size() > 1 ? fmt::format("; {} more", shown.size() - 1) : "");
 }
 
-std::string labelled(std::string_view label, const std::string& text) {
-  return text.empty() ? "" : fmt::format("{:<{}}{}\n", label, label_width, printable(text));
-}
-
 std::string not_varied_text(const Invocation& invocation) {
   if (invocation.not_varied.empty()) return "";
   std::vector<std::string> parts;
@@ -193,25 +188,17 @@ bool shows_coverage(const SweepResult& result) {
                                               std::ranges::any_of(result.tables, is_simulated));
 }
 
-std::string violation_summary(const Finding& finding) {
-  const CheckedProperty& one = finding.property();
-  return fmt::format("{} in {}", one.name, steps_text(one.length(), one.liveness ? 1 : 0));
-}
-
 // Returns the lines below the verdict.
 std::string verdict_details(const SweepResult& result) {
   std::string text;
   for (const Finding& one : result.findings) {
     if (!one.advice.empty() && text.empty()) text = fmt::format("  {}\n", one.advice);
   }
-  std::vector<std::string> others;
-  std::set<std::string> named;
-  for (const Finding& one : result.findings) named.insert(one.property().name);
-  for (const Finding& one : result.others) {
-    if (named.insert(one.property().name).second) others.push_back(violation_summary(one));
-  }
-  if (!others.empty())
-    text += printable(fmt::format("  also violated: {}", fmt::join(others, ", "))) + '\n';
+  ViolationList others;
+  for (const Finding& one : result.findings) others.leave_out(one.property());
+  for (const Finding& one : result.others) others.add(one.property());
+  if (const std::string list = others.text(); !list.empty())
+    text += fmt::format("  also violated: {}\n", printable(list));
   if (!result.findings.empty()) return text;
   for (const ProvedRun& one : proved_runs(result)) {
     text +=
@@ -397,13 +384,10 @@ std::string causes_text(const SweepResult& result) {
 }
 
 std::string verdict_text(const SweepResult& result) {
-  std::vector<std::string> parts;
-  std::set<std::string> named;
-  for (const Finding& one : result.findings) {
-    if (!named.insert(one.property().name).second) continue;
-    parts.push_back(violation_summary(one) + (one.is_shortest ? "" : " (not proved shortest)"));
-  }
-  std::string text = fmt::format("VIOLATED: {}", fmt::join(parts, ", "));
+  ViolationList violations;
+  for (const Finding& one : result.findings)
+    violations.add(one.property(), one.is_shortest ? "" : " (not proved shortest)");
+  std::string text = "VIOLATED: " + violations.text();
   if (result.verdict == Verdict::incomplete) {
     text = "INCOMPLETE: " + result.reason;
   } else if (result.verdict == Verdict::expectation_not_met) {

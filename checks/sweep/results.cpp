@@ -82,4 +82,9 @@ std::vector<const BoundsResult*> ResultTable::validated_results() const {
   return all;
 }
 
+bool ResultTable::has_partly_searched_bounds() const {
+  return std::ranges::any_of(
+      results, [](const BoundsResult& one) { return one.status == Status::hunted && !one.proof; });
+}
+
 }  // namespace scrutineer::sweep

@@ -122,6 +122,7 @@ struct ResultTable {
   /// Adds an empty result if these bounds have none. References to results stay valid.
   [[nodiscard]] BoundsResult& result_at(const Bounds& bounds);
   [[nodiscard]] std::vector<const BoundsResult*> validated_results() const;
+  [[nodiscard]] bool has_partly_searched_bounds() const;
 
   BoundsPlan plan;
   std::deque<BoundsResult> results;

@@ -117,11 +117,7 @@ class Simulating final : public Strategy {
     };
     const auto again = [this](bool is_last) {
       return [this, is_last](Scheduler& scheduler, ResultTable& table, const Deadline& end) {
-        const auto is_open = [](const BoundsResult& one) {
-          return one.status == Status::hunted && !one.proof;
-        };
-        const bool lacks_proof =
-            !scheduler.has_finding() && std::ranges::any_of(table.results, is_open);
+        const bool lacks_proof = !scheduler.has_finding() && table.has_partly_searched_bounds();
         if (is_last == table.plan.has_margins)
           go_on(scheduler, table, end, lacks_proof && !is_last ? endless : 1,
                 !scheduler.has_finding());

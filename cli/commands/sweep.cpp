@@ -370,9 +370,10 @@ class SweepCommand final : public Command {
     if (is_quiet_) return report(verdict_text(result), check, streams);
     std::string text = (is_brief_ ? sweep::summary_text : sweep::table_text)(result, invocation_);
     if (!suite_file_.empty() && obstacle_to_gate(result).empty()) {
-      const std::vector<sweep::ProvedRun> runs = new_gate_runs(result);
-      if (!runs.empty()) text += gate_text(runs, suite_file_, !older_gate_with(result).empty());
-      if (runs.size() < gate_runs(result).size())
+      const WrittenGate gate = gate_after(result, properties_.names(), suite_file_);
+      if (!gate.new_runs.empty())
+        text += gate_text(gate.new_runs, suite_file_, gate.has_all_old_runs);
+      if (gate.new_runs.size() < gate_runs(result).size())
         text += "gate         its older samples stay as they are; delete one to get it anew\n";
     }
     if (is_brief_) report(std::exchange(text, {}), check, streams);
@@ -462,28 +463,13 @@ class SweepCommand final : public Command {
     return why;
   }
 
-  [[nodiscard]] std::vector<sweep::ProvedRun> new_gate_runs(
-      const sweep::SweepResult& result) const {
-    return runs_missing_in(suite_file_, gate_runs(result), result.verdict == Verdict::incomplete);
-  }
-
-  // A sweep without a proof must not drop the proofs of an existing gate. Returns "" for a new one.
-  [[nodiscard]] std::string older_gate_with(const sweep::SweepResult& result) const {
-    return result.verdict == Verdict::incomplete ? gate_with(suite_file_, new_gate_runs(result))
-                                                 : "";
-  }
-
   void write_suite(const sweep::SweepResult& result, const Streams& streams) const {
     if (const std::string why = obstacle_to_gate(result); !why.empty()) {
       streams.err << fmt::format("scrutineer: {} was not written: {}\n", printable(suite_file_),
                                  why);
       return;
     }
-    std::string text = older_gate_with(result);
-    if (text.empty())
-      text = suite_text(new_gate_runs(result), properties_.names(), suite_file_,
-                        kept_runs_in(suite_file_));
-    write_text(suite_file_, text, streams);
+    write_text(suite_file_, gate_after(result, properties_.names(), suite_file_).text, streams);
     if (!was_typed(option::node_timeout)) return;
     streams.err
         << "scrutineer: a suite's file has no --node-timeout; give it to the command suite\n";

@@ -25,7 +25,7 @@ namespace {
 std::string states_text(const Checkpoint& checkpoint) {
   if (!checkpoint.position()) return "no states yet";
   const std::uint64_t states = checkpoint.position()->states_found();
-  return fmt::format("{} {} ({})", count_text(states), states == 1 ? "state" : "states",
+  return fmt::format("{} ({})", count_text(states, "state", "states"),
                      size_text(checkpoint.states_bytes()));
 }
 

@@ -126,23 +126,23 @@ std::string kept_runs_in(const std::string& path) {
   return text.empty() || text.starts_with('\n') ? text : '\n' + text;
 }
 
-std::vector<sweep::ProvedRun> runs_missing_in(const std::string& path,
-                                              std::vector<sweep::ProvedRun> runs, bool keeps_all) {
-  if (!keeps_all && kept_runs_in(path).empty()) return runs;
-  const toml::table suite = gate_table(path);
-  for (const toml::table* old : runs_in(suite)) {
+WrittenGate gate_after(const sweep::SweepResult& result, const std::vector<std::string>& properties,
+                       const std::string& path) {
+  const bool keeps_all = result.verdict == Verdict::incomplete;
+  const std::string kept = kept_runs_in(path);
+  // A file of which nothing stays is replaced, so it need not be readable.
+  const toml::table suite = keeps_all || !kept.empty() ? gate_table(path) : toml::table();
+  const std::vector<const toml::table*> old_runs = runs_in(suite);
+  std::vector<sweep::ProvedRun> runs = gate_runs(result);
+  for (const toml::table* old : old_runs) {
     std::erase_if(runs, [&](const sweep::ProvedRun& one) {
       return (keeps_all || (is_kept(*old) && one.run.method == Method::simulate)) &&
              (*old)["name"] == one.run.name;
     });
   }
-  return runs;
-}
-
-std::string gate_with(const std::string& path, const std::vector<sweep::ProvedRun>& runs) {
-  if (runs_in(gate_table(path)).empty()) return "";
+  if (!keeps_all || old_runs.empty()) return {suite_text(runs, properties, path, kept), runs};
   require_gate(path);
-  return gate_file_text(path) + further_runs_text(runs, path);
+  return {gate_file_text(path) + further_runs_text(runs, path), runs, true};
 }
 
 }  // namespace scrutineer::cli

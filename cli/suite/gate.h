@@ -20,13 +20,17 @@ std::string add_to_gate(const std::string& path, const sweep::Finding& finding,
 /// Throws ConfigurationError if the file seems to have some, but cannot be read.
 [[nodiscard]] std::string kept_runs_in(const std::string& path);
 
-/// Removes the runs whose names the gate has among its kept runs; with `keeps_all`, among all.
-[[nodiscard]] std::vector<sweep::ProvedRun> runs_missing_in(const std::string& path,
-                                                            std::vector<sweep::ProvedRun> runs,
-                                                            bool keeps_all);
+struct WrittenGate {
+  std::string text;
+  std::vector<sweep::ProvedRun> new_runs;
+  bool has_all_old_runs = false;
+};
 
-/// Returns the text of an existing gate with these runs added; "" if the file has no runs yet.
-[[nodiscard]] std::string gate_with(const std::string& path,
-                                    const std::vector<sweep::ProvedRun>& runs);
+/// Returns what --write-suite writes to `path`. An incomplete sweep only adds runs, since
+/// it must not drop the proofs of an existing gate. `properties` are the names that the user has
+/// typed.
+[[nodiscard]] WrittenGate gate_after(const sweep::SweepResult& result,
+                                     const std::vector<std::string>& properties,
+                                     const std::string& path);
 
 }  // namespace scrutineer::cli

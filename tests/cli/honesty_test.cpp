@@ -97,7 +97,7 @@ TEST_CASE("honesty: a trace of 2,000 steps is validated step by step (etcd under
   const std::string trace = long_trace();
   const auto whole = run_line("replay " + folder.write("long.json", trace));
   CHECK(whole.exit_status == 0);
-  CHECK(has(whole.out, "replays: 2000 steps, and claims nothing of a property"));
+  CHECK(has(whole.out, "replays: 2,000 steps, and claims nothing of a property"));
   // A fault near its end is found there: all before it was looked at.
   auto changed = nlohmann::ordered_json::parse(trace);
   auto& voted_for = changed.at("steps").at(1899).at("state").at("servers").at(1).at("voted_for");

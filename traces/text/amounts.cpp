@@ -23,7 +23,7 @@ std::string count_text(std::uint64_t count) {
 }
 
 std::string count_text(std::uint64_t count, std::string_view one, std::string_view many) {
-  return fmt::format("{} {}", count, count == 1 ? one : many);
+  return fmt::format("{} {}", count_text(count), count == 1 ? one : many);
 }
 
 std::string steps_text(std::size_t steps, std::size_t losses) {
