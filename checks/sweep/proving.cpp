@@ -32,14 +32,13 @@ class Prover {
       // The first bounds are cheap, so even a short sweep proves something.
       if (&one == &table_.results.front() || is_urgent(one.bounds)) (void)try_to_prove(one);
     }
-    for (bool has_tried = true; has_tried; too_large_.clear()) {
-      has_tried = !too_large_.empty();
-      for (BoundsResult& one : table_.results) has_tried |= try_to_prove(one);
-    }
-    for (auto waiting = waiting_proofs(); !waiting.empty(); waiting = waiting_proofs()) {
-      if (scheduler_.time_left() == Seconds()) return;
-      validate(*waiting.front());
-    }
+    // Validation often needs less time than was kept for it, and further proofs get the rest.
+    do {
+      for (bool has_tried = true; has_tried; too_large_.clear()) {
+        has_tried = !too_large_.empty();
+        for (BoundsResult& one : table_.results) has_tried |= try_to_prove(one);
+      }
+    } while (validate_waiting());
   }
 
  private:
@@ -56,6 +55,16 @@ class Prover {
       if (is_waiting && std::ranges::none_of(table_.results, is_larger)) all.push_back(&one);
     }
     return all;
+  }
+
+  // Returns whether any proof was waiting, and all have had their turn.
+  bool validate_waiting() {
+    if (waiting_proofs().empty()) return false;
+    for (auto waiting = waiting_proofs(); !waiting.empty(); waiting = waiting_proofs()) {
+      if (scheduler_.time_left() == Seconds()) return false;
+      validate(*waiting.front());
+    }
+    return true;
   }
 
   void validate(BoundsResult& result) {

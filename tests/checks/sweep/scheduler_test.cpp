@@ -106,6 +106,20 @@ TEST_CASE("scheduler: a proof counts only if there is time to validate it") {
   CHECK(sweep::proved_runs(result).empty());
 }
 
+TEST_CASE("scheduler: proofs get the time that validation has not needed") {
+  const sweep::Target target = fake_target();
+  FakeSearches fake(target, 100);
+  // Only the first validation is slow, as if later ones reused its spot checks.
+  fake.cost_of_validation = 50;
+  fake.remarks = [&](const Settings&) {
+    fake.cost_of_validation = 0;
+    return std::vector<Remark>();
+  };
+  const sweep::SweepResult result = fake.sweep();
+  for (const sweep::BoundsResult& one : result.tables.at(0).results)
+    CHECK(one.status == sweep::Status::proved);
+}
+
 TEST_CASE(
     "scheduler: after a finding it hunts briefly for the others; with continues, it proves them") {
   const sweep::Target target = fake_target();
