@@ -54,8 +54,8 @@ class Cases:
         expect(run("check", *cls.code, "--set", "max_crashes=1", "--property", "single_leader",
                    "--threads", 1, "--trace", "found.json", cwd=cls.folder), 1, "in 8 steps")
 
-    def open(self, *words):
-        terminal = Terminal(["replay", "found.json", "--debug", *words], self.folder)
+    def open(self, *words, trace="found.json"):
+        terminal = Terminal(["replay", trace, "--debug", *words], self.folder)
         self.addCleanup(os.close, terminal.line)
         return terminal
 
@@ -89,6 +89,13 @@ class Cases:
         if end.endswith("(dlv) "):
             terminal.type("exit\n")
         self.assertEqual(terminal.status(), 0)
+
+    def test_a_simulated_run_stops_on_the_blamed_line(self):
+        expect(run("simulate", *self.code, "--property", "single_leader", "--seed", 1,
+                   "--trace", "simulated.json", cwd=self.folder), 1)
+        terminal = self.open(*self.code, trace="simulated.json")
+        self.expect_stop(terminal.type(), "wins")
+        self.leave(terminal)
 
     def test_changed_code_stops_at_the_first_line(self):
         self.change_to("\n" * 50 + self.source)
