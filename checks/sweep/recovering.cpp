@@ -20,6 +20,8 @@ namespace {
 
 // The first sample is limited, so that a sweep which proves all its bounds ends early.
 constexpr std::uint64_t situations_of_first_sample = 4 * usual_situations;
+// After a simulation, one hunt takes the place of both samples.
+constexpr std::uint64_t situations_of_hunt = 2 * situations_of_first_sample;
 constexpr std::uint64_t situations_after_finding = 200;
 constexpr std::uint64_t situations_min = 50;  // A smaller unfinished sample counts as undecided.
 
@@ -99,8 +101,9 @@ class Recovering final : public Strategy {
                                           const Deadline& end) {
       if (table.plan.simulations.empty()) first(scheduler, table, end);
     };
-    const auto after_simulation = [first](Scheduler& scheduler, ResultTable& table,
-                                          const Deadline& end) {
+    const auto after_simulation = [this, first](Scheduler& scheduler, ResultTable& table,
+                                                const Deadline& end) {
+      if (table.has_simulated_recovery) return hunt(scheduler, table, end);
       if (!table.plan.simulations.empty()) first(scheduler, table, end);
     };
     const auto second = [this](Scheduler& scheduler, ResultTable& table, const Deadline& end) {
@@ -130,10 +133,29 @@ class Recovering final : public Strategy {
 
   void go_on(Scheduler& scheduler, ResultTable& table, const Deadline& end,
              std::uint64_t situations) {
-    if (table.has_simulated_recovery ||
-        scheduler.searches.closed.contains(std::string(recovers_name)))
-      return;
-    Sample& sample = sample_of(table);
+    if (!table.has_simulated_recovery && is_asked(scheduler))
+      walk(scheduler, table, sample_of(table), end, situations);
+  }
+
+  // Walks reuse each answer of the code, so in a small program they reach more situations than a
+  // simulation does. They get the time that it has left, unless a lease's margins need that. They
+  // only look for a bug: the report and the gate have the simulation.
+  void hunt(Scheduler& scheduler, ResultTable& table, const Deadline& end) const {
+    if (!is_asked(scheduler) || table.plan.has_margins) return;
+    Deadline until = scheduler.within_share(end, time_budget::first_simulation);
+    for (const Attempt& one : table.simulations)
+      until = until.later_by(-Seconds(one.outcome.seconds));
+    Sample sample(table.plan.varied, seed_);
+    walk(scheduler, table, sample, until, situations_of_hunt);
+    table.sample.reset();
+  }
+
+  [[nodiscard]] static bool is_asked(const Scheduler& scheduler) {
+    return !scheduler.searches.closed.contains(std::string(recovers_name));
+  }
+
+  void walk(Scheduler& scheduler, ResultTable& table, Sample& sample, const Deadline& end,
+            std::uint64_t situations) const {
     while (sample.obstacle.empty() && !sample.is_over && scheduler.left_until(end) > Seconds()) {
       BoundsResult result{bounds_of_walks(table)};
       if (std::exchange(sample.bounds, result.bounds) != result.bounds)

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "checks/protocols/raft/subject.h"
+#include "checks/subject/liveness.h"
 #include "checks/sweep/offer.h"
 #include "checks/sweep/scheduler.h"
 #include "properties/ready_premises.h"
@@ -68,7 +69,7 @@ class FakeSearches : public sweep::Searches {
   // ---- what the test reads
 
   double clock = 0;
-  std::vector<Call> calls;
+  std::vector<Call> calls, samples;
 
   [[nodiscard]] sweep::SweepResult sweep(
       const sweep::SweepOptions& options = {},
@@ -113,6 +114,12 @@ class FakeSearches : public sweep::Searches {
       one.verdict = PropertyVerdict::violated;
       one.trace.emplace();
       outcome.stop = StopReason::violation;
+    }
+    if (request.sampling) {
+      const auto answer = std::make_shared<LivenessResult>();
+      answer->stop = outcome.stop;
+      outcome.properties.emplace_back().liveness = answer;
+      samples.push_back(call);
     }
     attempt.has_new_calls = has_new_calls(values);
     if (request.may_ask) attempt.asked = asks(values);

@@ -3,6 +3,7 @@
 
 #include <doctest/doctest.h>
 
+#include "checks/sweep/recovering.h"
 #include "tests/checks/sweep/fake_searches.h"
 
 namespace scrutineer::test {
@@ -43,6 +44,7 @@ struct SimulatedSweep {
     fake.new_simulator = [this] { return std::make_unique<FakeSimulator>(*this); };
     sweep::Strategies strategies = sweep::Offer().strategies();
     strategies.push_back(sweep::simulating(1, true));
+    if (has_walks) strategies.push_back(sweep::recovering(1));
     return fake.sweep({}, {{}}, strategies);
   }
 
@@ -52,6 +54,7 @@ struct SimulatedSweep {
 
   const sweep::Target target = fake_target();
   FakeSearches fake{target, 100};
+  bool has_walks = false;
   simulation::Tally tally;
   std::map<std::uint64_t, Cause> causes;
 };
@@ -73,6 +76,22 @@ TEST_CASE_FIXTURE(SimulatedSweep, "simulating: hopeless proofs give it most of t
 TEST_CASE_FIXTURE(SimulatedSweep, "simulating: a long proof that can end keeps its time") {
   fake.cost_of_proof = [](const Settings& values) { return values["max_term"] == 1 ? 2 : 45; };
   CHECK(run().verdict == Verdict::holds);
+}
+
+TEST_CASE_FIXTURE(SimulatedSweep, "simulating: small code also gets the walks of recovery") {
+  has_walks = true;
+  CHECK(run().verdict == Verdict::holds);
+  REQUIRE(fake.samples.size() == 1);
+  CHECK(fake.samples[0].limit == doctest::Approx(14 - 75 * seconds_of_run));
+}
+
+TEST_CASE_FIXTURE(SimulatedSweep, "simulating: large code loses no time to the walks of recovery") {
+  has_walks = true;
+  tally.blocks = 1000;
+  fake.cost_of_proof = [](const Settings&) { return 1e6; };
+  CHECK(run().verdict == Verdict::incomplete);
+  for (const auto& one : fake.samples) CHECK(one.limit < seconds_of_run);
+  CHECK(static_cast<double>(tally.runs) * seconds_of_run > 50);
 }
 
 TEST_CASE_FIXTURE(SimulatedSweep, "simulating: it goes on while causes come, and sorts them") {
