@@ -12,6 +12,6 @@ target_sources(scrutineer_words PRIVATE
   proofs/elections.cpp proofs/logs.cpp proofs/ready.cpp proofs/timeline.cpp
   raft/first_format.cpp raft/history.cpp raft/phrases.cpp raft/surroundings.cpp raft/words.cpp
   replay/exploration.cpp replay/replay.cpp replay/trace_file.cpp
-  story/moments.cpp story/sequel.cpp
+  story/moments.cpp story/sendings.cpp story/sequel.cpp
   text/amounts.cpp text/decoding.cpp text/escaping.cpp text/junit.cpp
   value.cpp)

@@ -17,6 +17,10 @@ struct SourceLine {
   std::size_t line = 0;
   std::string function = {};
   std::map<std::size_t, std::string> excerpt = {};  // by number; empty if the file was not readable
+
+  [[nodiscard]] bool is_at(const SourceLine& other) const {
+    return file == other.file && line == other.line;
+  }
 };
 
 struct Site : SourceLine {

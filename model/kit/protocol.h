@@ -208,6 +208,9 @@ class Protocol {
     for (const StepVariant one : step_variants) count += abilities_.step_variants[one];
     return count;
   }
+  /// Whether a trace shows each sending as a message of its own, also while an equal one is in
+  /// flight. A search has one message for both; a simulated run has two, and may have hundreds.
+  [[nodiscard]] virtual bool tells_sendings_apart() const { return false; }
   /// Whether messages of this type are ever sent under these settings, as far as the protocol says.
   [[nodiscard]] virtual bool is_used(unsigned /*type*/) const { return true; }
 

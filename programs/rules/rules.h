@@ -157,6 +157,7 @@ class Rules final : public kit::Protocol,
   [[nodiscard]] const Answer* answer_in(kit::Value node) const;
 
   [[nodiscard]] int signal(ServerId, kit::Value node) const override { return leads(node) ? 1 : 0; }
+  [[nodiscard]] bool tells_sendings_apart() const override { return words().is_of_simulation(); }
   [[nodiscard]] bool tears(unsigned type) const override { return torn_types_[type]; }
   [[nodiscard]] std::string_view torn_name() const override { return "CrashInReceive"; }
 

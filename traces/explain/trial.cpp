@@ -1,8 +1,6 @@
 #include "traces/explain/trial.h"
 
 #include <algorithm>
-#include <deque>
-#include <map>
 #include <numeric>
 #include <optional>
 #include <utility>
@@ -41,31 +39,6 @@ std::vector<kit::Action> actions_of(const WorldPath& path) {
   return actions;
 }
 
-std::vector<std::size_t> sending_steps(const kit::Machine& machine, const WorldPath& path) {
-  std::vector<std::size_t> sent_at = {0};
-  std::map<kit::Value, std::deque<std::size_t>> since;  // of what is in flight; several in queues
-  for (const kit::Value message : path.initial.messages) since[message].push_back(0);
-  for (std::size_t k = 1; k <= path.steps.size(); ++k) {
-    const auto& [action, after] = path.steps[k - 1];
-    sent_at.push_back(0);
-    if (machine.kinds().is_delivery(action.kind)) {
-      std::deque<std::size_t>& same = since[action.message];
-      sent_at.back() = same.front();
-      const unsigned type = machine.protocol().envelope(action.message).type;
-      const bool is_post = machine.protocol().service_of(type) >= 0;
-      if (is_post || machine.bounds().network != kit::Network::duplicating) same.pop_front();
-    }
-    for (const kit::Value message : after.messages) since.try_emplace(message);
-    for (auto& [message, same] : since) {
-      const auto count = static_cast<std::size_t>(
-          std::count(after.messages.begin(), after.messages.end(), message));
-      same.resize(std::min(same.size(), count));
-      while (same.size() < count) same.push_back(k);
-    }
-  }
-  return sent_at;
-}
-
 namespace {
 
 using kit::Action;
@@ -74,11 +47,8 @@ using kit::World;
 // What a step sends to this node, if it sends something there.
 std::optional<kit::Value> sent_to(const kit::Machine& machine, const World& before,
                                   const Action& action, ServerId to) {
-  const kit::Protocol& protocol = machine.protocol();
-  for (const auto& [node, event] : machine.events_of(before, action)) {
-    for (const kit::Value message : protocol.turn(node, before.node[at(node)], event).sent) {
-      if (protocol.envelope(message).to == to) return message;
-    }
+  for (const kit::Value message : sent_by(machine, before, action)) {
+    if (machine.protocol().envelope(message).to == to) return message;
   }
   return std::nullopt;
 }

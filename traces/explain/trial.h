@@ -18,14 +18,11 @@
 #include <span>
 #include <vector>
 
-#include "explorer/path.h"
 #include "model/kit/texts.h"
 #include "properties/property.h"
+#include "traces/story/sendings.h"
 
 namespace scrutineer {
-
-/// Of any protocol of the kit.
-using WorldPath = Behaviour<kit::World, kit::Action>;
 
 /// Rules and one property to try schedules against. Immutable; any thread.
 class Trial {
@@ -60,11 +57,6 @@ class Trial {
 
 /// The actions of a path, in order.
 [[nodiscard]] std::vector<kit::Action> actions_of(const WorldPath& path);
-
-/// By step, from 0 on: the step that put the message into flight which it delivers; 0 for none,
-/// and for a message of a first start. Of several equal messages the first is delivered.
-[[nodiscard]] std::vector<std::size_t> sending_steps(const kit::Machine& machine,
-                                                     const WorldPath& path);
 
 // -------------------------------------------------------------------------------------------------
 // The same schedule under other rules, step by step as far as it goes; and which rules a violation

@@ -405,7 +405,7 @@ Story tell(const KitTrace& trace) {
   story.variables = variables_of(settings);
 
   story.moments.push_back(moment_of(nullptr, nullptr, trace.path.initial, settings));
-  MessageTracing messages(*settings.machine, story, trace.path.initial);
+  MessageTracing messages(*settings.machine, story, trace.path);
   tell_standings<State>(story.moments.back(), nullptr, properties, nullptr, trace.path.initial);
   const State* before = &trace.path.initial;
   for (const auto& [action, state] : trace.path.steps) {

@@ -174,6 +174,15 @@ Ballot Timeline::ballot_in(std::size_t k) const {
   return ballot;
 }
 
+// Returns whether the message is not the one with which its sender gave the vote, but a later one
+// such as a health check.
+bool Timeline::only_follows_vote(const Ballot& ballot) const {
+  if (ballot.kind != Ballot::Kind::vote || ballot.cast == 0) return false;
+  const std::vector<kit::Value> sent =
+      sent_by(machine_, world(ballot.cast - 1), action(ballot.cast));
+  return !sent.empty() && std::ranges::count(sent, action(ballot.counted).message) == 0;
+}
+
 // With a majority of its own term, nothing else that the leader has heard matters. Without one, the
 // votes of its earlier terms may.
 std::vector<Ballot> Timeline::ballots(const Election& election) const {
@@ -189,8 +198,17 @@ std::vector<Ballot> Timeline::ballots(const Election& election) const {
              (voter(entered, i).role != voter(0, i).role || !shows_votes())) {
     found.ballots.push_back({Ballot::Kind::candidacy, i, election.term, entered, entered});
   }
+  std::vector<Ballot> later;
   for (const std::size_t step : heeded(i, std::min(entered, election.step - 1), election.step)) {
-    found.ballots.push_back(ballot_in(step));
+    const Ballot one = ballot_in(step);
+    (only_follows_vote(one) ? later : found.ballots).push_back(one);
+  }
+  // Such a message shows a vote that has not arrived, but it does not repeat one.
+  for (const Ballot& one : later) {
+    const auto is_same = [&](const Ballot& other) {
+      return other.voter == one.voter && other.cast == one.cast;
+    };
+    if (std::ranges::none_of(found.ballots, is_same)) found.ballots.push_back(one);
   }
   // A vote of this term may also have come early, or to a set that had its voter already.
   for (std::size_t step = 1; step <= election.step; ++step) {

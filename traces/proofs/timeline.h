@@ -169,6 +169,7 @@ class Timeline {
   [[nodiscard]] Voter voter_in(kit::Value node) const;
   [[nodiscard]] bool is_elected_at(ServerId i, std::size_t k) const;
   [[nodiscard]] Ballot ballot_in(std::size_t k) const;
+  [[nodiscard]] bool only_follows_vote(const Ballot& ballot) const;
 
   const Catalogue& catalogue_;
   const kit::Machine& machine_;

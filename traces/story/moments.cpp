@@ -46,10 +46,13 @@ std::size_t count_in(const kit::World& world, kit::Value message) {
 
 }  // namespace
 
-MessageTracing::MessageTracing(const kit::Machine& machine, Story& story, const kit::World& initial)
-    : machine_(machine), story_(story) {
-  for (const kit::Value message : initial.messages) send(message, initial);
-  settle(initial);
+MessageTracing::MessageTracing(const kit::Machine& machine, Story& story, const WorldPath& path)
+    : machine_(machine),
+      story_(story),
+      is_apart_(machine.protocol().tells_sendings_apart()),
+      sent_at_(sending_steps(machine, path)) {
+  for (const kit::Value message : path.initial.messages) send(message, path.initial);
+  settle(path.initial);
 }
 
 void MessageTracing::lose(std::size_t transit) {
@@ -59,7 +62,7 @@ void MessageTracing::lose(std::size_t transit) {
 
 void MessageTracing::send(kit::Value message, const kit::World& after) {
   std::deque<std::size_t>& same = messages_[message];
-  if (!same.empty() && !machine_.bounds().has_queues()) {
+  if (!same.empty() && !is_apart_ && !machine_.bounds().has_queues()) {
     story_.transits[same.front()].resent.push_back(story_.length());
     story_.moments.back().sent.push_back(same.front());
     return;
@@ -67,7 +70,7 @@ void MessageTracing::send(kit::Value message, const kit::World& after) {
   const std::size_t transit = story_.transits.size();
   story_.transits.emplace_back(transit_of(machine_.protocol(), message)).sent = story_.length();
   story_.moments.back().sent.push_back(transit);
-  if (count_in(after, message) > same.size()) {
+  if (count_in(after, message) > (is_apart_ ? 0 : same.size())) {
     same.push_back(transit);
   } else {
     lose(transit);
@@ -79,19 +82,21 @@ void MessageTracing::add_step(const kit::World& before, const kit::Action* actio
                               const kit::World& after) {
   if (action != nullptr) {
     if (machine_.kinds().is_delivery(action->kind)) deliver(action->message);
-    for (const auto& [node, event] : machine_.events_of(before, *action)) {
-      const kit::Outcome outcome = machine_.protocol().turn(node, before.node[at(node)], event);
-      for (const kit::Value message : outcome.sent) send(message, after);
-    }
+    for (const kit::Value message : sent_by(machine_, before, *action)) send(message, after);
   }
   settle(after);
 }
 
-// The one that was sent first; a network that duplicates keeps it, a service does not.
+// A network that duplicates keeps the message, and a service does not.
 void MessageTracing::deliver(kit::Value message) {
   std::deque<std::size_t>& same = messages_.at(message);
-  story_.transits[same.at(0)].delivered.push_back(story_.length());
-  story_.moments.back().delivered.push_back(same.front());
+  // One step may have sent several equal messages. Each arrives once before any arrives again.
+  const std::size_t transit = std::ranges::min(same, {}, [&](std::size_t t) {
+    const Transit& one = story_.transits[t];
+    return std::pair(one.sent != sent_at_[story_.length()], one.delivered.size());
+  });
+  story_.transits[transit].delivered.push_back(story_.length());
+  story_.moments.back().delivered.push_back(transit);
   const bool is_post =
       machine_.protocol().service_of(machine_.protocol().envelope(message).type) >= 0;
   if (is_post || machine_.bounds().network != kit::Network::duplicating) same.pop_front();
@@ -101,7 +106,8 @@ void MessageTracing::settle(const kit::World& after) {
   Moment& now = story_.moments.back();
   for (Transit& transit : story_.transits) transit.is_in_flight_at_end = false;
   for (auto& [message, transits] : messages_) {
-    for (std::size_t count = count_in(after, message); transits.size() > count;) {
+    const std::size_t count = count_in(after, message);
+    while (transits.size() > count && (count == 0 || !is_apart_)) {
       lose(transits.back());
       transits.pop_back();
     }

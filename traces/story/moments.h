@@ -10,6 +10,7 @@
 #include "model/kit/machine.h"
 #include "model/settings.h"
 #include "properties/property.h"
+#include "traces/story/sendings.h"
 #include "traces/story/story.h"
 
 namespace scrutineer {
@@ -74,11 +75,12 @@ void tell_standings(Moment& moment, const Moment* earlier,
 // flight, leaves no mark there; so the handlers are asked once more what each step sent.
 
 /// Follows a behaviour step by step. A message that is sent while it is in flight is the same
-/// transit; one sent after it was lost, or after a delivery that consumed it, is a new one.
+/// transit, unless the protocol `tells_sendings_apart`. One sent after it was lost, or after a
+/// delivery that consumed it, is a new one.
 class MessageTracing {
  public:
-  /// Both must outlive it. REQUIRES: the story has its first moment, whose state is `initial`.
-  MessageTracing(const kit::Machine& machine, Story& story, const kit::World& initial);
+  /// The first two must outlive it. REQUIRES: the story has its first moment, that of `path`.
+  MessageTracing(const kit::Machine& machine, Story& story, const WorldPath& path);
 
   /// Fills in the story's last moment. `action`: null for a step that is not the machine's.
   void add_step(const kit::World& before, const kit::Action* action, const kit::World& after);
@@ -92,7 +94,9 @@ class MessageTracing {
 
   const kit::Machine& machine_;
   Story& story_;
-  // In flight, and which transits they are: several equal ones only where links are queues.
+  const bool is_apart_;
+  const std::vector<std::size_t> sent_at_;
+  // In flight, and which transits they are: several equal ones only in queues, or if `is_apart_`.
   std::map<kit::Value, std::deque<std::size_t>> messages_;
 };
 
