@@ -18,14 +18,16 @@
 namespace scrutineer::node {
 namespace {
 
+bool is_number(const kit::FieldPlace& field, kit::Value value) {
+  return field.kind == kit::FieldKind::datum &&
+         nlohmann::json::parse(kit::datum_of(field.number_in(value)).json).is_number();
+}
+
 // Returns whether nothing differs but hidden members and numbers, such as what is left of a lease.
 bool is_countdown(std::span<const kit::FieldPlace> fields, kit::Value before, kit::Value after) {
   return std::ranges::all_of(fields, [&](const kit::FieldPlace& field) {
-    const auto is_number = [&](kit::Value value) {
-      return nlohmann::json::parse(kit::datum_of(field.number_in(value)).json).is_number();
-    };
     return field.is_hidden || field.number_in(before) == field.number_in(after) ||
-           (field.kind == kit::FieldKind::datum && is_number(before) && is_number(after));
+           (is_number(field, before) && is_number(field, after));
   });
 }
 
@@ -251,11 +253,27 @@ class LeaseStory {
            !is_countdown(fields_of(store_lane()), world(k - 1).service[0], world(k).service[0]);
   }
 
-  [[nodiscard]] bool is_lease_free(std::size_t k) const {
+  // Returns whether the step erases a member of the store. A number does not count, since a lease
+  // without its time to live is not free.
+  [[nodiscard]] bool frees_lease(std::size_t k) const {
     return std::ranges::any_of(fields_of(store_lane()), [&](const kit::FieldPlace& field) {
-      return field.name == std::string_view("holder") &&
-             kit::text_of(field, field.number_in(world(k).service[0])) == "none";
+      const kit::Value before = world(k - 1).service[0], after = world(k).service[0];
+      return !field.is_hidden && field.number_in(before) != field.number_in(after) &&
+             kit::text_of(field, field.number_in(after)) == "none" && !is_number(field, before);
     });
+  }
+
+  // A holder that waits for a slow call cannot notice that its lease has ended at step `k`.
+  void add_slow_renewal(ServerId holder, std::size_t k, Sentences& proof) {
+    for (const Call& call : calls_) {
+      const Transit& request = story_.transits[call.request];
+      if (call.node != holder || call.ended || !call.slot || ticks_[request.sent] >= ticks_[k])
+        continue;
+      const std::string sent = when(request.sent);
+      return proof.push_back(cite_.sentence(
+          fmt::format("n{} still waited for the answer to {}, which it had sent at {}.", holder,
+                      request.label, sent)));
+    }
   }
 
   // Blames a step for two simultaneous leaders. Either the first holder led after its lease expired
@@ -272,13 +290,14 @@ class LeaseStory {
       if (!changes_store(k)) continue;
       const Call* const call = call_behind(k);
       if (call != nullptr && call->node == first->first) {
-        release = is_lease_free(k) && !is_lease_free(k - 1) ? call : nullptr;
+        release = frees_lease(k) ? call : nullptr;
       } else if (release != nullptr) {
         proof.push_back(
             cite_.sentence(fmt::format("n{} gave the lease back at {}, but led after that.",
                                        release->node, when(release->served))));
         return sending_of(*release);
       } else {
+        add_slow_renewal(first->first, k, proof);
         return call != nullptr ? sending_of(*call)
                                : Culprit{first->second, "role", false, first->first};
       }
