@@ -113,8 +113,9 @@ std::string simulated_verdict(const CheckOutcome& outcome,
 }
 
 std::string cause_text(const Cause& cause) {
-  return fmt::format("{}: {}{}{}", name_of(cause.harm), cause.property,
+  return fmt::format("{}: {}{}{}{}", name_of(cause.harm), cause.property,
                      cause.line ? " at " + place_text(*cause.line) : "",
+                     cause.caller() ? ", called from " + place_text(*cause.caller()) : "",
                      cause.symptom.empty() ? "" : "; " + cause.symptom);
 }
 

@@ -34,16 +34,22 @@ inline constexpr std::string_view after_failed_call = "after a failed call";
 struct Cause {
   std::string property;
   Harm harm = Harm::broken_rule;
-  std::optional<SourceLine> line = {};  // The explanation blames this line.
+  std::optional<Site> line = {};  // The explanation blames this line.
   /// `recovers` has a symptom such as "no leader comes". A lease may have `after_failed_call`.
   std::string symptom = {};
   /// Many lines may lead into one state, such as a stuck cluster. If not 0, this identifies it.
   std::uint64_t signature = 0;
 
+  /// A helper such as `must(err)` panics for all its callers, so a panic's cause has the caller.
+  [[nodiscard]] const SourceLine* caller() const {
+    return harm == Harm::panic && line && !line->callers.empty() ? &line->callers.front() : nullptr;
+  }
+
   [[nodiscard]] bool is_same(const Cause& other) const {
     if (property != other.property || symptom != other.symptom || harm != other.harm) return false;
     if (!line || !other.line || (signature != 0 && signature == other.signature)) return true;
-    return line->file == other.line->file && line->line == other.line->line;
+    return line->is_at(*other.line) &&
+           (caller() == nullptr || other.caller() == nullptr || caller()->is_at(*other.caller()));
   }
 };
 

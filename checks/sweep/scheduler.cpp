@@ -220,11 +220,6 @@ bool Scheduler::is_worst(const Finding& finding) const {
   return !has_finding() || (finding.cause && finding.rank() < result_.findings.front().rank());
 }
 
-bool Scheduler::has_finding_of(std::string_view property) const {
-  return std::ranges::any_of(result_.findings,
-                             [&](const Finding& one) { return one.property().name == property; });
-}
-
 bool Scheduler::has_cause(FunctionRef<bool(const Cause&)> fits) const {
   return std::ranges::any_of(result_.findings,
                              [&](const Finding& one) { return one.cause && fits(*one.cause); });

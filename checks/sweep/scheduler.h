@@ -82,7 +82,6 @@ class Scheduler {
   void add_finding(Finding finding);
   /// Returns whether the report would begin with this finding. A model's first finding stays first.
   [[nodiscard]] bool is_worst(const Finding& finding) const;
-  [[nodiscard]] bool has_finding_of(std::string_view property) const;
   [[nodiscard]] bool has_cause(FunctionRef<bool(const Cause&)> fits) const;
   /// Returns whether a finding has ended the phases, and `Strategy::look_further` is running.
   [[nodiscard]] bool looks_further() const { return looks_further_; }

@@ -5,6 +5,7 @@
 #include <nlohmann/json.hpp>
 
 #include "checks/report/simulated.h"
+#include "checks/report/summary_lines.h"
 #include "checks/simulated_check.h"
 #include "checks/sweep/recovering.h"
 #include "checks/sweep/report.h"
@@ -62,8 +63,13 @@ struct Session final : Section {
     std::string text = is_first ? "" : fmt::format("also with    {}\n", text_of(plan.settings));
     if (!error.empty()) return text + fmt::format("simulated    nothing: {}\n", printable(error));
     text += tally_text(tally(), is_full);
-    if (is_first && is_cut_short && tally().runs < runs_min)
-      text += "warning      so few runs miss most bugs; give the sweep more time\n";
+    if (is_first && is_cut_short && tally().runs == 0) {
+      text += labelled("warning",
+                       "no run has ended in time; shorten the timeouts in the adapter, or give the "
+                       "sweep more time");
+    } else if (is_first && is_cut_short && tally().runs < runs_min) {
+      text += labelled("warning", "so few runs miss most bugs; give the sweep more time");
+    }
     return text;
   }
 };
@@ -85,8 +91,9 @@ Finding finding_of(const Session& session, const Found& found, const BoundsPlan&
 }
 
 // A lease's search describes a violation better than its simulation does. So the latter adds only
-// worse harm, or the same harm without the failed call that the known runs have.
+// worse harm, the same harm without the failed call that the known runs have, or another panic.
 bool is_news(const Scheduler& scheduler, const Cause& cause) {
+  if (cause.harm == Harm::panic) return true;
   const auto rank = [](const Cause& one) { return std::pair(one.harm, !one.symptom.empty()); };
   return !scheduler.has_cause([&](const Cause& known) {
     return known.property == cause.property && rank(known) <= rank(cause);
@@ -165,9 +172,10 @@ class Simulating final : public Strategy {
         attempt++->outcome.coverage = session->running->simulator->coverage();
     }
     if (!table.has_simulated_recovery) return;
+    const bool is_violated =
+        scheduler.has_cause([](const Cause& one) { return one.property == recovers_name; });
     table.sections.insert(std::ranges::find(table.sections, all[0]),
-                          recovery_section(table.plan.varied, seed_, all[0]->tally(),
-                                           scheduler.has_finding_of(recovers_name)));
+                          recovery_section(table.plan.varied, seed_, all[0]->tally(), is_violated));
   }
 
  private:

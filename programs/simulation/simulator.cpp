@@ -23,8 +23,11 @@ std::uint64_t next_update_after(std::uint64_t number) {
   return std::max(first, std::bit_ceil(number + 1));
 }
 
-// One signature may hide several causes, so it gets another look now and then.
-bool is_due_for_a_look(std::uint64_t times) { return times == 1 || times == 8 || times == 64; }
+// One signature may hide several causes, so it gets another look now and then. A panic's signature
+// lacks its caller, so it gets more looks.
+bool is_due_for_a_look(std::uint64_t times, Harm harm) {
+  return times == 1 || times == 8 || times == 64 || (harm == Harm::panic && times < 32);
+}
 
 class ProgramSimulator final : public Simulator {
  public:
@@ -223,7 +226,8 @@ class ProgramSimulator final : public Simulator {
       const Violation& first = all[0];
       const bool is_due =
           one->steps == first.steps
-              ? is_due_for_a_look(++sightings_[hash_of(one->property, one->signature)])
+              ? is_due_for_a_look(++sightings_[hash_of(one->property, one->signature)],
+                                  harm_of(*one))
               : ++sightings_[hash_of(first.property, harm_of(*one), 0)] == 1;
       if (is_due) examine(record.steps, first, *one, context);
     }

@@ -1,5 +1,6 @@
 """Simulates the programs of simulation/, as they are and mended: findings, warnings and gates."""
 import json
+import re
 import shutil
 import unittest
 
@@ -16,6 +17,10 @@ FIXES = {
     "no-term": ("go n.changed(", "n.changed("),
 }
 IGNORED_BEAT = ('n.wait()\n\t\tanswer("ack")', 'answer("ack")')
+FREES = "    return sim.Node(", (
+    "    import signal\n"
+    "    signal.signal(signal.SIGTERM, lambda *_: worker.client.delete('boss'))\n"
+    "    return sim.Node(")
 SEEDS = range(1, 6 if RUNS_ALL else 2)
 
 
@@ -95,16 +100,55 @@ class Findings(Case):
 
     def test_two_leaders_after_a_failed_call_do_not_hide_two_without_one(self):
         stays = "                self.leads = False", "                pass"
-        frees = "    return sim.Node(", (
-            "    import signal\n"
-            "    signal.signal(signal.SIGTERM, lambda *_: worker.client.delete('boss'))\n"
-            "    return sim.Node(")
         for changes, symptoms in [([stays], ["after a failed call"]),
-                                  ([stays, frees], ["after a failed call", None])]:
+                                  ([stays, FREES], ["after a failed call", None])]:
             result = result_of("sweep", *self.mended(LEASE, *changes), "--no-recovery",
                                cwd=self.folder, calls="8k")
             found = result["findings"] + result["also_violated"]
             self.assertEqual([one["symptom"] for one in found], symptoms)
+
+    def test_a_release_is_blamed_whatever_the_store_calls_its_key(self):
+        target = self.mended(LEASE, FREES, ('lease="boss"', ""))
+        expect(self.call("check", *target, "--continue", *sets(max_signals=1)), 1,
+               "gave the lease back", "> signal.signal(")
+
+    def test_a_holder_that_waits_for_its_renewal_is_named(self):
+        target = self.mended(LEASE, ("try:", "try:\n                soon = time.monotonic() + 1"),
+                             ("ex=3))", "ex=3)) and time.monotonic() < soon"))
+        expect(self.call("check", *target, *sets(max_delay=3)), 1,
+               "n1 still waited for the answer to GET")
+
+    def test_one_line_that_panics_for_two_callers_is_two_causes(self):
+        target = self.program(LEASE, ("except redis.RedisError:", "except KeyError:"),
+                              ("self.client.set(", "self.call(self.client.set, "),
+                              ("self.client.expire(", "self.call(self.client.expire, "),
+                              ("    def run(", "    def call(self, it, *words, **more):\n"
+                               "        return it(*words, **more)\n    def run("))
+        expect(self.simulate(target, "--continue", "--property", "no_panic", runs=30), 1,
+               f"no_panic at {LEASE}:12, called from {LEASE}:17",
+               f"no_panic at {LEASE}:12, called from {LEASE}:19")
+
+    def test_equal_messages_are_not_shown_as_duplicates(self):
+        target = self.mended(BEATLESS, ('{"role"', '{"beats": min(node.beats, 3), "role"'),
+                             ("class Node:", "class Node:\n    beats = 0"),
+                             ('== "Beat":', '== "Beat":\n            self.beats += 1'))
+        done = self.simulate(target, "--holds", "a.beats < 3", *sets(network="at-most-once"))
+        expect(done, 1)
+        self.assertEqual(len(set(re.findall(r"gets Beat t1 from n. \(step (\d+)\)(?! again)",
+                                            done.stdout))), 3, done.stdout)
+
+    def test_a_later_message_of_a_voter_is_not_called_its_vote(self):
+        target = self.mended(BEATLESS, ("self.votes.add(src)", "self.votes.add(len(self.votes))"),
+                             ('== "Yes" and', 'in ("Yes", "Alive") and'),
+                             ("            time.sleep(0.1)\n", """\
+            time.sleep(0.1)
+            if self.vote not in (None, self.host.name):
+                self.host.send(self.vote, {"type": "Alive", "term": self.term})
+"""))
+        done = self.simulate(target, "--servers", 5, "--property", "leader_has_quorum",
+                             *sets(network="at-most-once"))
+        expect(done, 1, "gets Alive", "with 2 valid votes")
+        self.assertNotIn("voted once", done.stdout)
 
     def test_a_fixed_list_of_three_nodes_is_not_blamed_on_the_code(self):
         listed = self.program(DEAF, ("p < n.size", "p < 3"))

@@ -11,7 +11,7 @@ namespace {
 
 // Each run takes 10 ms and has 100 events, so the least patience lasts 75 runs.
 struct SimulatedSweep {
-  static constexpr double seconds_of_run = 0.01;
+  static constexpr double seconds_of_sweep = 100;
 
   struct FakeSimulator final : simulation::Simulator {
     explicit FakeSimulator(SimulatedSweep& its_owner) : owner(its_owner) {}
@@ -19,7 +19,8 @@ struct SimulatedSweep {
     std::optional<simulation::Found> go_on(const simulation::Effort& effort) override {
       simulation::Tally& sum = owner.tally;
       while (effort.goes_on(sum) && effort.deadline.left(owner.fake.now()) > sweep::Seconds()) {
-        owner.fake.clock += seconds_of_run;
+        owner.fake.clock += owner.seconds_of_run;
+        if (owner.fake.clock > seconds_of_sweep) break;
         sum.events += 100;
         sum.leader_changes = sum.recovered = ++sum.runs;
         if (!owner.causes.contains(sum.runs)) continue;
@@ -55,11 +56,12 @@ struct SimulatedSweep {
   }
 
   void plant(std::uint64_t run_number, const char* property, Harm harm, std::size_t line) {
-    causes[run_number] = {property, harm, SourceLine{"node.go", line}};
+    causes[run_number] = {property, harm, Site{{"node.go", line}}};
   }
 
   const sweep::Target target = fake_target();
-  FakeSearches fake{target, 100};
+  FakeSearches fake{target, seconds_of_sweep};
+  double seconds_of_run = 0.01;
   bool has_walks = false, is_lease = false;
   int simulators = 0;
   simulation::Tally tally;
@@ -78,6 +80,15 @@ TEST_CASE_FIXTURE(SimulatedSweep, "simulating: hopeless proofs give it most of t
   fake.cost_of_proof = [](const Settings&) { return 1e6; };
   CHECK(run().verdict == Verdict::incomplete);
   CHECK(static_cast<double>(tally.runs) * seconds_of_run > 50);
+}
+
+TEST_CASE_FIXTURE(SimulatedSweep, "simulating: a run that outlasts the sweep gets a warning") {
+  seconds_of_run = 2 * seconds_of_sweep;
+  const sweep::SweepResult result = run();
+  CHECK(result.verdict == Verdict::incomplete);
+  CHECK(std::ranges::any_of(result.tables.at(0).sections, [](const auto& one) {
+    return one->text().find("no run has ended in time") != std::string::npos;
+  }));
 }
 
 TEST_CASE_FIXTURE(SimulatedSweep, "simulating: a long proof that can end keeps its time") {
