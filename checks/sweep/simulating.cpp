@@ -65,8 +65,8 @@ struct Session final : Section {
     text += tally_text(tally(), is_full);
     if (is_first && is_cut_short && tally().runs == 0) {
       text += labelled("warning",
-                       "no run has ended in time; shorten the timeouts in the adapter, or give the "
-                       "sweep more time");
+                       "no run has ended in time; give the sweep more time, and shorten any "
+                       "timeout of minutes in the adapter");
     } else if (is_first && is_cut_short && tally().runs < runs_min) {
       text += labelled("warning", "so few runs miss most bugs; give the sweep more time");
     }
