@@ -138,7 +138,7 @@ class Keeping(ProjectCase):
         program = self.take(NODES / "peers")
         self.edit("election.py", '"candidate", self.name', '"leader", self.name')
         before = set(self.root.rglob("*"))
-        expect(self.scrutineer("sweep", *program, *QUICK, "--max-term", 1, **cache), 1,
+        expect(self.scrutineer("sweep", *program, *QUICK, "--max-term", 1, calls="20k", **cache), 1,
                "next scrutineer show --output trace.html")
         self.assertEqual(set(self.root.rglob("*")), before)
         expect(run("show", cwd=self.scratch, **cache), 0, f"a sweep in {self.root}",

@@ -51,7 +51,8 @@ class Project(unittest.TestCase):
         expect(self.call("check", "ci/small.toml"), 0)
         calm = sets(max_crashes=0, max_write_failures=0, max_preemptions=0)
         expect(self.call("sweep", *CODE, *TINY, *calm, "--no-recovery", "--write-suite",
-                         "ci/gate.toml"), 3, "ci/gate.toml checks these bounds")  # but too few
+                         "ci/gate.toml", calls="20k"),
+               3, "ci/gate.toml checks these bounds")  # but too few
         self.assertIn(f'python = "../{ADAPTER}"', (self.folder / "ci/gate.toml").read_text())
         expect(self.call("suite", "ci/gate.toml"), 0)
         expect(self.call(*CHECK, *TINY, "--checkpoint", "saved", "--max-states", 3), 2,

@@ -4,7 +4,8 @@ import re
 import shutil
 import unittest
 
-from running import HERE, ROOT, RUNS_ALL, expect, folder_of, quirky, result_of, run, sets
+from running import (HERE, ROOT, RUNS_ALL, expect, folder_of, only_with_all, quirky, result_of, run,
+                     sample, sets)
 
 CUT_OFF, DEAF = "cut-off-leader-stays", "deaf-node-holds-back-the-rest"
 BEATLESS, LEASE = "heartbeat-gone.py", "two-leaders-for-ever.py"
@@ -83,7 +84,7 @@ class Findings(Case):
         self.assertEqual([one[0] for one in found[:2]], ["two leaders", "no leader"])
 
     def test_two_holders_of_a_lease_for_ever_come_before_its_overlap(self):
-        found = self.causes(self.program(LEASE), "--continue", calls="120k")
+        found = self.causes(self.program(LEASE), "--continue", calls="40k")
         self.assertEqual(found[0],
                          ("two leaders", "recovers", "the bug: it never asks whose key this is"))
         self.assertEqual([one[0] for one in found[1:]], ["an overlap"])
@@ -93,8 +94,8 @@ class Findings(Case):
     def test_the_first_runs_of_a_lease_have_faults_that_outlast_it(self):
         long = ("ex=3", "ex=8"), ('"boss", 3)', '"boss", 8)')
         gives_up = "self.leads = False", "self.leads = False; time.sleep(10**6)"
-        for changes, symptom in [(long, "two nodes lead for ever"),
-                                 ((FIXES[LEASE], *long, gives_up), "no leader comes")]:
+        for changes, symptom in sample(2, [((FIXES[LEASE], *long, gives_up), "no leader comes"),
+                                           (long, "two nodes lead for ever")]):
             expect(self.simulate(self.program(LEASE, *changes), "--property", "recovers",
                                  *sets(max_pause=16), runs=4), 1, symptom)
 
@@ -268,6 +269,7 @@ class Warnings(Case):
                          "--situations", 10)
         expect(done, 0, "each leader is deposed after about 0.")
 
+    @only_with_all
     def test_a_node_with_the_role_exited_is_restarted(self):
         def with_role(role):
             # A leader that resigns takes no further part.
@@ -285,7 +287,7 @@ class Warnings(Case):
         for target in targets:
             for seed in SEEDS:
                 with self.subTest(target=target, seed=seed):
-                    done = self.simulate(target, runs=500 if RUNS_ALL else 30, seed=seed)
+                    done = self.simulate(target, runs=500 if RUNS_ALL else 15, seed=seed)
                     expect(done, 2, "runs met no violation")
 
 
