@@ -123,6 +123,60 @@ def serve(client, owner): mailer.Mailer(client, topic_in(input()), owner, table[
         (self.folder / "hidden/api.py").write_text("class Api: pass")
         self.assertRegex(self.texts("hidden")[0], r"(?s)sim\.keys\.Store.*def put_lease")
 
+    def test_a_long_lease_gets_a_coarse_tick_and_a_guess(self):
+        for ttl, wait, part in ((600, 1, 'exact waits need 1s\n    tick="10s"'),
+                                (1800, 1, 'exact waits need 1s\n    tick="30s"'),
+                                (600, 25, 'its lease\n    tick="25s"'),
+                                (601, 1, ""), (180, 1, "")):
+            with self.subTest(ttl=ttl, wait=wait):
+                (self.folder / "unguarded/job.py").write_text(f"""import time, redis
+TTL = {ttl}
+while True:
+    is_leader = redis.Redis().set("job", "me", nx=True, ex=TTL)
+    time.sleep({wait})""")
+                text = self.texts("unguarded")[0]
+                self.assertIn(part, text)
+                self.assertEqual("tick=" in text, bool(part))
+                self.assertEqual("round_up=True" in text, "exact waits" in part)
+        self.change("operator/controller.py", "4, 2, 1", "600, 400, 2")
+        self.assertIn('tick="10s"', self.texts("operator")[0])
+
+    def test_a_draft_catches_only_errors_that_the_client_has(self):
+        (self.folder / "deleting/elector.py").write_text("""
+class Elector:
+    def acquire(self): return connect().create_namespaced_lease("default", {})""")
+        self.assertIn("except (kubernetes.client.rest.ApiException,", self.texts("deleting")[0])
+        self.change("deleting/elector.py", 'create_namespaced_lease("default"',
+                    'put("/apis/coordination.k8s.io/v1/namespaces/default/leases"')
+        self.assertNotIn("import kubernetes", self.texts("deleting")[0])
+
+    def test_a_trial_does_not_confirm_that_every_node_starts_the_election(self):
+        self.change("watching/elector.py", "import etcd", "import etcd\ndef work(one): one.run()")
+        for code, is_guess in (("if may(): Thread(target=work, args=[elector]).start()", True),
+                               ("if not may(): return\n    elector.run(); work(elector)", True),
+                               ("if may(): elector.run()\n    work(elector)", False)):
+            (self.folder / "watching/app.py").write_text(
+                f"from elector import Elector, work\ndef serve(elector: Elector):\n    {code}")
+            text = json.loads(self.draft("watching").stdout)["drafts"][0]["confirmed"]
+            self.assertEqual("every node calls run, although app.py:3" in text, is_guess, text)
+
+    def test_a_service_with_several_backends_gets_no_confident_nonsense(self):
+        answer = json.loads(self.draft("backends").stdout)
+        shapes = [(one["name"], one["shape"]) for one in answer["candidates"]]
+        self.assertEqual(shapes[0][0], "warden.Warden")
+        self.assertIn(("cloud.Cloud", "a client of Kubernetes"), shapes[:6])
+        self.assertIn(("tree.Tree", "a client of etcd"), shapes[:6])
+        text = answer["drafts"][0]["confirmed"]
+        for part in ("owner = service.Service()", "run=owner.run,", "guess (view)",
+                     "lets self.backend.acquire_leader (warden.py:"):
+            self.assertIn(part, text)
+        text = self.texts("backends", "Warden.run_round")[0]
+        for part in "although base.py:20 calls it in a loop", "count_rows plays no part":
+            self.assertIn(part, text)
+        for name, part in ("Cloud", "sim.apiserver.Store()"), ("Tree", "sim.etcd.Store()"):
+            self.assertIn(part, text := self.texts("backends", name)[0])
+            self.assertNotRegex(text, "LEADER|SERVICE_HOST")
+
     def test_a_log_that_is_left_out_is_named(self):
         self.change("states/server.py", "= [], 0", "= [], 0\n        self.snapshot = None")
         self.assertRegex(self.texts("states")[0], r'log is not checked(?![\s\S]*"log":)')

@@ -67,7 +67,7 @@ class Draft:
         text = self.arguments.call(factory or scope)
         text = "await " * bool(factory and factory.is_async) + text
         site = next(iter(calls_of(factory or scope)), None)
-        comment = sheet.guess("start" if runs.store else "peers", "the arguments follow " + (
+        comment = sheet.guess("start" if sheet.store else "peers", "the arguments follow " + (
             f"the call at {place_of(scope_of(site), site)}"
             + ", but each node gets its own id" * bool(re.search(r"host\.(name|number)", text))
             + ", with defaults or plain values" * self.arguments.has_simplified
@@ -121,7 +121,8 @@ class Draft:
             runner.repeat(starter, stores.errors_of(sheet, candidate))
         elif starter:
             runner.start(starter)
-            if (is_driven or starter is acquire) and not runs.blocks(starter):
+            if (is_driven or starter is acquire) and not (
+                    runs.blocks(starter) or programs.loop_over(starter)):
                 sheet.run.insert(0, sheet.guess("start", f"nothing calls {starter.name} again"))
         elif acquire:
             leads = runner.loop_around(acquire, "".join(map(view.test, view.readings[:1])))
@@ -232,8 +233,10 @@ class Draft:
             made, sheet.start = sheet.start, []
             standins.replace_foreign(sheet, near, self.arguments.replaced)
             sheet.start += made
-            if not re.search(r"\bstore\.|fill_in", "".join(sheet.start)):
-                sheet.start.append(fill_in("code that lets your client call store.get and so on"))
+            if not re.search(r"\bstore\.|a client like", "".join(sheet.start)):
+                caller = next((f"{ast.unparse(one.func)} ({place_of(scope_of(one), one)})"
+                               for one in candidate.claims), "your client")
+                sheet.start.append(fill_in(f"code that lets {caller} call store.get and so on"))
         if candidate.store == "kubernetes" and (self.rank > 1 or clients.needs_api_server(near)):
             sheet.package = "sim.apiserver"
         if candidate.store:
@@ -283,6 +286,9 @@ def plans(candidate: Candidate, factory: Scope | None) -> list[Plan]:
     if acquire and not candidate.entry:  # A lock's `with` would take it only once.
         starters = [one for one in starters if not one.name.endswith("enter__") or acquire not in
                     Reach([one], candidate.scope, depth=1, is_direct=True).scopes]
+    # Without a known call of the store, any loop or thread passes for a starter.
+    if acquire and names.is_acquisition(acquire.name) and not (candidate.entry or candidate.claims):
+        starters = [one for one in starters if acquire in candidate.runs(one).scopes]
     # Such a function starts the renewals after a win, and leaves further attempts to its caller.
     if acquire and starters[:1] == [acquire] and not candidate.entry and (
             names.fits(acquire.name, *names.ACQUIRE) if acquire.results() else

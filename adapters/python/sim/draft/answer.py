@@ -23,7 +23,10 @@ def resolved(chosen: Candidate, found: list[Candidate]) -> tuple[Candidate, Scop
             return Candidate(kind), entry
     if not leadership.readings(chosen.scope):
         for one in found:
-            if one.scope is not chosen.scope and set(one.own) & set(chosen.reach.scopes):
+            # Two backends reach the methods of their common base, but neither runs the other.
+            reached = {each.owner for each in set(one.own) & set(chosen.reach.scopes)}
+            if one.scope is not chosen.scope and (one.scope in reached or reached and (
+                    one.scope in map(class_of, chosen.reach.calls()))):
                 one.outer = chosen
                 return one, None
     return chosen, None
@@ -57,10 +60,14 @@ def answer(typed: str, name: str) -> dict[str, Any]:
     for one in node, *found:
         if not one.store and programs.lacks_peers(one):
             one.store = "keys"
+    # `init` shows only the first few, so each shape comes before any second one of its kind.
+    shapes = [one.shape() for one in found]
+    listed = [found[at] for at in sorted(range(len(found)),
+                                         key=lambda at: shapes[:at].count(shapes[at]))]
     return {"path": shown(node.module.root / ADAPTER, typed),
             "candidates": [
                 {"name": one.name, "shape": (node if one is chosen else one).shape(),
                  "place": f"{shown(one.module.path, typed)}:"
                           f"{getattr((one.entry or one.scope).tree, 'lineno', 1)}"}
-                for one in (chosen, *(one for one in found if one.name != chosen.name))],
+                for one in (chosen, *(one for one in listed if one.name != chosen.name))],
             "drafts": adapter.drafts(node, factory)}

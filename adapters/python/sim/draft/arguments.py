@@ -352,6 +352,8 @@ class Arguments:
             return f"datetime.timedelta(seconds={text})" if "timedelta" in parameter.kind else text
         if self.candidate.store and self.is_collection(parameter) and (
                 self.is_key(parameter) or names.fits(name, r"\w*(queue|key|name|resource)s")):
+            self.sheet.start.append(self.sheet.guess(
+                "start", f"`{name}` has one entry, which is the same for all nodes"))
             return '["default"]'
         parameter.given = "leader" if self.is_key(parameter) else usual_value(name)
         if parameter.given is not None:

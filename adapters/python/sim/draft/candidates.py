@@ -11,7 +11,6 @@ from .scopes import Scope, is_required, last_name
 
 FILES_MAX = 16
 BYTES_PER_SIGN = 5000
-LISTED_MAX = 6
 SMALL = 20  # A larger class or module does other work besides its election.
 SIGNS = ("leader election elector elected coordinator is_master nx=true setnx _lease voted "
          "current_term currentterm .lock( lockerror acquire_lock redlock cache.add( "
@@ -64,6 +63,10 @@ class Candidate:
                  "keys": clients.FOREIGN}
         if not kinds and not self.reach.library_calls(clients.NETWORK):
             kinds = [kind for kind, one in usual.items() if self.reach.library_calls(one)]
+        # Peers may ask Kubernetes for their addresses, but then they also listen.
+        if not kinds and clients.has_own_kubernetes(Reach(self.own, depth=0)) and (
+                not self.module.loaded(rf"\b({clients.LISTENS})\(|Flask\(|FastAPI\(")):
+            return "kubernetes"
         return min(kinds, key=lambda one: one == "keys", default="")
 
     def is_driven(self) -> bool:
@@ -148,7 +151,9 @@ def find(project: Project, typed: Path) -> list[Candidate]:
                    and one.parent is one.top and leadership.readings(one)]
     found = [one for one in map(Candidate, filter(may_be_node, scopes)) if one.score > 0]
     found.sort(key=lambda one: (-one.score, -len(lineage(one.scope))))
-    return [one for one in found[:LISTED_MAX] if 2 * one.score >= found[0].score]
+    # A backend scores little, since its loop and its flag lie in the code that all backends share.
+    return [one for one in found if 2 * one.score >= found[0].score
+            or any(map(names.is_acquisition, one.functions)) and not is_interface(one.scope)]
 
 
 def named(project: Project, typed: Path, name: str) -> Candidate | None:

@@ -5,8 +5,9 @@ import re
 
 from . import names
 from .flow import class_of, constant, meaning, origins, outside_name, trail, type_of
+from .project import module_of
 from .reach import Reach, is_interface
-from .scopes import Scope, Variable, argument, arguments, last_name
+from .scopes import Scope, Variable, argument, arguments, last_name, scope_of
 
 REDIS = r"redis\b"
 # These libraries talk to Redis through redis-py, so they run unchanged.
@@ -21,6 +22,8 @@ OTHER_KUBERNETES = r"(kubernetes_asyncio|kubernetes\.(aio|watch)|lightkube|pykub
 OTHER_CALLS = r"(list|delete)_namespaced_\w+|\w+_namespaced_(endpoints|event|custom_object)"
 PATHS = {"etcd": r"/v2/keys|/(kv/txn|lease/grant)",
          "kubernetes": r"/apis/coordination\.k8s\.io|/namespaces/\S*/leases"}
+# Code with one of these speaks to the API server by itself, but perhaps only to find its peers.
+IN_CLUSTER = r"/api/v1/namespaces/|KUBERNETES_SERVICE_HOST"
 # The runtime cannot play these stores, so a draft puts sim.keys in their place.
 FOREIGN = (r"(aetcd\w*|aioetcd3|consul|kazoo|psycopg\w*|asyncpg|aiopg|sqlalchemy|django\.db|"
            r"pymongo|motor|pymysql|aiomysql|mysql|boto3|aioboto3|nats|pymemcache|hazelcast|"
@@ -90,10 +93,17 @@ def requested_store(call: ast.Call) -> str:
 @functools.cache
 def asks_interface(call: ast.Call) -> bool:
     """Says whether a call takes a lease from an object that the project leaves to its caller."""
-    if not (isinstance(call.func, ast.Attribute) and (call.args or call.keywords) and names.fits(
-            call.func.attr, *names.ACQUIRE, r"\w+_if_(absent|not_exists)|compare_and_\w+|cas")):
+    if not (isinstance(call.func, ast.Attribute) and names.fits(
+            name := call.func.attr, *names.ACQUIRE,
+            r"\w+_if_(absent|not_exists)|compare_and_\w+|cas")):
         return False
     receiver = call.func.value
+    # The service may choose among several backends when it starts.
+    if names.is_acquisition(name) and not type_of(receiver) and (
+            len(module_of(scope_of(call)).project.mentioning(f"def {name}(")) > 1):
+        return True
+    if not arguments(call):
+        return False
     if (kind := class_of(receiver)) and is_interface(kind):
         return True
     # The object may also wrap a store that we do not know.
@@ -117,9 +127,20 @@ def claims(reach: Reach) -> list[ast.Call]:
             if claimed_store(call) or requested_store(call) or asks_interface(call)]
 
 
+def has_own_kubernetes(reach: Reach) -> bool:
+    """Says whether the code lies in a module that has its own client of the API server."""
+    return any(re.search(IN_CLUSTER, one.text) and not re.search(
+        r"(import|from) kubernetes\b", one.text) for one in set(map(module_of, reach.scopes)))
+
+
+def has_other_kubernetes(reach: Reach) -> bool:
+    """Says whether the code reaches Kubernetes without the official client."""
+    return bool(reach.library_calls(OTHER_KUBERNETES) or re.search(PATHS["kubernetes"], reach.text)
+                or has_own_kubernetes(reach))
+
+
 def needs_api_server(reach: Reach) -> bool:
-    return bool(reach.library_calls(OTHER_KUBERNETES) or re.search(
-        rf"\.({OTHER_CALLS})\b|{PATHS['kubernetes']}", reach.text))
+    return has_other_kubernetes(reach) or bool(re.search(rf"\.({OTHER_CALLS})\b", reach.text))
 
 
 def listens(reach: Reach) -> bool:

@@ -9,7 +9,7 @@ from typing import Any
 from . import clients, names
 from .arguments import seconds_for, usual_value
 from .cluster import Cluster, by_node
-from .deployment import Launch
+from .deployment import SECRET, Launch
 from .flow import base_names, constant, lineage, meaning, parameters_of, trail, type_of
 from .project import Project, module_of
 from .reach import Reach, holder_of, text_of
@@ -110,10 +110,11 @@ class Environment:
                     yield found.name, quoted(self.sheet.store)
 
     def value(self, one: Input, is_used: bool) -> str:
+        if self.sheet.package == "sim.apiserver" and one.name.startswith("KUBERNETES_SERVICE_"):
+            return ""  # The store sets these, as for a pod.
         example = module_of(one.scope).project.example_of(one.name)
         if example:  # An adapter gets committed, so it must not copy a password.
-            example = None if re.search("(?i)secret|pass|token|key", one.name) else re.sub(
-                "://[^/]*@", "://", example)
+            example = None if re.search(SECRET, one.name) else re.sub("://[^/]*@", "://", example)
         is_other = re.search(names.OTHER_SERVICES, one.name.lower())
         makes_own = self.sheet.store and one.has_fallback and not one.default
         if is_used and not (is_other or makes_own or one.name == "HOSTNAME"):

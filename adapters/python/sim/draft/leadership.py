@@ -70,12 +70,21 @@ def holders(scope: Scope) -> list[tuple[Scope, str, Scope | None]]:
     return list(dict.fromkeys(found))
 
 
+def is_constant(field: Variable, scope: Scope) -> bool:
+    """A class may have a constant such as LEADER, which names a role or a key."""
+    return field.scope.is_class and field.name.isupper() and not any(
+        isinstance(one, ast.Attribute) and isinstance(one.ctx, ast.Store) and one.attr == field.name
+        for one in (*nodes_of(scope), *nodes_of(field.scope)))
+
+
 def members(scope: Scope, patterns: list[str]) -> Iterator[Reading]:
     for holder, path, home in holders(scope):
         known: dict[str, Scope | Variable] = {**functions_of(holder)}
         known |= {name: one for name, one in fields_of(holder).items() if name not in known}
         for one in names.ranked(known, patterns):
             if isinstance(one, Variable):
+                if is_constant(one, scope):
+                    continue
                 is_event = re.search(r"Event\(\)$", outside_name(one))
                 tail = ".is_set()" if is_event else ""
             elif is_getter(one):

@@ -109,5 +109,10 @@ def best(members: Mapping[str, Member], patterns: list[str]) -> Member | None:
     return next(iter(ranked(members, patterns)), None)
 
 
+def is_acquisition(name: str) -> bool:
+    """Says whether a name such as "acquire_leadership" leaves no doubt about its function."""
+    return "acquire" in name and fits(name, *ACQUIRE) and is_on_topic(name)
+
+
 def is_on_topic(name: str) -> bool:
     return bool(re.search(TOPIC, plain(name)))

@@ -1,15 +1,21 @@
 """Finds the project's own code that runs an election: a main program, an application or a loop."""
 import ast
+import functools
+import itertools
 import re
+from collections.abc import Iterator
+from typing import Any
 
 from . import clients, leadership, names
 from .candidates import Candidate
 from .cluster import Cluster
-from .flow import calls_of, class_of, lineage, meaning, outside_name, parameters_of, trail, type_of
+from .flow import (calls_of, class_of, functions_of, lineage, meaning, outside_name, parameters_of,
+                   trail, type_of)
 from .project import LARGE, Module, module_of
-from .reach import SPAWNS, Reach, has_loop
+from .reach import SPAWNS, Reach, has_loop, is_spawned
 from .scopes import Scope, Variable, argument, arguments, around, is_required, last_name, scope_of
 
+Way = list[tuple[ast.AST, Scope]]
 REPEATS = (ast.For, ast.ListComp, ast.DictComp)
 HOOKS = "lifespan|startup|before_serving"
 SCHEDULED = r"task\b|schedul|periodic|repeat|cron|every|\.(route|get|post)\("
@@ -87,8 +93,9 @@ def services_of(candidate: Candidate) -> list[Scope | Variable]:
 def acquire_of(candidate: Candidate) -> Scope | None:
     """Returns the function of a library that takes the lease once."""
     known = {name: one for name, one in candidate.functions.items() if not name.startswith("__")
-             and (clients.claims(Reach([one], candidate.scope, is_direct=True))
-                  if candidate.claims else names.fits(name, *names.ACQUIRE))}
+             and (names.is_acquisition(name) or (
+                 clients.claims(Reach([one], candidate.scope, is_direct=True))
+                 if candidate.claims else names.fits(name, *names.ACQUIRE)))}
     public = {name: one for name, one in known.items() if name[0] != "_"}
     return names.best(public or known, [*names.ACQUIRE, *names.ASKS]) or next(
         (one for one in (public or known).values()
@@ -114,7 +121,8 @@ def lacks_peers(candidate: Candidate) -> bool:
     words = {*map(last_name, candidate.reach.nodes()), *candidate.functions,
              *(one.name for one in parameters_of(candidate.scope))}
     if candidate.has_peers or candidate.receiver or any(
-            names.fits(one, *names.OF_PEERS) for one in words):
+            names.fits(one, *names.OF_PEERS) for one in words) and (
+                candidate.term or not any(map(names.is_acquisition, candidate.functions))):
         return False
     # A store may be on the network too, but its client has a lease and does not listen.
     cluster = Cluster(candidate, 0)
@@ -122,19 +130,74 @@ def lacks_peers(candidate: Candidate) -> bool:
         clients.listens(cluster.reach) or not any(names.fits(one, names.LEASE) for one in words)))
 
 
+@functools.cache
+def uses_of(function: Scope) -> Way:
+    """Returns the places that call a function or pass it on, each with the class that runs it."""
+    home, owner = module_of(function), function.owner
+    modules = [*map(module_of, lineage(owner)), *home.project.parsed(sorted(home.project.near))]
+    if not (function.name.startswith("_") or home.project.is_remote(home.path)):
+        modules += home.project.mentioning(function.name, owner.name)
+    found: Way = []
+    for scope in (one for module in dict.fromkeys(modules) for one in module.walk()):
+        for node in scope.nodes:
+            if not isinstance(node, (ast.Name, ast.Attribute)) or last_name(node) != function.name:
+                continue
+            receiver = getattr(node, "value", None)
+            if last_name(receiver) == "self" and scope.owner in lineage(owner):
+                found.append((node, owner))  # A base class calls the method that overrides its own.
+            elif meaning(node) is function or (
+                    receiver and function.is_method and scope.top is home) and (
+                        not type_of(receiver)):
+                found.append((node, scope.owner))
+    return found
+
+
+def ways_to(*inner: Scope) -> Iterator[Way]:
+    """Yields each chain of uses that leads to the first function and avoids the others."""
+    for use in uses_of(inner[0]):
+        if (caller := scope_of(use[0])) not in inner:
+            goes_on = caller.is_function and len(inner) < CALLERS_DEPTH
+            outer = list(ways_to(caller, *inner)) if goes_on else []
+            yield from ([use, *one] for one in outer or [[]])
+
+
+@functools.cache
+def starts_of(starter: Scope) -> list[Way]:
+    """Returns the ways in which the service starts a function. Its own calls do not count."""
+    project, own = module_of(starter).project, Reach([starter]).scopes
+    return [way for way in ways_to(starter) if scope_of(way[-1][0]) not in own
+            and not any(project.is_example(module_of(scope_of(one)).path) for one, _ in way)]
+
+
+def loop_over(starter: Scope) -> tuple[ast.While, Scope] | None:
+    """Returns the service's loop that calls a function again and again, and the class with it."""
+    return next(((one, owner) for way in starts_of(starter)
+                 for use, owner in itertools.takewhile(lambda each: not is_spawned(each[0]), way)
+                 for one in around(use) if isinstance(one, ast.While)), None)
+
+
+def condition_of(starter: Scope) -> ast.If | None:
+    """Returns a test that may keep the service from starting a function, if each way has one."""
+    def tests(use: Any) -> list[ast.If]:
+        outer = {use, *around(use)}
+        return [one for one in scope_of(use).nodes if isinstance(one, ast.If)
+                and one.test not in outer and (one in outer or one.lineno < use.lineno
+                                               and isinstance(one.body[-1], ast.Return))]
+
+    found = [[one for use, _ in way for one in tests(use)] for way in starts_of(starter)]
+    return found[0][0] if found and all(found) else None
+
+
 def restarter_of(candidate: Candidate, starter: Scope) -> Candidate | None:
     """Returns the project's loop that runs the election again whenever it ends."""
-    project = candidate.module.project
-    near = (call for module in project.parsed(sorted(project.near)) for scope in module.walk()
-            for call in scope.calls if last_name(call) == starter.name)
-    for call in (*calls_of(starter), *near):
-        caller = scope_of(call)
-        if any(isinstance(one, ast.While) for one in around(call)) and (
-                type_of(call.func) is starter and caller.is_function
-                and caller.parent is caller.owner and caller.owner is not candidate.scope
-                and not project.is_example(module_of(caller).path)):
-            return Candidate(caller.owner, None if caller.is_method else caller)
-    return None
+    if not (found := loop_over(starter)):
+        return None
+    caller, owner = scope_of(found[0]), found[1]
+    if not caller.is_function or caller.parent is not caller.owner or owner is candidate.scope:
+        return None
+    # An inherited loop has to be named, since only an override leads from it to the election.
+    return Candidate(owner, None if caller.is_method and caller.owner is owner else
+                     functions_of(owner)[caller.name])
 
 
 def preparing_imports(home: Module) -> list[Module]:

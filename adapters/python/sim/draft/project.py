@@ -40,6 +40,7 @@ class Module(Scope):
     def __init__(self, project: "Project", path: Path) -> None:
         super().__init__(ast.parse(path.read_bytes(), str(path)), None)
         self.project, self.path, self.root = project, path, project.root_of(path)
+        self.text = project.texts[path]
         self.dotted = ".".join(
             path.relative_to(self.root).with_suffix("").parts).removesuffix(".__init__")
         self.name = self.dotted.rpartition(".")[2]

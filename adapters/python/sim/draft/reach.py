@@ -13,6 +13,7 @@ SPAWNS = (r"\w*(Thread|Timer)|Process|create_task|ensure_future|submit|spawn|cal
           r"start_soon|start_new_thread|add_job")
 FOREVER = "serve_forever|run_forever|wait_for_termination|run_app"
 WAITS = r"sleep|wait|wait_for|recv\w*|accept|select"
+GOES_ON = "True|run|stop|alive|shut|exit|quit|sigterm"
 # A module with one of these uses a store that the runtime can play.
 PLAYED = r"(import|from) (redis|\w*etcd|kubernetes|kr8s|lightkube|pykube)|coordination\.k8s\.io"
 
@@ -57,7 +58,7 @@ def implemented(node: ast.AST, method: Scope) -> Scope:
         for kind in filter(None, map(class_of, trail(node.value))):
             found, home = functions_of(kind).get(method.name), module_of(kind)
             if found and not is_abstract(found) and not names.fits(kind.name, names.PRETENDED) and (
-                    re.search(PLAYED, home.project.texts[home.path])):
+                    re.search(PLAYED, home.text)):
                 return found
     return method
 
@@ -138,10 +139,12 @@ def has_loop(scope: Scope) -> bool:
             return True
         if isinstance(node, ast.While):
             parts = list(ast.walk(node))
-            is_retry = any(isinstance(one, ast.Return) and one.value for one in parts)
+            is_retry = any(isinstance(one, ast.Return) and one.value for one in parts) or any(
+                isinstance(one, ast.Try) and isinstance([*one.body, *one.orelse][-1], ast.Break)
+                for one in node.body)
             waits = any(isinstance(one, ast.Await) or re.search(WAITS, last_name(one))
                         for one in parts)
-            if not is_retry and (waits or re.search("True|run|stop|alive", ast.unparse(node.test))):
+            if not is_retry and (waits or re.search(GOES_ON, ast.unparse(node.test))):
                 return True
     return any(re.match(r"kubernetes.*LeaderElection\(\)\.run", outside_name(call.func))
                for call in scope.calls if last_name(call) == "run")
@@ -153,7 +156,12 @@ def is_abstract(function: Scope) -> bool:
 
 
 def is_interface(scope: Scope) -> bool:
-    return scope.is_class and any(map(is_abstract, functions_of(scope).values()))
+    """In a class that implements another, an empty method is only a hook that it does not need."""
+    is_base = len(lineage(scope)) == 1 or "Protocol" in map(
+        last_name, getattr(scope.tree, "bases", ()))
+    return scope.is_class and any(
+        is_abstract(one) and (is_base or "abstract" in one.decorators or text_of(one))
+        for one in functions_of(scope).values())
 
 
 def is_awaited(call: ast.Call) -> bool:

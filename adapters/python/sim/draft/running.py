@@ -2,7 +2,7 @@
 import ast
 import re
 
-from . import clients, leadership, names, standins, stores
+from . import clients, leadership, names, programs, standins, stores
 from .arguments import Arguments, Unknown
 from .candidates import Candidate
 from .flow import base_names, calls_of, class_of, constant, fields_of, meaning, outside_name, trail
@@ -70,11 +70,22 @@ class Runner:
                 reached += self.runs.runs(one).scopes
         return found
 
+    def guess_on(self, starter: Scope) -> str:
+        """A trial may elect a leader although the service runs the function in another way."""
+        if loop := programs.loop_over(starter):
+            text = "one call of {} is enough, although {} calls it in a loop".format(
+                starter.name, place_of(scope_of(loop[0]), loop[0]))
+        elif test := programs.condition_of(starter):
+            text = "every node calls {}, although {} starts it only under a condition".format(
+                starter.name, place_of(scope_of(test), test))
+        else:
+            text = f"{starter.name} ({place_of(starter)}) is enough"
+        return self.sheet.guess("start", text, not (loop or test))
+
     def start(self, starter: Scope) -> None:
         sheet, reach = self.sheet, self.runs.runs(starter)
         self.prepare(reach)
-        sheet.run.append(
-            sheet.guess("start", f"{starter.name} ({place_of(starter)}) is enough", True))
+        sheet.run.append(self.guess_on(starter))
         for one in self.others(starter):
             sheet.run.append(self.in_background(self.call(one)))
         sheet.is_async |= needs_loop(Reach([starter], self.runs.scope, is_direct=True))
@@ -189,6 +200,7 @@ class Runner:
         sheet.is_async = ask.is_async
         self.waits_ms.append(1000)
         sheet.start.append(function_text("ask()", ["while True:", *indented([
+            sheet.guess("view", f"the service acts on each answer of {ask.name} for this long"),
             self.sleep("1"), "try:", *indented(self.attempt(ask)),
             f"except {stores.errors_of(sheet, self.runs)}:", "    leading.clear()"])],
             ask.is_async))

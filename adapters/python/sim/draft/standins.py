@@ -121,6 +121,11 @@ def with_own_error(sheet: Sheet, method: Method, lines: list[str]) -> list[str]:
             f'    raise {sheet.name_of(error)}("the call has failed") from error']
 
 
+def may_matter(name: str) -> bool:
+    return bool(re.search(f"{names.TOPIC}|watch|lock|exec", names.plain(name))) and (
+        not names.fits(name, IDLE))
+
+
 def key_lines(sheet: Sheet, method: Method, renews: bool, fields: dict[str, str]) -> list[str]:
     """`renews` says whether the store has another method that extends the lease."""
     parts = {part: method.find(patterns) or names.best(fields, patterns) or ""
@@ -138,8 +143,7 @@ def key_lines(sheet: Sheet, method: Method, renews: bool, fields: dict[str, str]
             text = ("await store.aio." if method.is_async else "store.") + (
                 f"{name}({', '.join(parts[one] for one in wanted)})")
             return with_own_error(sheet, method, reply_lines(sheet, method, name, text))
-    may_matter = re.search(f"{names.TOPIC}|watch|lock|exec", names.plain(method.name))
-    if method.is_used or may_matter and not names.fits(method.name, IDLE):
+    if method.is_used or may_matter(method.name):
         return ["return " + fill_in(f"what {method.name} does, such as store.get(key)")]
     return [sheet.guess("store", "the election does not depend on this"), "pass"]
 
@@ -177,9 +181,14 @@ def replace_foreign(sheet: Sheet, reach: Reach, replaced: set[Scope]) -> None:
         fields.update({found.name: sheet.name_of(found) for found in map(meaning, scope.nodes)
                        if isinstance(found, Variable) and not found.scope.parent})
         lines = key_lines(sheet, method, renews, fields)
+        guess = f"this does what {scope.name} does in your store"
+        # The service may also use a database for its own work.
+        if "fill_in(\"what " in lines[0] and not (
+                any(map(clients.claimed_store, calls)) or may_matter(scope.name)):
+            lines = ["return " + fill_in(f"a usual result of {scope.name}")]
+            guess = f"{scope.name} plays no part in the election"
         sheet.start += [method.text(lines, scope.is_method and "static" not in scope.decorators),
-                        sheet.guess("store", f"this does what {scope.name} does in your store"),
-                        sheet.replacement(scope, scope.name)]
+                        sheet.guess("store", guess), sheet.replacement(scope, scope.name)]
     replace_client(sheet, rest)
 
 

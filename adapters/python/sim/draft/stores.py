@@ -15,6 +15,7 @@ from .sheet import Sheet, call_text, fill_in, quoted
 WAITS = {"sleep": 0, "wait": 0, "wait_for": 1, "join": 0, "Timer": 0, "call_later": 0, "timeout": 0}
 EXPIRIES = {"expire": 1, "pexpire": 1, "setex": 1, "psetex": 1, "lock": 1, "add": 2}
 TICKS_MAX = 60  # A lease of more ticks is too slow to search, so its short waits are rounded up.
+SIMULATED_MAX = 200  # Beyond this, even few simulated runs end, so a tick may exceed a second.
 HOLDER = r"\w*(holder|owner|leader|locked_by|instance|node|worker)\w*"
 
 
@@ -34,6 +35,10 @@ def durations(nodes: Iterable[ast.AST]) -> Iterator[tuple[float | None, bool]]:
         if isinstance(node, ast.keyword) and re.fullmatch(r"ex|px|expire|sleep|\w*timeout", name):
             is_lease = name in ("ex", "px", "expire") or last_name(parent_of(node)) in EXPIRIES
             yield milliseconds(node.value, name == "px"), is_lease and name != "sleep"
+        elif name == "Config" and isinstance(node, ast.Call) and outside_name(node).startswith(
+                "kubernetes.leaderelection"):
+            # These are the lease, the renew deadline and the retry period.
+            yield from ((milliseconds(one, False), at < 2) for at, one in enumerate(node.args[1:4]))
         elif isinstance(node, ast.Call):
             name = "Timer" if name.endswith("Timer") else name
             value = argument(node, (WAITS | EXPIRIES).get(name), "")
@@ -45,32 +50,58 @@ def durations(nodes: Iterable[ast.AST]) -> Iterator[tuple[float | None, bool]]:
             is_in_ms = names.fits(name, names.MILLISECONDS) or (
                 milliseconds(value, True) or 0) >= 1000
             if known := milliseconds(value, is_in_ms):
-                yield known, True
+                yield known, not names.fits(name, r"\w*retry_period\w*")
 
 
 def lease_ms(reach: Reach) -> int:
     return next((round(one) for one, is_lease in durations(reach.nodes()) if one and is_lease), 0)
 
 
+def coarse_tick(leases: list[int], waits: list[int]) -> int:
+    """Returns whole seconds that divide long leases and their long waits, or 0 if none do."""
+    common, shortest = math.gcd(*leases), min(leases)
+    for wait in waits:
+        if math.gcd(common, wait) * TICKS_MAX >= shortest:
+            common = math.gcd(common, wait)
+    # With fewer than ten ticks in a lease, a renewal that is rounded up might come too late.
+    return next((one for one in range(1000, shortest // 10 + 1, 1000)
+                 if common % one == 0 and one * TICKS_MAX >= shortest), 0)
+
+
 def write_tick(sheet: Sheet, found: list[tuple[float | None, bool]], is_careful: bool) -> None:
     """The tick divides all leases, and all waits unless that makes it too short."""
+    # `durations` takes a ttl of 1800 for milliseconds, but a call may show that it is in seconds.
+    found = [(one, is_lease) for one, is_lease in found if not (
+        one and is_lease and (one * 1000, True) in found)]
     leases = [round(one) for one, is_lease in found if one and is_lease]
+    waits = sorted({round(one) for one, _ in found if one}, reverse=True)
     rounds_up = is_careful or any(one is None for one, _ in found)
     # SQL may read whole seconds, and the Kubernetes client may wait for one before it retries.
     needs_seconds = (rounds_up or not leases or sheet.settings
                      or sheet.store in ("sql", "kubernetes", "etcd"))
     tick = math.gcd(*leases, 1000 if needs_seconds else 0)
-    for wait in sorted({round(one) for one, _ in found if one}, reverse=True):
+    for wait in waits:
         if math.gcd(tick, wait) * TICKS_MAX >= min(1000 * TICKS_MAX, *leases or [10_000]):
             tick = math.gcd(tick, wait)
         elif wait % tick:
             tick, rounds_up = math.gcd(tick, 1000), True
+    comment = sheet.guess("time", "this divides the code's waits and its lease", True)
+    # An expiry is never rounded, so all leases have to be known.
+    is_fixed = is_careful or sheet.settings or sheet.store == "sql" or (None, True) in found
+    if not is_fixed and min(leases, default=0) > SIMULATED_MAX * tick and (
+            coarse := coarse_tick(leases, waits)):
+        comment = sheet.guess("time", "this suits a long lease, but exact waits need "
+                                      f"{tick_text(tick)}")
+        tick, rounds_up = coarse, True
     if tick != 1000:
-        sheet.main += [sheet.guess("time", "this divides the code's waits and its lease", True),
-                       f'tick="{tick // 1000}s"' if tick % 1000 == 0 else f'tick="{tick}ms"']
+        sheet.main += [comment, f'tick="{tick_text(tick)}"']
     if rounds_up:
         sheet.main += [sheet.guess("time", "a wait that ends between two ticks may last longer"),
                        "round_up=True"]
+
+
+def tick_text(tick: int) -> str:
+    return f"{tick // 1000}s" if tick % 1000 == 0 else f"{tick}ms"
 
 
 def key_of(candidate: Candidate) -> str | None:
@@ -128,8 +159,9 @@ def write_store(sheet: Sheet, candidate: Candidate) -> None:
 def errors_of(sheet: Sheet, candidate: Candidate) -> str:
     """Returns the exceptions that a caller of the library has to expect."""
     usual = {"redis": ["redis.RedisError"], "sql": ["sqlite3.Error"], "keys": ["sim.CallFailed"],
-             "kubernetes": ["kubernetes.client.ApiException", "urllib3.exceptions.HTTPError"]}
-    if candidate.store == "etcd" or candidate.reach.library_calls(clients.OTHER_KUBERNETES):
+             "kubernetes": ["kubernetes.client.rest.ApiException", "urllib3.exceptions.HTTPError"]}
+    if candidate.store == "etcd" or candidate.store == "kubernetes" and (
+            clients.has_other_kubernetes(candidate.reach)):
         return "Exception"  # Each client has errors of its own, and lets others through.
     found = usual[candidate.store]
     sheet.libraries.update({one.rpartition(".")[0] for one in found} - {"sim"})

@@ -156,8 +156,12 @@ class View:
         """Returns the test, and whether it is the one that the service itself makes."""
         if self.readings:
             reading = self.readings[min(rank, len(self.readings) - 1)]
-            return self.test(reading), bool(reading.leader or reading.state_class or names.fits(
-                reading.source.name, *names.LEADS))
+            # Such a test ends by itself, although the leader's work may go on.
+            expires = isinstance(reading.source, Scope) and Reach([reading.source]).library_calls(
+                r"time\.|datetime.*now$")
+            return self.test(reading), not expires and bool(
+                reading.leader or reading.state_class
+                or names.fits(reading.source.name, *names.LEADS))
         return (self.by_callbacks() or self.by_hooks(reach) or self.by_frames(reach)
                 or self.by_results(reach)), False
 
