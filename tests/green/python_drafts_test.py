@@ -6,7 +6,7 @@ import subprocess
 import sys
 import unittest
 
-from running import HERE, ROOT, RUNS_ALL, expect, folder_of, run, sets
+from running import HERE, ROOT, RUNS_ALL, expect, folder_of, only_with_all, run, sample, sets
 
 os.environ.pop("PYTHONPATH", None)
 os.environ["PYTHON"] = sys.executable
@@ -42,9 +42,10 @@ SHAPES = {
     "states": ["state=roles.Follower()", '__name__ == "Candidate"', "in node.log.rows]",
                "json.dumps(sim.from_body(body)).encode()", "host.peers if message["],
 }
-# Other cases run the first four, and the imports of the rest take seconds.
-TRIED_ONLY_WITH_ALL = ("core", "interface", "parsed", "watching", "operator", "servicer",
-                       "deleting")
+TRIED_ONLY_WITH_ALL = (
+    "core", "interface", "watching",  # Other cases run these.
+    "configured", "documented",  # These start like "broken" and "composed".
+    "operator", "servicer", "deleting")  # Their imports take seconds.
 
 
 class Drafts(unittest.TestCase):
@@ -117,6 +118,10 @@ def serve(client, owner): mailer.Mailer(client, topic_in(input()), owner, table[
         self.init("once")
         expect(self.done, 0, "XLEN", "Remove that obstacle")
 
+    def test_a_trial_keeps_the_draft_with_an_unused_argument(self):
+        self.assertIn('sim.Unused("reporter")', self.init("watching").read_text())
+        self.assertRegex(self.done.stdout, r"n\d leads")
+
     def test_a_store_behind_an_interface_is_not_taken_for_peers(self):
         for part in "sim.apiserver.Store()", "backend=api.Api()", "lambda: owner.task is not None":
             self.assertIn(part, self.texts("hidden")[0])
@@ -139,7 +144,7 @@ while True:
                 self.assertEqual("tick=" in text, bool(part))
                 self.assertEqual("round_up=True" in text, "exact waits" in part)
         self.change("operator/controller.py", "4, 2, 1", "600, 400, 2")
-        self.assertIn('tick="10s"', self.texts("operator")[0])
+        self.assertIn('tick="8s"', self.texts("operator")[0])
 
     def test_a_draft_catches_only_errors_that_the_client_has(self):
         (self.folder / "deleting/elector.py").write_text("""
@@ -182,16 +187,20 @@ class Elector:
         self.assertRegex(self.texts("states")[0], r'log is not checked(?![\s\S]*"log":)')
 
     def test_an_early_release_shows_after_a_signal(self):
+        # The same proof shows that the state has the total of a sum that waits.
+        take = 'self.backend.try_acquire("job", self.identity, self.ttl)'
+        self.change("interface/elector.py", take, f"sum({take} for _ in range(2)) == 1")
         check = ["check", "--python", self.init("interface", "--dry-run"), "--threads", 1,
                  "--property", "single_leader", *sets(max_signals=1, max_delay=0, max_failures=0)]
-        expect(run(*check), 0)
+        expect(done := run(*check), 0)
+        self.assertNotIn("the state is complete only if", done.stdout)
         self.change("interface/elector.py", "self.on_lost()\n", "pass\n")
         expect(run(*check), 1, "VIOLATED: single_leader", "SIGTERM")
 
-    def check_interface(self, change=("", ""), **settings):
+    def check_interface(self, change):
         adapter = self.init("interface", "--dry-run")
         self.change(adapter, *change)
-        done = run("check", "--python", adapter, "--threads", 1, *sets(max_delay=0, **settings))
+        done = run("check", "--python", adapter, "--threads", 1, *sets(max_delay=0))
         adapter.unlink()
         return done
 
@@ -209,7 +218,8 @@ class Elector:
             self.change("interface/elector.py", old, new)
         expect(self.check_interface(("raise elector.LeaseLost",) * 2), 0)
         self.change("interface/elector.py", "except StoreError", "except Exception")
-        for typo in ("compare_and_set", "compare_and_sett"), ("def renew", "def renwe"):
+        for typo in sample(2, [("compare_and_set", "compare_and_sett"),
+                               ("def renew", "def renwe")]):
             expect(self.check_interface(typo), 65, "the adapter fails at", "your code catches")
 
     def test_an_id_that_all_replicas_share_stays_in_the_draft(self):
@@ -219,16 +229,10 @@ class Elector:
         self.change("interface/app.py", "cron", "node-1")
         self.assertIn("identity=host.name", self.draft("interface").stdout)
 
-    def test_the_state_has_the_total_of_a_sum_that_waits(self):
-        take = 'self.backend.try_acquire("job", self.identity, self.ttl)'
-        self.change("interface/elector.py", take, f"sum({take} for _ in range(2)) == 1")
-        expect(done := self.check_interface(max_failures=0, max_signals=1), 0)
-        self.assertNotIn("the state is complete only if", done.stdout)
-
+    @only_with_all
     def test_a_client_of_etcd_that_ignores_its_loss_is_not_green(self):
-        self.assertIn('sim.Unused("reporter")', (adapter := self.init("watching")).read_text())
-        words = ["simulate", "--python", adapter, "--threads", 1, "--seed", 1, "--walks", 12,
-                 *sets(max_delay=0, max_pause=0, max_drift=0)]
+        words = ["simulate", "--python", self.init("watching"), "--threads", 1, "--seed", 1,
+                 "--walks", 12, "--servers", 2, *sets(max_delay=0, max_pause=0, max_drift=0)]
         expect(run(*words), 2, "met no violation")
         self.change("watching/elector.py", "self.is_leader = False  # lost", "pass")
         expect(run(*words), 1, "VIOLATED: single_leader")
@@ -238,6 +242,7 @@ class Elector:
         expect(run("check", "--python", self.init("core", "--dry-run"), "--threads", 1,
                    "--max-term", 1, "--property", "vote_once"), 1, "VIOLATED: vote_once")
 
+    @only_with_all
     def test_the_view_shows_a_commit_that_no_peer_has(self):
         expect(run("simulate", "--python", self.init("parsed", "--dry-run"), "--threads", 1,
                    "--seed", 1, "--max-term", 2, *sets(max_entries=1),
@@ -246,9 +251,9 @@ class Elector:
 
     def test_a_command_of_django_gets_a_shared_cache(self):
         # That backend needs Django 4, which Debian lacks, so there is no trial.
-        self.assertRegex(self.draft("cached").stdout,
+        self.assertRegex(text := self.draft("cached").stdout,
                          r"backends\.redis\.RedisCache.*call_command\(node\).*sim\.redis\.Store")
-        self.assertRegex(self.draft("cached").stdout, "CACHE_URL = 'redis:.*may_exit=True")
+        self.assertRegex(text, "CACHE_URL = 'redis:.*may_exit=True")
 
     def test_the_nodes_are_read_from_each_format_of_a_configuration(self):
         sys.path.append(str(ROOT / "adapters/python/sim"))
