@@ -143,11 +143,11 @@ def uses_of(function: Scope) -> Way:
             if not isinstance(node, (ast.Name, ast.Attribute)) or last_name(node) != function.name:
                 continue
             receiver = getattr(node, "value", None)
+            # Within its own module, the name has to do if we cannot tell the class of an object.
+            is_near = function.is_method and scope.top is home
             if last_name(receiver) == "self" and scope.owner in lineage(owner):
                 found.append((node, owner))  # A base class calls the method that overrides its own.
-            elif meaning(node) is function or (
-                    receiver and function.is_method and scope.top is home) and (
-                        not type_of(receiver)):
+            elif meaning(node) is function or is_near and receiver and not type_of(receiver):
                 found.append((node, scope.owner))
     return found
 
