@@ -113,6 +113,14 @@ class Drafts(unittest.TestCase):
             self.assertIn(part, text)
         self.assertNotIn("FillIn", text)
 
+    def test_a_fault_of_the_module_is_told_once(self):
+        self.project("layered")
+        (self.folder / "vendor").mkdir()
+        self.change("go.mod", "go 1.19", "go 1.19\nrequire a.test/library v1.0.0")
+        done = run("init", "go", self.folder)
+        expect(done, 65, "go mod vendor")
+        self.assertEqual(done.stdout.count("inconsistent vendoring"), 1, done.stdout)
+
     def test_a_part_comes_from_a_package_that_the_election_does_not_import(self):
         self.project("layered")
         self.change("voting/voting.go", "type Vote struct", "type Vote = struct")

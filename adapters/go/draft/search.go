@@ -85,8 +85,8 @@ func Search(typedDir, name string, loader Loader) Answer {
 		if err != nil {
 			cause, _, _ := strings.Cut(err.Error(), "\n")
 			isBroken := !strings.Contains(cause, noElection)
-			if isBroken || failures == nil {
-				failures = append(failures, err.Error())
+			if isBroken || failures == nil { // A fault of the module stops each package alike.
+				failures = lists.WithLast(failures, err.Error())
 			}
 			if isBroken && chosen == nil && len(plans) > 1 {
 				skipped = append(skipped, r.candidateAt(one.dir, "skipped: "+cause))
