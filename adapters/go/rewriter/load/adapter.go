@@ -10,17 +10,12 @@ import (
 	"strconv"
 	"strings"
 
-	"scrutineer/advice"
 	"scrutineer/rewriter/importpath"
 	"scrutineer/rewriter/patch"
 	"scrutineer/rewriter/try"
 )
 
-const (
-	// RewriteDirective asks for a dependency to be rewritten.
-	RewriteDirective = advice.RewriteDirective
-	loggerDirective  = "//scrutineer:logger"
-)
+const loggerDirective = "//scrutineer:logger"
 
 type adapterRequests struct {
 	// The set has "Redis" if the adapter mentions sim.UseRedis, and so on.

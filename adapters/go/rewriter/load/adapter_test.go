@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"scrutineer/advice"
 	"scrutineer/lists"
 	"scrutineer/rewriter/patch"
 )
@@ -31,7 +32,7 @@ func TestTheStoreIsFoundUnderAnyImportName(t *testing.T) {
 
 func TestADirectiveInAStringDoesNotCount(t *testing.T) {
 	const code = "package p\n//scrutineer:rewrite a.test/a\nvar s = `\n//scrutineer:rewrite b\n`"
-	got := readAdapter([]patch.File{{Text: code}}).directives[RewriteDirective]
+	got := readAdapter([]patch.File{{Text: code}}).directives[advice.RewriteDirective]
 	if !reflect.DeepEqual(got, []string{"a.test/a"}) {
 		t.Errorf("got %q", got)
 	}

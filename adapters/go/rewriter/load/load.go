@@ -13,6 +13,7 @@ import (
 	"path/filepath"
 	"strings"
 
+	"scrutineer/advice"
 	"scrutineer/loggers"
 	"scrutineer/rewriter/importpath"
 	"scrutineer/rewriter/patch"
@@ -91,6 +92,7 @@ func isOwn(p, root *ListedPackage) bool {
 
 // NewProject returns an empty project, which ReadPackages fills.
 func NewProject(w *workspace.Workspace) *Project {
+	w.ForgetCompilerFlags()
 	return &Project{Workspace: w, Fset: token.NewFileSet(), Texts: map[*token.File][]byte{},
 		Listed: map[string]*ListedPackage{}, Foreign: map[string]bool{},
 		Disabled:     map[ast.Node]string{},
@@ -102,7 +104,7 @@ func (p *Project) ReadPackages(all []*ListedPackage) {
 	root := all[len(all)-1]
 	requests := readAdapter(root.readGoFiles())
 	p.layOut(all)
-	named := append(p.namedPackages(RewriteDirective, requests), p.Remedies.Rewritten...)
+	named := append(p.namedPackages(advice.RewriteDirective, requests), p.Remedies.Rewritten...)
 	loggers.Declared = p.namedPackages(loggerDirective, requests)
 	p.chooseClient(requests.stores)
 	needed := p.readNeeded(root, named)

@@ -151,7 +151,7 @@ func withoutSystem(text, ownPath string) string {
 		} else if isDial[n] {
 			return put(n, "__hook.Watched(%s, %q)", raw(n.Pos(), n.End()), fmt.Sprintf("%s runs as it "+
 				"is, and dials; if it dials a node, add %s %s, or else use sim.Replace", ownPath,
-				load.RewriteDirective, ownPath))
+				advice.RewriteDirective, ownPath))
 		}
 		return true
 	})

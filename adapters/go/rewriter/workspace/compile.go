@@ -50,6 +50,10 @@ func (w *Workspace) CompiledPath(file string) string {
 
 type compilerFlags struct{ pattern, flags string }
 
+// ForgetCompilerFlags prepares a further build. A repeated flag would make Go compile all
+// dependencies anew.
+func (w *Workspace) ForgetCompilerFlags() { w.compilerFlags = nil }
+
 // AddCompilerFlags passes flags to the packages that match a pattern. If a package matches several
 // different patterns, only the last one counts.
 func (w *Workspace) AddCompilerFlags(pattern, flags string) {
