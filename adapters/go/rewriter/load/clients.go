@@ -37,9 +37,9 @@ func (p *Project) chooseClient(stores map[string]bool) {
 		}
 		p.Client = *c
 	}
-	// Little of this code ever runs, so a quick compilation matters more than inlining.
+	// Little of this code ever runs, so a quick compilation matters more than optimisation.
 	for _, pattern := range p.Client.NotRewritten {
-		p.AddCompilerFlags(pattern, "-l -dwarf=false")
+		p.AddCompilerFlags(pattern, "-N -l -dwarf=false")
 	}
 	if p.Client.NeedsMiniredis {
 		for _, one := range p.listMiniredis() {

@@ -14,6 +14,9 @@ func etcdClient() *Client {
 		ElectionPackage: library + "/concurrency",
 		Tested: []testedRange{{library, "3.5", "3.7"},
 			{"go.etcd.io/etcd/api/v3", "3.5", "3.7"}},
+		NotRewritten: []string{"google.golang.org/protobuf/...", "google.golang.org/genproto/...",
+			"golang.org/x/net/...", "golang.org/x/text/...", "go.uber.org/zap/...",
+			"github.com/grpc-ecosystem/grpc-gateway/...", "go.etcd.io/etcd/api/..."},
 		Patches:   map[string][]Patch{},
 		Relocated: "etcdserverpb mvccpb rpctypes",
 	}
