@@ -5,7 +5,7 @@ import re
 import shutil
 import subprocess
 
-from running import ROOT, expect, result_of, run
+from running import ROOT, RUNS_ALL, expect, result_of, run
 
 CACHE = pathlib.Path(os.environ["XDG_CACHE_HOME"]).resolve()
 
@@ -18,8 +18,9 @@ class Project:
         self.example, self.cases = ROOT / "examples/go" / name, ROOT / "tests/clients" / name
 
     def take(self, sources):
-        """The cases have pins of their own where the newest release needs the newest Go."""
-        pinned = self.cases if (self.cases / "go.mod").exists() else self.example
+        """Only `test --all` takes the cases' pins over the example's, as they need a further Go."""
+        folders = (self.cases, self.example) if RUNS_ALL else (self.example, self.cases)
+        pinned = next(one for one in folders if (one / "go.mod").exists())
         shutil.rmtree(self.folder, ignore_errors=True)
         shutil.copytree(sources, self.folder)
         for name in "go.mod", "go.sum":
@@ -36,8 +37,10 @@ class Project:
         assert found, report
         return found[1]
 
-    def expect_suite(self):
-        expect(run("suite", self.folder / "suite.toml"), 0)
+    def expect_suite(self, *patterns: str) -> None:
+        """Runs the rows that no other test repeats; with `test --all`, every row."""
+        for pattern in ("*",) if RUNS_ALL else patterns:
+            expect(run("suite", self.folder / "suite.toml", "--only", pattern), 0, " passed")
 
     def draft(self, *words):
         (self.folder / "scrutineer.go").unlink()

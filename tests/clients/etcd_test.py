@@ -4,7 +4,7 @@ import unittest
 
 import etcd_calls
 from client_project import Project
-from running import RUNS_ALL, expect, only_with_all, run, sets
+from running import expect, only_with_all, run, sets
 
 PROJECT = Project("etcd")
 RECOVERS = "--property", "recovers", "--situations", "100"
@@ -55,12 +55,8 @@ class Example(unittest.TestCase):
         PROJECT.take(PROJECT.example)
 
     def test_the_suite(self):
-        if RUNS_ALL:
-            PROJECT.expect_suite()
-            return
         # The two searches for fencing take a minute. The next test samples them instead.
-        for name in "two-leaders", "recovery":
-            expect(run("suite", PROJECT.folder / "suite.toml", "--only", name), 0, "1 passed")
+        PROJECT.expect_suite("two-leaders", "recovery")
 
     def test_only_a_write_without_a_guard_lands_late(self):
         for guarded, status, text in ("false", 1, "VIOLATED: fencing"), ("true", 2, "no violation"):

@@ -13,6 +13,7 @@ from running import RUNS_ALL, expect, only_with_all, run, sample, sets
 PROJECT = Project("redis")
 INSTALL = ("go mod download github.com/alicebob/miniredis/v2@v2.41.0 "
            "github.com/yuin/gopher-lua@v1.1.1")
+QUICKLY = "-gcflags=github.com/...=-N -l -dwarf=false"  # These flags shorten the compilation.
 VERSION_8 = "github.com/go-redis/redis/v8@v8.11.5"
 OLD_REDSYNC = "github.com/go-redsync/redsync/v4@v4.8.1"
 ROUNDS = redis_rounds.rounds(shared.ROUNDS * (2 if RUNS_ALL else 1))
@@ -47,7 +48,7 @@ class Example(unittest.TestCase):
         expect(PROJECT.draft(), 0, "a client of Redis", " leads a")
 
     def test_the_suite(self):
-        PROJECT.expect_suite()
+        PROJECT.expect_suite("redislock", "drift")
 
     @only_with_all
     def test_an_adapter_without_the_store_is_told_so(self):
@@ -116,7 +117,7 @@ class Current(unittest.TestCase):
                          {"DELEX", *(form[0] for form in shared.FORMS)})
 
     def test_a_real_server_gives_the_same_results(self):
-        lines = PROJECT.go("run", "-gcflags=github.com/...=-N -l -dwarf=false", "./probe/real",
+        lines = PROJECT.go("run", QUICKLY, "./probe/real",
                            f"127.0.0.1:{shared.port_of_new_server(self)}").splitlines()
         node, store = Driver(self.program), Driver(self.program)
         self.addCleanup(node.close)

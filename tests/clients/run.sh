@@ -20,8 +20,10 @@ case $3 in
 esac
 
 # The current releases of the libraries need a newer Go than Debian's.
+# Project.take chooses the pins in the same way.
 pinned=$here/${3%%_*}
-[ -f "$pinned/go.mod" ] || pinned=$here/../../examples/go/${3%%_*}
+[ -f "$pinned/go.mod" ] && [ -n "${SCRUTINEER_TEST_ALL:-}" ] ||
+  pinned=$here/../../examples/go/${3%%_*}
 minor=$(sed -n 's/^go 1\.\([0-9]*\).*/\1/p' "$pinned/go.mod")
 if ! go=$("$here/../go/toolchain.sh" "$minor" "$2/toolchains"); then
   echo "SKIPPED: Go 1.$minor cannot be had" | tee -a "${SCRUTINEER_SKIPPED_LIST:-/dev/null}"
