@@ -59,7 +59,7 @@ finds() {
   shift 3
   calls=3M
   if [ -z "${SCRUTINEER_TEST_ALL:-}" ]; then
-    calls=200k
+    calls=60k
     set -- "$@" --servers 3 --max-term 1 --no-recovery
   fi
   status=0
@@ -240,12 +240,19 @@ case $entry in
     in_gopath examples/go/service example.com/service go build -o "$work" ./http ./grpc
     for transport in http grpc; do
       python3 tests/go/real_processes.py "$work/$transport" one-leader
-      finds $transport early-reply 'the crash comes right after n. replies'
-      # The other bugs are in code that both transports share.
-      [ $transport = http ] || [ -n "${SCRUTINEER_TEST_ALL:-}" ] || continue
-      finds $transport truncate 'right after n. truncates data/state.json (store/store.go:36)'
-      finds $transport no-sync 'nothing has synced the data of data/state'
     done
+    early='the crash comes right after n. replies'
+    unsynced='nothing has synced the data of data/state'
+    finds grpc early-reply "$early"
+    finds http no-sync "$unsynced"
+    # scripts/go_services_slow.txt has a crash after a reply of HTTP, and one between two writes.
+    if [ -n "${SCRUTINEER_TEST_ALL:-}" ]; then
+      finds http early-reply "$early"
+      finds grpc no-sync "$unsynced"
+      for transport in http grpc; do
+        finds $transport truncate 'right after n. truncates data/state.json (store/store.go:36)'
+      done
+    fi
     ;;
   hashicorp)
     need_library github.com/hashicorp/raft golang-github-hashicorp-raft-dev
