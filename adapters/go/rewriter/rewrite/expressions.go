@@ -65,16 +65,25 @@ func (r *rewriter) text(n ast.Node) string {
 			return r.disabledGlobals(n)
 		}
 	//	func port(l net.Listener) { use(l.(*net.TCPListener)) }
-	//	=> use(__net.AsTCP(l).(*__net.TCPListener))
+	//	=> use(__net.AsTCP[any](l).(*__net.TCPListener))
 	case *ast.TypeAssertExpr:
-		if n.Type != nil &&
-			query.HasName("*net.TCPListener *net.TCPConn", r.Info.TypeOf(n.Type).String()) {
-			return fmt.Sprintf("%s.AsTCP(%s).(%s)", r.file.standIn("net"), r.text(n.X), r.text(n.Type))
+		if n.Type != nil && r.hasTCPType(n.Type) {
+			return fmt.Sprintf("%s.AsTCP[any](%s).(%s)", r.file.standIn("net"), r.text(n.X),
+				r.text(n.Type))
 		}
 	case ast.Stmt:
 		return r.statementAlone(n)
 	}
 	return r.splice(n, r.text)
+}
+
+func (r *rewriter) hasTCPType(all ...ast.Expr) bool {
+	for _, one := range all {
+		if query.HasName("*net.TCPListener *net.TCPConn", r.Info.TypeOf(one).String()) {
+			return true
+		}
+	}
+	return false
 }
 
 // received returns the one or two values that the receive `e` takes from a sched.Receiver.

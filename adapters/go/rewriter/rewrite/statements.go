@@ -144,7 +144,8 @@ func (r *rewriter) statementAlone(n ast.Stmt) string {
 		return fmt.Sprintf("switch %s; %s %s", r.text(n.Init), r.withFrameUpdate(n.Tag),
 			r.clauses(n.Body))
 	case *ast.TypeSwitchStmt:
-		return fmt.Sprintf("switch %s; %s %s", r.text(n.Init), r.typeGuard(n.Assign), r.clauses(n.Body))
+		return fmt.Sprintf("switch %s; %s %s", r.text(n.Init), r.typeGuard(n.Assign, n.Body),
+			r.clauses(n.Body))
 	case *ast.SelectStmt:
 		return r.selection(n)
 	//	c <- x
@@ -194,12 +195,20 @@ func (r *rewriter) clauses(block *ast.BlockStmt) string {
 //
 //	switch v := any(ask()).(type) { case int: work(v) }
 //	=> switch ; v := __s.After(__f.At(...), any(ask())).(type) { case int: work(v) }
-func (r *rewriter) typeGuard(guard ast.Stmt) string {
+func (r *rewriter) typeGuard(guard ast.Stmt, body *ast.BlockStmt) string {
 	if assignment, ok := guard.(*ast.AssignStmt); ok {
-		return r.text(assignment.Lhs[0]) + " := " + r.typeGuard(&ast.ExprStmt{X: assignment.Rhs[0]})
+		return r.text(assignment.Lhs[0]) + " := " +
+			r.typeGuard(&ast.ExprStmt{X: assignment.Rhs[0]}, body)
 	}
-	return r.withFrameUpdate(query.Unparen(guard.(*ast.ExprStmt).X).(*ast.TypeAssertExpr).X) +
-		".(type)"
+	var cases []ast.Expr
+	for _, clause := range body.List {
+		cases = append(cases, clause.(*ast.CaseClause).List...)
+	}
+	operand := query.Unparen(guard.(*ast.ExprStmt).X).(*ast.TypeAssertExpr).X
+	if r.hasTCPType(cases...) {
+		return fmt.Sprintf("%s.AsTCP(%s).(type)", r.file.standIn("net"), r.withFrameUpdate(operand))
+	}
+	return r.withFrameUpdate(operand) + ".(type)"
 }
 
 // sendCase returns a send as a case of a select.

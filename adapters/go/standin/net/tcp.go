@@ -14,12 +14,12 @@ import (
 
 type TCPListener struct{ listener }
 
-// AsTCP wraps the operand of an assertion to *net.TCPListener or *net.TCPConn. Listen and Dial
+// AsTCP wraps a value that the code tests for *net.TCPListener or *net.TCPConn. Listen and Dial
 // cannot always return these types, because stored states have the names of the other ones.
-func AsTCP(value any) any {
-	if l, isOurs := value.(listener); isOurs {
-		return &TCPListener{l}
-	} else if _, isProbe := value.(connection); isProbe && program.Build.HasSockets {
+func AsTCP[Interface any](value Interface) Interface {
+	if l, isOurs := any(value).(listener); isOurs {
+		return any(&TCPListener{l}).(Interface)
+	} else if _, isProbe := any(value).(connection); isProbe && program.Build.HasSockets {
 		network.RequireSimulation()
 	}
 	return value

@@ -104,6 +104,12 @@ func deadlines() {
 	l := must(net.Listen("tcp", "127.0.0.1:0"))
 	show(l.(*net.TCPListener).SetDeadline(time.Now().Add(moment)))
 	show(l.Accept())
+	switch tcp := l.(type) {
+	case *net.TCPListener:
+		show(tcp.Close())
+	default:
+		show(tcp.Accept())
+	}
 }
 
 func datagrams() {
