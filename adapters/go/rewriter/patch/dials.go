@@ -16,15 +16,15 @@ import (
 type dialer struct{ function, store, simulatedBy string }
 
 var dialers = map[string]dialer{
-	"github.com/redis/go-redis/v9":      {"(*baseClient)._getConn", "Redis", "Redis"},
-	"github.com/go-redis/redis/v8":      {"(*baseClient)._getConn", "Redis", "Redis"},
-	"github.com/go-redis/redis/v7":      {"(*baseClient)._getConn", "Redis", "Redis"},
-	"github.com/go-redis/redis":         {"(*baseClient)._getConn", "Redis", "Redis"},
-	"github.com/gomodule/redigo/redis":  {"DialContext", "Redis", "Redis"},
+	GoRedis9:                            {"(*baseClient)._getConn", "Redis", "Redis"},
+	GoRedis8:                            {"(*baseClient)._getConn", "Redis", "Redis"},
+	GoRedis7:                            {"(*baseClient)._getConn", "Redis", "Redis"},
+	GoRedis6:                            {"(*baseClient)._getConn", "Redis", "Redis"},
+	redigo:                              {"DialContext", "Redis", "Redis"},
 	"github.com/redis/rueidis":          {"NewClient", "Redis", ""},
-	"go.etcd.io/etcd/client/v3":         {"(*Client).dial", "etcd", "Etcd"},
-	"go.etcd.io/etcd/clientv3":          {"(*Client).dial", "etcd", "Etcd"},
-	"github.com/coreos/etcd/clientv3":   {"(*Client).dial", "etcd", "Etcd"},
+	EtcdPaths[0]:                        {"(*Client).dial", "etcd", "Etcd"},
+	EtcdPaths[1]:                        {"(*Client).dial", "etcd", "Etcd"},
+	EtcdPaths[2]:                        {"(*Client).dial", "etcd", "Etcd"},
 	clientGo + "rest":                   {"NewRequest", "Kubernetes", "Kubernetes"},
 	"github.com/hashicorp/consul/api":   {"(*Client).doRequest", "Consul", ""},
 	"github.com/go-zookeeper/zk":        {"Connect", "ZooKeeper", ""},
