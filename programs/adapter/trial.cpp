@@ -180,7 +180,8 @@ std::vector<std::string> last_log_lines(const simulation::Setup& setup,
   driver->start_all();
   while (cluster.requests < requests_with_logs && driver->advance(Time::max())) {
   }
-  const ServerId i = cluster.has_panic ? cluster.events.back().party : 1;
+  const bool has_ended = (cluster.has_panic || cluster.is_refused) && !cluster.events.empty();
+  const ServerId i = has_ended ? cluster.events.back().party : 1;
   std::vector<std::string> lines;
   for (const simulation::Event& event : cluster.events) {
     std::istringstream log(event.party == i ? event.log : "");
@@ -209,7 +210,7 @@ Trial try_election(CheckedProgram& program, const Settings& values, const Deadli
     Trial second = TrialRun(setup, deadline, 16 * usual_spread, 2).take();
     if (second.stage > trial.stage) trial = std::move(second);
   }
-  if (trial.has_run() && trial.stage <= Stage::no_leader)
+  if (trial.stage != Stage::not_started && trial.stage <= Stage::no_leader)
     trial.log = last_log_lines(setup, deadline);
   return trial;
 }

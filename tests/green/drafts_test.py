@@ -205,6 +205,12 @@ class Drafts(unittest.TestCase):
         for part in "go main()", '"role": sim.Role(sim.FillIn', '"term": sim.FillIn':
             self.assertIn(part, text)
 
+    def test_the_trial_quotes_what_a_node_logs_before_it_exits(self):
+        self.project("globals")
+        self.change("main.go", '"flag"', '"flag"; "log"; "os"')
+        self.change("main.go", "flag.Parse()", 'flag.Parse(); log.Print("no licence"); os.Exit(0)')
+        expect(run("init", "go", self.folder), 0, "ends in its first start", "logs: no licence")
+
     def test_a_program_without_a_struct_gets_its_flags(self):
         for name, parts in PROGRAMS.items():
             with self.subTest(name):
