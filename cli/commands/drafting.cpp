@@ -104,6 +104,8 @@ class Drafting {
                                 : "",
                        fmt::format("{} ({}): {}", name, place, shape));
     }
+    if (const std::size_t rest = offer_.candidates.size() - shown; rest > 0)
+      text += labelled("", fmt::format("and {} more", rest));
     if (shown < 2) return text;
     return text + labelled("", "to draft another, delete the adapter, and add --from NAME");
   }
