@@ -73,6 +73,15 @@ class Jitter(Case):
         self.assertIn("from 100ms to 300ms has no whole tick of 1s",
                       self.node.begin("jitters_between_ticks")["unsupported"])
 
+    def test_a_simulation_draws_from_a_range_that_does_not_fit_the_ticks(self):
+        for kind in kinds("MISFITS"):
+            self.assertTrue(self.node.begin("misfits", kind=kind)["search_only"], kind)
+            seen = set()
+            for seed in range(1, 9):
+                self.node.ask("start", node="n1", seed=seed, ticks=0)
+                seen.update(self.node.input("begin", seed=seed, ticks=0)["view"]["seen"])
+            self.assertTrue(len(seen) > 4 and 0.1 <= min(seen) < max(seen) <= 0.9, (kind, seen))
+
 
 class Imports(unittest.TestCase):
     @classmethod

@@ -365,8 +365,20 @@ def jitters(host, seen):
     rest()
 
 
+MISFITS = {
+    "no tick": lambda: time.time() + (0.1 + random.randint(0, 80) / 100) - time.time(),
+    "many ticks": lambda: datetime.timedelta(seconds=random.uniform(10, 90)).total_seconds() / 100,
+    "factor": lambda: (datetime.timedelta(seconds=1) * random.uniform(0.1, 0.9)).total_seconds(),
+}
+
+
 def jitters_between_ticks(host, seen):
     time.sleep(random.uniform(0.1, 0.3))
+
+
+def misfits(host, seen):
+    seen.append(round(MISFITS[host.settings["kind"]](), 3))
+    rest()
 
 
 def keeps_durations(host, seen):

@@ -4,7 +4,8 @@ When the code draws a number, we cannot know whether it will be an id or a part 
 number keeps its range through sums and products. If it becomes a wait or is added to a timestamp,
 Scrutineer tries each whole tick of that range: sleep(1 + 2 * random()) offers inputs for 1, 2 and 3
 seconds. Any other use gets one value near the middle. A number is open until its range has shrunk
-to one value.
+to one value. If a range does not fit the ticks, a search is refused, and a simulation takes the
+number as it was drawn.
 """
 import builtins
 import copyreg
@@ -13,7 +14,7 @@ import math
 import operator
 import sys
 from collections.abc import Callable
-from typing import Any, TypeVar
+from typing import Any, NoReturn, TypeVar
 
 from .. import choice
 from ..base import remarks
@@ -24,7 +25,7 @@ from ..base.places import here
 from ..clock import timestamps
 from ..clock.interface import Time, duration_text
 from ..sched.scheduler import Scheduler, pick
-from ..state.registry import PARTS, SIMPLIFIERS
+from ..state.registry import PARTS, SIMPLIFIERS, omit_frames
 
 FEW = 8  # Scrutineer tries each value of a range that has at most this many.
 TICKS_MAX = 32
@@ -115,8 +116,9 @@ class Drawn(timestamps.TrackedNumber):
 
     def as_integer_ratio(self) -> Any:
         if self.is_open():
-            refuse("a timedelta is multiplied by a random number",
-                   "put that number first, or into timedelta(seconds=...)")
+            refuse_search("a timedelta is multiplied by a random number",
+                          "put that number first, or into timedelta(seconds=...)")
+            self.draw.low = self.draw.high = self.draw.value
         return self.plain().as_integer_ratio()
 
 
@@ -154,9 +156,36 @@ def one_of(values: range) -> int:
                .removeprefix("draw_").replace("minus_", "-"))
 
 
-@pinned("in_ticks:139")
+def refuse_search(what: str, advice: str) -> None:
+    if not Time.clock.has_shared_epoch:
+        refuse(what, advice, search_only=True)
+
+
+class Misfit(Exception):
+    """Tells a simulation that the ticks of a range cannot be offered as inputs."""
+
+
+def misfit(what: str, advice: str) -> NoReturn:
+    refuse_search(what, advice)
+    raise Misfit
+
+
 def in_ticks(value: Drawn, per_second: float, is_wait: bool = False) -> Any:
-    """Fixes a duration at one whole tick of its range."""
+    """Fixes a duration, at a whole tick if its range has one."""
+    try:
+        return pick_tick(value, per_second, is_wait)
+    except Misfit:
+        (low, high), tick = value.ends(), Time.tick_s * per_second
+        nearest = round(value.plain() / tick) * tick
+        value.narrow(*[nearest if low <= nearest <= high else value.plain()] * 2)
+        return value.plain()
+
+
+omit_frames(in_ticks)
+
+
+@pinned("in_ticks:139")
+def pick_tick(value: Drawn, per_second: float, is_wait: bool) -> Any:
     if not value.explore() or not can_pick():
         return value.plain()
     low, high = (one / per_second for one in value.ends())
@@ -167,10 +196,10 @@ def in_ticks(value: Drawn, per_second: float, is_wait: bool = False) -> Any:
     what = f"a random time from {duration_text(round(low, 3))} to {duration_text(round(high, 3))}"
     tick = duration_text(Time.tick_s)
     if first > last:
-        refuse(f"{what} has no whole tick of {tick}", "give sim.main a tick that divides its ends" +
+        misfit(f"{what} has no whole tick of {tick}", "give sim.main a tick that divides its ends" +
                (", or round_up=True if waits may be longer" if is_wait else ""))
     if last - first > TICKS_MAX:
-        refuse(f"{what} has more than {TICKS_MAX} ticks of {tick}", "give sim.main a longer tick")
+        misfit(f"{what} has more than {TICKS_MAX} ticks of {tick}", "give sim.main a longer tick")
     if max(abs(first * Time.tick_s - low), abs(last * Time.tick_s - high)) > 1.5e-3:
         remarks.omit_runs(f"{what}{here()} " + ("is rounded up to whole ticks" if rounds_up else
                                                 "takes only the whole ticks") + f" of {tick}")
