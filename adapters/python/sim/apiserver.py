@@ -56,7 +56,7 @@ class Store(link.WebStore):
         return ["only the nodes change objects, no read is stale, and no version is too old"]
 
     def is_election(self, request: Json) -> bool:
-        return "/leases" in request["path"]
+        return "/leases" in request.get("path", "")
 
     def overload(self, request: Json) -> Json:
         return Rejected("Timeout").reply()

@@ -46,6 +46,9 @@ class Store(store.Store):
                 *([] if settings["connection_errors"] else
                   ["a failed call is an HTTP error, never a connection error (connection_errors)"])]
 
+    def is_election(self, request: Json) -> bool:
+        return True
+
     def start(self) -> None:
         self.data, self.rejections = {}, lease_times.Rejections()
 

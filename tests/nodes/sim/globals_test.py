@@ -191,6 +191,24 @@ class Node:
         self.assertTrue(self.seen("service.version(1)", case=line.replace("sim.fill_in", "str")))
         self.assertIn("no `typo`", self.first("sim.replace(service, 'typo', id)")["unsupported"])
 
+    def test_a_refusal_in_the_users_function_offers_to_replace_it(self):
+        bodies = ["sim.call({'below': str(time.time())})", "sim.call({'below': time.time()})",
+                  "socket.socketpair()", "socket.socket().detach()", "select.select([0], [], [])",
+                  "sim.call({})"]
+        top = ("import service\nclass Store(sim.Store):\n    def start(self): pass\n"
+               "    def serve(self, src, body): raise sim.store.Unsupported('it', 'is unknown')")
+        self.project(top, "exec(host.settings['case'])", "store=Store()", files={
+            "service.py": "import select, sim, socket\n" + "".join(
+                f"def f{at}(): {body}\n" for at, body in enumerate(bodies))})
+        self.node.hello(), self.node.start("store")
+        reply = self.node.serve({})
+        for at, body in enumerate(bodies):
+            answer = self.node.begin("", run=f"service.f{at}()")
+            text = (self.node.reply(reply) if "send" in answer else answer)["unsupported"]
+            self.assertIn(f" at service.py:{at + 3};", text)
+            line = text.splitlines()[0].rpartition("add: ")[2]
+            self.assertEqual(self.node.begin(line, run=f"service.f{at}()")["view"], {"seen": None})
+
     def test_the_version_of_an_unused_client_does_not_matter(self):
         self.project("sim.versions.uses('redis-py', '99', sim.Store)")
         self.assertEqual(self.seen("1"), 1)

@@ -7,7 +7,6 @@ import inspect
 from collections.abc import Callable
 from typing import Any, NoReturn, TypeVar
 
-from .failures import refuse
 from .replacing import refuse_call
 
 Kind = TypeVar("Kind", bound=type)
@@ -26,7 +25,7 @@ class MissingMember:
         return self if instance is None else self()
 
     def __call__(self, *_: object, **__: object) -> NoReturn:
-        refuse(f"{self.name} is used, which its stand-in lacks", self.advice)
+        refuse_call(f"{self.name} is used, which its stand-in lacks", self.advice)
 
     __set__ = __delete__ = __call__
 
@@ -62,4 +61,5 @@ def refused_by(function: Any) -> str:
 def refuse_options(function: str, options: dict[str, Any], advice: str) -> None:
     """Refuses the keyword arguments that a stand-in has taken with ** and does not know."""
     if options:
-        refuse(f"{function} gets the argument {min(options)}, which its stand-in lacks", advice)
+        refuse_call(f"{function} gets the argument {min(options)}, which its stand-in lacks",
+                    advice)

@@ -9,9 +9,10 @@ import ctypes
 import datetime
 import math
 import re
-from typing import Any
+from typing import Any, NoReturn
 
 from ..base.failures import refuse
+from ..base.replacing import refuse_call
 from .interface import Time
 from .readings import MONOTONIC_EPOCH, WALL_EPOCH, Datetime, RealDatetime
 
@@ -85,6 +86,13 @@ def cycle_in(value: Any, outer: list[Any], path: str) -> str:
     return next(filter(None, paths), "")
 
 
+def refuse_time(where: str, what: str, advice: str, search_only: bool = False) -> NoReturn:
+    """The adapter can change what it passes on itself, but a call comes from the user's code."""
+    if where in ADVICE:
+        refuse(f"{where} has {what}", ADVICE[where], search_only=search_only)
+    refuse_call(f"{where} has {what}", advice, search_only)
+
+
 def copy_of(value: Any, allows_timestamps: bool, where: str) -> Any:
     if value is None or value is True or value is False or type(value) is int and value < 10**9:
         return value
@@ -94,8 +102,8 @@ def copy_of(value: Any, allows_timestamps: bool, where: str) -> Any:
         return [copy_of(part, allows_timestamps, where) for part in value]
     if isinstance(value, str):
         if len(value) > 9 and IN_TEXT.search(value) and not Time.clock.has_shared_epoch:
-            refuse(f"{where} has a timestamp inside a text",
-                   "only a number or a datetime can be made relative to now", search_only=True)
+            refuse_time(where, "a timestamp inside a text", "a search cannot let it age there, "
+                        "even if a client has made that text from your number", search_only=True)
         return value
     distance = None if Time.clock.has_shared_epoch and not allows_timestamps else distance_of(value)
     if distance is None:
@@ -104,13 +112,13 @@ def copy_of(value: Any, allows_timestamps: bool, where: str) -> Any:
                    "give it only what JSON has: dicts, lists, texts, numbers and truth values")
         return value.plain() if isinstance(value, TrackedNumber) else value
     if not allows_timestamps:
-        refuse(f"{where} has a timestamp", ADVICE.get(where, "give the Store stamps=True"),
-               search_only=type(value) in (int, float))
+        refuse_time(where, "a timestamp", "give a Store of SQL or Kubernetes stamps=True",
+                    search_only=type(value) in (int, float))
     if isinstance(value, RealDatetime):
         return {"now": rounded(distance), "form": "aware" if value.tzinfo else "naive"}
     epoch, unit = scale_of(value) or (0, "")
     if epoch != WALL_EPOCH:
-        refuse(f"{where} has a reading of the monotonic clock", "it means nothing on another host")
+        refuse_time(where, "a reading of the monotonic clock", "it means nothing on another host")
     return {"now": rounded(distance), "form": f"{type(value).__name__} {unit}"}
 
 

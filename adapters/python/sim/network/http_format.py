@@ -4,7 +4,7 @@ import functools
 import re
 from collections.abc import Iterable
 
-from ..base.failures import refuse
+from ..base.replacing import refuse_call
 
 Headers = list[tuple[str, str]]
 HEAD = re.compile(rb"(\S+ \S+[^\r\n]*)\r?\n((?:[^\r\n]+\r?\n)*)\r?\n")
@@ -55,8 +55,8 @@ def as_bytes(headers: Headers) -> list[tuple[bytes, bytes]]:
 def refuse_streaming(message: HttpMessage) -> None:
     if message.header("upgrade") or message.header("expect") or (
             message.header("content-type").startswith("text/event-stream")):
-        refuse("HTTP is used for more than one request and its response",
-               "replace the WebSocket, the stream of events or the header Expect")
+        refuse_call("HTTP is used for more than one request and its response",
+                    "replace the WebSocket, the stream of events or the header Expect")
 
 
 def joined_chunks(data: bytes) -> bytes | None:

@@ -6,7 +6,7 @@ from collections.abc import Iterable
 from typing import Any
 
 from ..base import patching
-from ..base.failures import refuse
+from ..base.replacing import refuse_call
 from ..base.unsupported import refusal
 from . import endpoints
 from .calls import Network
@@ -19,7 +19,8 @@ def descriptor_of(file: Any) -> int:
     if number < 0:
         raise ValueError(f"file descriptor cannot be a negative integer ({number})")
     if number < FIRST_DESCRIPTOR:
-        refuse("the code waits for a file that is not a socket", "replace the function that does")
+        refuse_call("the code waits for a file that is not a socket",
+                    "select takes only sockets")
     return number
 
 

@@ -17,6 +17,7 @@ from typing import Any
 
 from ..base import patching
 from ..base.failures import refuse
+from ..base.replacing import refuse_call
 from ..sched import scheduler
 from ..sched.scheduler import Scheduler
 from ..state.registry import PARTS
@@ -25,7 +26,8 @@ from .asgi import AsgiServer, is_asgi
 from .clients import all_but
 
 Function = Callable[..., Any]
-PROCESSES = "a server starts several processes", "give it one, since each node is one process"
+PROCESSES = ("a server starts several processes",
+             "a node is only one, so serve the application with sim.Node(app=app)")
 
 
 def serve_app(app: Any, run: Function | None) -> Function | None:
@@ -194,7 +196,8 @@ def only_from_anyio(real: Function) -> Function:
     @functools.wraps(real)
     def run(*args: Any, **options: Any) -> Any:
         if Scheduler.current.label == "endpoint" and not options:
-            refuse("an endpoint calls anyio.from_thread", "use asyncio.run_coroutine_threadsafe")
+            refuse_call("an endpoint calls anyio.from_thread",
+                        "use asyncio.run_coroutine_threadsafe")
         return real(*args, **options)
     return run
 

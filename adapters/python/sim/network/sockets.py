@@ -10,7 +10,6 @@ from collections.abc import Callable, Iterable
 from typing import Any
 
 from ..base import patching
-from ..base.failures import refuse
 from ..base.places import outward, owner_of
 from ..base.replacing import refuse_call
 from ..base.unsupported import refusal, stands_in_for
@@ -294,7 +293,7 @@ class Socket:
         end = self._open_end()
         self._options[f"{level:d} {option:d}"] = value
         if level == socket.SOL_SOCKET and option == socket.SO_RCVTIMEO:
-            refuse("SO_RCVTIMEO is set", "use settimeout")
+            refuse_call("SO_RCVTIMEO is set", "use settimeout")
         elif level == socket.SOL_SOCKET and option == socket.SO_BROADCAST:
             end.may_broadcast = bool(value)
         elif level == socket.IPPROTO_IP and option == socket.IP_MULTICAST_LOOP:
@@ -376,7 +375,7 @@ def getaddrinfo(host: Any, port: Any, family: int = 0, type: int = 0, proto: int
 def socketpair(*arguments: Any) -> tuple[Any, ...]:
     """A library's import may make a real pair, as it may make a real pipe."""
     if not Draws.is_importing:
-        refuse("a pair of sockets is used", "use a queue or an Event")
+        refuse_call("a pair of sockets is used", "use a queue or an Event")
     return tuple(RealSocket(fileno=one.detach()) for one in _socket.socketpair(*arguments))
 
 

@@ -22,8 +22,8 @@ import wire
 
 from .. import choice
 from ..base import patching
-from ..base.failures import refuse
 from ..base.places import package_of
+from ..base.replacing import refuse_call
 from ..clock import timestamps
 from ..clock.interface import Time
 from ..clock.readings import WALL_EPOCH, Datetime, RealDatetime
@@ -42,8 +42,8 @@ FILES, STORED = "(files)", "(stored)"  # The wire's disk has these members once 
 
 
 def refuse_use(*_: object) -> NoReturn:
-    refuse("the code uses a timestamp from the disk", "its age is unknown, so let the adapter "
-           "replace it by a time before now, such as one of a sim.pick", search_only=True)
+    refuse_call("the code uses a timestamp from the disk", "its age is unknown, so let the adapter "
+                "replace it by a time before now, such as one of a sim.pick", search_only=True)
 
 
 class StoredTime:

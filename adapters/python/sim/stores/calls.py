@@ -1,12 +1,13 @@
 """Sends a node's calls to the store, and hands each reply to the thread or task that waits."""
 import asyncio
 from collections.abc import Sequence
-from typing import Any
+from typing import Any, NoReturn
 
 from wire import Json, WireStep
 
 from ..base.failures import refuse
 from ..base.pins import pinned
+from ..base.replacing import refuse_call
 from ..clock import timestamps
 from ..clock.interface import alarms_after
 from ..compat.editions import Quirks
@@ -126,8 +127,15 @@ def checked(reply: Json | None) -> Json:
     if reply is None:
         raise CallFailed("the call to the store has failed")
     if REFUSED in reply:
-        refuse(*reply[REFUSED])
+        refuse_reply(reply)
     return reply
+
+
+def refuse_reply(reply: Json, request: Json | None = None) -> NoReturn:
+    """An adapter must not replace the election itself, so such a refusal offers nothing."""
+    if need_store(Store).is_election(request or {}):
+        refuse(*reply[REFUSED])
+    refuse_call(*reply[REFUSED])
 
 
 fatal_errors.calling_modules.add(__name__)

@@ -11,6 +11,7 @@ import grpc
 from wire import Json
 
 from ..base import patching
+from ..base.unsupported import refusal
 from ..network import endpoints
 from ..network.rpc import channels
 from .link import Exchange
@@ -28,6 +29,8 @@ def failure(code: str, details: str, is_lost: bool = True) -> Any:
 
 
 class Method(channels.Method):
+    future = with_call = refusal("etcd is called by `future` or `with_call`", "call the method")
+
     def send(self, request: Any) -> Exchange:
         end, name = Exchange(), self.name.rpartition("/")[2].lower()
         end.ask({"method": "POST", "path": "/v3/" + name.replace("lease", "lease/").replace(

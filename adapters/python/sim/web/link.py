@@ -18,7 +18,6 @@ from wire import Json
 from .. import store
 from ..base import patching, remarks
 from ..base.failures import refuse
-from ..base.replacing import refuse_call
 from ..clock.interface import Time
 from ..network import addresses, http_format
 from ..network.endpoints import Connection
@@ -50,10 +49,6 @@ class WebStore(store.Store):
     def label(self, request: Json) -> Json:
         """Returns what a trace shows of a request."""
         return {"type": request["method"]}
-
-    def is_election(self, request: Json) -> bool:
-        """The refusal of such a request does not offer to replace its function."""
-        return False
 
     def overload(self, request: Json) -> Json:
         """Returns the server's own error for a call that has taken too long."""
@@ -122,9 +117,7 @@ class Exchange(Connection):
 
     def read(self, size: int | None = None, keeps: bool = False) -> bytes:
         if calls.REFUSED in self.reply:  # Only the reader knows the user's line.
-            if self.store.is_election(self.request):
-                refuse(*self.reply[calls.REFUSED])
-            refuse_call(*self.reply[calls.REFUSED])
+            calls.refuse_reply(self.reply, self.request)
         return super().read(size, keeps)
 
 

@@ -8,10 +8,10 @@ import uuid
 from collections.abc import Callable
 from typing import Any
 
-from ...base.failures import refuse
 from ...base.patching import Patch
 from ...base.pins import pinned
 from ...base.places import is_service, owner_of, package_of
+from ...base.replacing import refuse_call
 from ...sched.scheduler import Scheduler
 from .import_draws import ImportDraws
 from .sources import Draws, is_plain
@@ -35,8 +35,8 @@ class TimedUuid(uuid.UUID):
     __slots__ = ()
 
     def __lt__(self, _: object = None) -> Any:
-        refuse(f"the time or the order of a uuid{self.version} is used",
-               "keep a timestamp or a counter beside the id")
+        refuse_call(f"the time or the order of a uuid{self.version} is used",
+                    "keep a timestamp or a counter beside the id")
 
     __le__ = __gt__ = __ge__ = __lt__
     time: Any = property(__lt__)

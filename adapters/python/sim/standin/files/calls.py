@@ -108,8 +108,8 @@ def pread(fd: int, length: int, offset: int) -> bytes:
         refuse(f"{tree.short(one.path)} is read", "take it out of leave_out, which drops its data")
     if Draws.source.repeats and Scheduler.current is not Scheduler.outside and (
             crashes.has_time(one.inode.data)):
-        refuse(f"a node reads back a timestamp that it has written to {tree.short(one.path)}",
-               "a state does not have its age", search_only=True)
+        refuse_call(f"a node reads back a timestamp that it has written to {tree.short(one.path)}",
+                    "a state does not have its age", search_only=True)
     return one.inode.data[offset:offset + length]
 
 

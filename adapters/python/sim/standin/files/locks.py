@@ -10,6 +10,7 @@ import re
 from typing import Any
 
 from ...base.failures import refuse
+from ...base.replacing import refuse_call
 from ...sched.scheduler import Scheduler
 from ..chance.tokens import Tokens
 from .tree import Disk, fail, matches, short
@@ -56,5 +57,6 @@ def flock(fd: Any, operation: int) -> None:
                         and fcntl.LOCK_EX in (kind, one.lock) for one in Disk.open.values()):
             if operation & fcntl.LOCK_NB:
                 fail(errno.EAGAIN)
-            refuse("a thread waits for another thread's flock", "use LOCK_NB, or a threading.Lock")
+            refuse_call("a thread waits for another thread's flock",
+                        "use LOCK_NB, or a threading.Lock")
         own.lock = kind

@@ -23,6 +23,7 @@ from ... import store, versions
 from ...base import patching
 from ...base.failures import refuse
 from ...base.places import outward
+from ...base.replacing import refuse_call
 from ...clock.interface import tick_ms
 from ...compat.editions import Quirks
 from ...sched.scheduler import Scheduler
@@ -50,7 +51,7 @@ class Body(io.BytesIO):
 
     def read(self, size: int | None = -1) -> bytes:
         if not any(name.startswith("kubernetes.client.") for name in callers()):
-            refuse("a raw response of Kubernetes is read", "leave out _preload_content")
+            refuse_call("a raw response of Kubernetes is read", "leave out _preload_content")
         return super().read(size)
 
 

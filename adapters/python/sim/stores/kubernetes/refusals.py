@@ -8,8 +8,8 @@ from typing import Any
 from kubernetes import client, config
 
 from ...base import patching
-from ...base.failures import refuse
 from ...base.pins import pinned
+from ...base.replacing import refuse_call
 from ...base.unsupported import MissingMember, refusal
 from ...clock.readings import Datetime
 from ...state.registry import PARTS
@@ -41,8 +41,8 @@ def lost_member(name: str) -> property:
     def read(metadata: Any) -> Any:
         value = vars(metadata)[PREFIX + name]
         if value is None and not sys._getframe(1).f_code.co_filename.startswith(MODELS):
-            refuse(f"metadata.{name} is read, which the fake does not keep",
-                   "it has the name, the namespace, the version, annotations and labels")
+            refuse_call(f"metadata.{name} is read, which the fake does not keep",
+                        "it has the name, the namespace, the version, annotations and labels")
         return value
 
     def write(metadata: Any, value: Any) -> None:
@@ -85,8 +85,8 @@ def guard_parser(owner: Any, name: str) -> None:
 
     def parse(*arguments: Any, **options: Any) -> Any:
         if any(isinstance(one, str) and MADE_UP_DATE.search(one) for one in arguments):
-            refuse("a date in a text from Kubernetes is parsed, but the fake has made it up",
-                   "compare it only with ==, or keep it in a Lease, with stamps=True")
+            refuse_call("a date in a text from Kubernetes is parsed, but the fake has made it up",
+                        "compare it only with ==, or keep it in a Lease, with stamps=True")
         if is_class:
             return getattr(super(owner, arguments[0]), name)(*arguments[1:], **options)
         return real(*arguments, **options)

@@ -81,7 +81,8 @@ def record_of(kind: str, body: Json, compares_times: bool) -> Json:
     if kind == "ConfigMap":
         record["data"] = body.get("data")
         if body.get("binaryData") or body.get("immutable"):
-            refuse("a ConfigMap has binary_data, or is immutable", "the fake keeps only its data")
+            refuse_call("a ConfigMap has binary_data, or is immutable",
+                        "the fake keeps only its data")
     else:
         spec = {name: (body.get("spec") or {}).get(key) for name, key in SPEC_NAMES.items()}
         record["spec"] = {name: time_of(one) if name in TIMES and one and not compares_times
@@ -119,7 +120,7 @@ class Request:
         for name in TIMES:
             self.check_time((body.get("spec") or {}).get(SPEC_NAMES[name]))
         if not self.name:
-            refuse(f"a {kind} has no name", "the fake does not generate one")
+            refuse_call(f"a {kind} has no name", "the fake does not generate one")
         self.version = self.age_of(metadata.get("resourceVersion"))
         self.limits: Any = None  # The pool notes its timeout here, and the retries that are left.
 
@@ -169,8 +170,8 @@ class Request:
 
     def text_of_time(self, time: Any) -> Any:
         if isinstance(time, str) != self.compares_times:
-            refuse("both LeaseLock and other code use a Lease, whose times the fake has made up",
-                   "replace the function that uses this Lease directly")
+            refuse_call("both LeaseLock and other code use a Lease",
+                        "the fake has made up its times")
         return time if self.compares_times else time.isoformat()
 
 

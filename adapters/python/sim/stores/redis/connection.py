@@ -18,7 +18,6 @@ from wire import Json
 
 from ... import store, versions
 from ...base import patching, remarks
-from ...base.failures import refuse
 from ...base.pins import pinned
 from ...base.replacing import refuse_call
 from ...base.unsupported import refusal
@@ -88,7 +87,7 @@ class SimulatedConnection:
     @pinned("enqueue:79")
     def enqueue(self, bodies: list[Json]) -> None:
         if not all(isinstance(one, dict) for one in bodies):
-            refuse("bytes are written to a connection of Redis", "use send_command")
+            refuse_call("bytes are written to a connection of Redis", "use send_command")
         if Quirks.never_retries:
             self.retry._retries = 0
         at_restart(self.link.close)
@@ -204,7 +203,7 @@ def connect_pool(kind: Any, ours: type) -> None:
 
     def make_connection(pool: Any) -> Any:
         if getattr(pool, "cache", None) is not None:
-            refuse("redis-py's client-side cache is used", "the fake never invalidates it")
+            refuse_call("redis-py's client-side cache is used", "the fake never invalidates it")
         pool.connection_class = simulated_class(ours, pool.connection_class)
         connection = real(pool)
         connection.link = Link(int(getattr(connection, "protocol", None) or 2))

@@ -10,7 +10,6 @@ from typing import Any
 
 from wire import Json
 
-from ...base.failures import refuse
 from ...base.pins import pinned
 from ...base.replacing import refuse_call
 from ...clock.interface import Time
@@ -85,7 +84,7 @@ def answer_locally(body: Json) -> Any:
     if verb.upper() == "EXISTS" and words:
         return [int(script_of(digest) is not None) for digest in words]
     if verb.upper() != "LOAD" or len(words) != 1:
-        refuse(f"the Redis command SCRIPT {verb.upper()} is used", SEE_LIST)
+        refuse_call(f"the Redis command SCRIPT {verb.upper()} is used", SEE_LIST)
     digest = hashlib.sha1(words[0].encode("latin-1")).hexdigest()
     if Scheduler.current is Scheduler.outside:
         imported_scripts[digest] = words[0]
@@ -120,7 +119,7 @@ class Link:
         if self.replies:
             return None
         if not self.bodies:
-            refuse("a connection of Redis is read without a command", "the fake never pushes")
+            refuse_call("a connection of Redis is read without a command", "the fake never pushes")
         body = self.bodies.pop(0)
         if body["type"] == "SCRIPT":
             self.take(body, answer_locally(body))
@@ -141,7 +140,8 @@ class Link:
         if not self.watch or body["type"] not in ("EXEC", "UNWATCH"):
             return body
         if body["type"] == "EXEC" and Calls.kept.get(self.owner()) != self.watch:
-            refuse("one thread or task has two pipelines that watch", "watch all keys with one")
+            refuse_call("one thread or task has two pipelines that watch",
+                        "watch all keys with one")
         return {**body, "watch": self.watch}
 
     def take(self, body: Json, value: Any) -> None:

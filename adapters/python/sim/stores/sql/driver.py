@@ -14,9 +14,10 @@ from wire import Json
 
 from ... import store
 from ...base import remarks
-from ...base.failures import refuse
 from ...base.pins import pinned
 from ...base.places import PACKAGE, here
+# States have checksums of the functions below, which cover the names that these use.
+from ...base.replacing import refuse_call as refuse
 from ...base.unsupported import stands_in_for
 from ...clock import timestamps
 from ...clock.readings import RealDatetime
