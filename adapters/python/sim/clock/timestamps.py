@@ -101,7 +101,7 @@ def copy_of(value: Any, allows_timestamps: bool, where: str) -> Any:
     if isinstance(value, (list, tuple)):
         return [copy_of(part, allows_timestamps, where) for part in value]
     if isinstance(value, str):
-        if len(value) > 9 and IN_TEXT.search(value) and not Time.clock.has_shared_epoch:
+        if len(value) > 9 and not Time.clock.has_shared_epoch and IN_TEXT.search(value):
             refuse_time(where, "a timestamp inside a text", "a search cannot let it age there, "
                         "even if a client has made that text from your number", search_only=True)
         return value

@@ -1,6 +1,7 @@
 """Has what all parties of a simulation share: seeds, crashes, preemptions and answers."""
 import abc
 import json
+import marshal
 
 from wire import Json, WireStep
 
@@ -32,6 +33,14 @@ def compact_json(value: Json) -> str:
     return "".join(ENCODER(value, 0))
 
 
+def fingerprint(view: Json) -> bytes | str:
+    """marshal only copies long texts, where repr escapes them, but it takes no subclasses."""
+    try:
+        return marshal.dumps(view, 2)
+    except ValueError:
+        return repr(view)
+
+
 class SimulatedHost(crashes.Host):
     """Only the runtime has this host. The user's host passes its writes on to it."""
 
@@ -51,7 +60,8 @@ class Simulation(abc.ABC):
         # The scheduler has its own stream, so that a preemption changes no timeout and no id.
         self.host, self.draws, host.stream = host, Stream(host.name), Stream(f"{host.name} order")
         self.ending: Json = {}  # Once the incarnation has ended, every request gets this answer.
-        self.view_repr = self.view_text = ""
+        self.fingerprint: bytes | str = ""
+        self.view_text = ""
         Draws.source = SimulatedSource(self.draws)
         choice.stop_noting_fixed()
         if Calls.store:
@@ -99,11 +109,11 @@ class Simulation(abc.ABC):
         return answer
 
     def if_changed(self, view: Json) -> Json:
-        """Returns an answer that has the view if it is new. Comparing `repr` first is faster."""
-        if (shown := repr(view)) == self.view_repr:
+        """Returns an answer that has the view if it is new. Most steps leave it as it is."""
+        if (shown := fingerprint(view)) == self.fingerprint:
             return {}
         view = self.checked(view)
-        before, self.view_repr, self.view_text = self.view_text, shown, compact_json(view)
+        before, self.fingerprint, self.view_text = self.view_text, shown, compact_json(view)
         return {} if self.view_text == before else {"view": view}
 
     def checked(self, view: Json) -> Json:
