@@ -157,7 +157,11 @@ class Adapters(Case):
     SERVICE = {"tools.py": "def version(short): return os.system('true')", "service.py": """
 from tools import version
 def slip(): return None.role
+def app(*_): return sys.modules["__main__"].slip()
 def call(function): return function()
+def shield(function):
+    try: function()
+    except (OSError, Exception): pass
 class Node:
     async def probe(self, fast=True): os.system("true")
     async def check(self): return os.system("true")
@@ -178,6 +182,18 @@ class Node:
             self.assertIn("the adapter fails at " + text, self.first(run, case=case)["unsupported"])
         self.project(top)
         self.assertIn("panic", self.first("slip()"))
+
+    def test_a_slip_is_refused_wherever_it_is_caught(self):
+        self.project("import service, urllib.request\ndef slip(): return None.role",
+                     "if host.settings['case']: return eval(host.settings['case'])",
+                     "short_connections=True", files=self.SERVICE)
+        serves = ("sim.Node(app=service.app, view=dict, "
+                  "run=lambda: urllib.request.urlopen('http://n1:7000'))")
+        for run, case, text in (
+                ("service.shield(slip)", "", "the adapter fails at adapter.py:6"),
+                ("0", serves, "the adapter fails at adapter.py:6"),
+                ("sim.serve_peers([]), sim.call_peer('n1', 'vote')", "", "the served list lacks")):
+            self.assertIn(text, self.first(run, case=case).get("unsupported", ""), run)
 
     def test_the_line_of_a_refusal_gets_past_it(self):
         self.project("import service", "exec(host.settings['case'])", files=self.SERVICE)

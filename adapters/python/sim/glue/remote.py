@@ -6,6 +6,7 @@ import socket
 import threading
 from typing import Any
 
+from ..base.failures import refuse
 from ..sched.scheduler import Scheduler
 from ..server.node import Host
 from .bodies import decoded, encoded
@@ -25,6 +26,14 @@ def value_in(line: bytes) -> Any:
     if not line.endswith(b"\n"):
         raise ConnectionResetError("the peer has closed the connection")
     return decoded(json.loads(line)["value"])
+
+
+def method_for(line: bytes, target: object) -> Any:
+    name = json.loads(line)["type"]
+    if not hasattr(target, name):
+        refuse(f"a peer calls `{name}`, which the served {type(target).__name__} lacks",
+               "let the adapter serve the object that has this method")
+    return getattr(target, name)
 
 
 def call_peer(node: str, method: str, *args: object, timeout: float = 1) -> Any:
@@ -54,7 +63,7 @@ def serve_peers(target: object) -> None:
                 args = value_in(line := file.readline())
             except OSError:
                 return
-            result = getattr(target, json.loads(line)["type"])(*args)
+            result = method_for(line, target)(*args)
             try:
                 link.sendall(line_of("reply", result))
             except OSError:
@@ -73,7 +82,7 @@ async def aserve_peers(target: object) -> None:
             args = value_in(line := await reader.readline())
         except OSError:
             return writer.close()
-        result = getattr(target, json.loads(line)["type"])(*args)
+        result = method_for(line, target)(*args)
         writer.write(line_of("reply", await result if inspect.isawaitable(result) else result))
         writer.close()
 

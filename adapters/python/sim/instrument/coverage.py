@@ -28,7 +28,7 @@ from ..base import patching
 from ..base.pins import codes_in
 from ..base.places import adapter_frame, owner_of
 from ..state.registry import UNWATCHED
-from . import handlers, set_order
+from . import handlers, set_order, totals
 from .outline import Outline
 
 MARKS = "__sim_ran__"
@@ -39,7 +39,8 @@ RAN: dict[int, None] = {}  # The blocks with these marks have run in this step.
 COUNTED_MARKS_MAX = 5000
 CACHED_LENGTH_MIN = 4000
 CACHE = os.path.join(os.path.dirname(__file__), "__pycache__")
-VERSION = [sys.version, *(os.stat(one).st_mtime_ns for one in (__file__, set_order.__file__))]
+VERSION = [sys.version, *(os.stat(one).st_mtime_ns for one in (
+    __file__, handlers.__file__, set_order.__file__, totals.__file__))]
 FUNCTIONS = (ast.FunctionDef, ast.AsyncFunctionDef)
 BRANCHES = (ast.If, ast.For, ast.AsyncFor, ast.While, ast.With, ast.AsyncWith, ast.Try, ast.TryStar,
             ast.Match)

@@ -15,10 +15,13 @@ SLIPS = (AttributeError, NameError, TypeError)
 
 
 def catches_all(handler: ast.ExceptHandler) -> bool:
-    return not handler.type or ast.unparse(handler.type) in ("Exception", "BaseException")
+    return not handler.type or any(getattr(one, "id", "") in ("Exception", "BaseException")
+                                   for one in ast.walk(handler.type))
 
 
-def refuse_slip(error: BaseException) -> None:
+def refuse_slip(error: BaseException | None) -> None:
+    if not isinstance(error, SLIPS):
+        return
     stack = [one for one in traceback.walk_tb(error.__traceback__)
              if owner_of(one[0].f_code.co_filename) != "runtime"]
     if not stack or is_in_adapter(stack[0][0]) or is_raised_on_purpose(error):
@@ -35,5 +38,4 @@ class Watcher:
 
     def __setitem__(self, mark: int, _: None) -> None:
         self.ran[mark] = None
-        if isinstance(error := sys.exc_info()[1], SLIPS):
-            refuse_slip(error)
+        refuse_slip(sys.exc_info()[1])

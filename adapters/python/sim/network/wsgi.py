@@ -7,7 +7,8 @@ import traceback
 import urllib.parse
 from typing import Any
 
-from ..base.places import place_in
+from ..base.places import place_in, user_modules
+from ..instrument.handlers import refuse_slip
 from ..sched import scheduler
 from . import addresses, calls, endpoints, http_format
 from .endpoints import Connection, Listener
@@ -17,6 +18,8 @@ from .http_format import Headers, HttpMessage
 def note_error() -> None:
     """A real server outlives the exception of a handler, so that is not a panic."""
     _, error, stack = sys.exc_info()
+    if len(user_modules()) > 1:  # Otherwise the adapter is the user's code.
+        refuse_slip(error)
     place = place_in(reversed(list(traceback.walk_tb(stack))))
     calls.remark(f"a handler raises {type(error).__name__} at {place}")
 
