@@ -204,6 +204,13 @@ class Obstacles(Case):
         self.node.hello(explain=True, run="KEPT.append(sys.stdout)")
         self.assertEqual(self.node.start()["state"], state)
 
+    def test_a_handler_of_logs_changes_nothing_in_a_trace(self):
+        self.project("import logging; KEPT = []\nclass Keeper(logging.Handler):\n"
+                     "    def emit(self, record): KEPT.append(1)",
+                     "logging.root.addHandler(Keeper())")
+        self.node.hello(explain=True, run="logging.root.error('') or KEPT")
+        self.assertEqual(self.node.start()["view"]["seen"], [])
+
     def test_a_trace_follows_a_long_step_in_time_and_still_names_its_lines(self):
         self.project("import tool", "return sim.Node(run=tool.run, leads=lambda: tool.SELF.leads)",
                      files={"site-packages/tool.py": LONG_STEP})

@@ -30,7 +30,7 @@ def nothing(*_: object, **__: object) -> None:
 
 @pinned("tame_logging:31", "add_handler:34")
 def patch_logging() -> None:
-    real_add = logging.Logger.addHandler
+    real_add, real_handle = logging.Logger.addHandler, logging.Handler.handle
 
     def add_handler(logger: logging.Logger, hdlr: logging.Handler) -> None:
         if Draws.is_importing and Tokens.node:
@@ -46,7 +46,16 @@ def patch_logging() -> None:
         except Exception:
             handler.handleError(record)
 
+    def handle(handler: logging.Handler, record: logging.LogRecord) -> Any:
+        """Only traces log, so a handler that wakes a thread would make them differ from runs."""
+        if type(handler).emit is logging.StreamHandler.emit:
+            return real_handle(handler, record)
+        if passes := handler.filter(record):
+            emit(handler, record)
+        return passes
+
     handlers = logging.handlers
+    patching.replace(logging.Handler, "handle", handle)
     patching.replace(logging.Logger, "addHandler", add_handler)
     patching.replace(logging.FileHandler, "_open", lambda _: Output())
     patching.replace(handlers.WatchedFileHandler, "_statstream", nothing)
