@@ -182,6 +182,13 @@ class Elector:
             self.assertIn(part, text := self.texts("backends", name)[0])
             self.assertNotRegex(text, "LEADER|SERVICE_HOST")
 
+    def test_init_counts_the_candidates_that_it_does_not_list(self):
+        tree = (self.folder / "backends/tree.py").read_text()
+        for k in range(5):
+            (self.folder / f"backends/tree{k}.py").write_text(tree)
+        self.init("backends", "--dry-run")
+        expect(self.done, 0, "and 3 more")
+
     def test_a_log_that_is_left_out_is_named(self):
         self.change("states/server.py", "= [], 0", "= [], 0\n        self.snapshot = None")
         self.assertRegex(self.texts("states")[0], r'log is not checked(?![\s\S]*"log":)')
