@@ -10,10 +10,9 @@ from wire import Json
 
 from ..store import Unsupported
 from ..stores import lease_times
+from ..stores.statuses import CODES
 from .link import response
 
-CODES = {"BadRequest": 400, "NotFound": 404, "AlreadyExists": 409, "Conflict": 409, "Invalid": 422,
-         "InternalError": 500, "Timeout": 504}
 LEASE_MEMBERS = {"holderIdentity": str, "leaseDurationSeconds": int, "leaseTransitions": int,
                  "acquireTime": str, "renewTime": str}
 

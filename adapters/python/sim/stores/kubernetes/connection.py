@@ -30,11 +30,10 @@ from ...sched.scheduler import Scheduler
 from ...state.registry import PARTS, ClientFrames, make_opaque
 from .. import backoff, calls
 from ..calls import Calls
+from ..statuses import CODES
 from .refusals import HAS_PYDANTIC, LOADERS, add_refusals
 from .requests import TIMES, Patch, Request
 
-CODES = {"BadRequest": 400, "NotFound": 404, "AlreadyExists": 409, "Conflict": 409, "Invalid": 422,
-         "InternalError": 500, "Timeout": 504}
 LEASE_LOCK = "kubernetes.leaderelection.resourcelock.leaselock"
 # An open Request has all that matters in the frames of these modules.
 CLIENT_MODULES = ("kubernetes.client.", "urllib3.", "pydantic._internal.", __name__)
