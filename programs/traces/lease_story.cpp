@@ -253,13 +253,17 @@ class LeaseStory {
            !is_countdown(fields_of(store_lane()), world(k - 1).service[0], world(k).service[0]);
   }
 
-  // Returns whether the step erases a member of the store. A number does not count, since a lease
-  // without its time to live is not free.
-  [[nodiscard]] bool frees_lease(std::size_t k) const {
+  // Returns whether step `k` erases the lease, which is the store's `holder`, or else what step
+  // `grant` has written. A number does not count, since a lease without a time to live is not free.
+  [[nodiscard]] bool frees_lease(std::size_t k, std::size_t grant) const {
     return std::ranges::any_of(fields_of(store_lane()), [&](const kit::FieldPlace& field) {
-      const kit::Value before = world(k - 1).service[0], after = world(k).service[0];
-      return !field.is_hidden && field.number_in(before) != field.number_in(after) &&
-             kit::text_of(field, field.number_in(after)) == "none" && !is_number(field, before);
+      const auto number_at = [&](std::size_t j) { return field.number_in(world(j).service[0]); };
+      const auto changes_at = [&](std::size_t j) {
+        return j > 0 && number_at(j) != number_at(j - 1);
+      };
+      return !field.is_hidden && (field.name == std::string_view("holder") || changes_at(grant)) &&
+             changes_at(k) && kit::text_of(field, number_at(k)) == "none" &&
+             !is_number(field, world(k - 1).service[0]);
     });
   }
 
@@ -290,7 +294,7 @@ class LeaseStory {
       if (!changes_store(k)) continue;
       const Call* const call = call_behind(k);
       if (call != nullptr && call->node == first->first) {
-        release = frees_lease(k) ? call : nullptr;
+        release = frees_lease(k, granted(*first)) ? call : nullptr;
       } else if (release != nullptr) {
         proof.push_back(
             cite_.sentence(fmt::format("n{} gave the lease back at {}, but led after that.",

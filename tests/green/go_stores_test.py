@@ -53,6 +53,15 @@ class GoStores(ProjectCase):
         expect(self.check(trust=3), 1, "VIOLATED: single_leader", "stand")
         expect(self.check(trust=10), 65, "from 1 to 9")
 
+    def test_only_the_deletion_of_the_lease_is_called_a_release(self):
+        expect(self.check("time.Sleep(", 'if leads { store.Delete(ctx, "lock") }; time.Sleep('), 1,
+               "gave the lease back", "> if leads { store.Delete")
+        job = 'store.SetIfAbsent(ctx, "job", "new", time.Minute); store.Delete(ctx, "job")'
+        done = self.check("time.Sleep(", f"if leads {{ {job} }}; time.Sleep(", trust=3,
+                          max_failures=0)
+        expect(done, 1, "gets Delete", "both led")
+        self.assertNotIn("gave the lease back", done.stdout)
+
     def test_mistakes_before_main(self):
         for line, text in {
                 "trust()": 'scrutineer.go:16: the setting "trust" has no value before sim.Main',

@@ -18,10 +18,6 @@ FIXES = {
     "no-term": ("go n.changed(", "n.changed("),
 }
 IGNORED_BEAT = ('n.wait()\n\t\tanswer("ack")', 'answer("ack")')
-FREES = "    return sim.Node(", (
-    "    import signal\n"
-    "    signal.signal(signal.SIGTERM, lambda *_: worker.client.delete('boss'))\n"
-    "    return sim.Node(")
 SEEDS = range(1, 6 if RUNS_ALL else 2)
 
 
@@ -101,17 +97,16 @@ class Findings(Case):
 
     def test_two_leaders_after_a_failed_call_do_not_hide_two_without_one(self):
         stays = "                self.leads = False", "                pass"
+        frees = "    return sim.Node(", (
+            "    import signal\n"
+            "    signal.signal(signal.SIGTERM, lambda *_: worker.client.delete('boss'))\n"
+            "    return sim.Node(")
         for changes, symptoms in [([stays], ["after a failed call"]),
-                                  ([stays, FREES], ["after a failed call", None])]:
+                                  ([stays, frees], ["after a failed call", None])]:
             result = result_of("sweep", *self.mended(LEASE, *changes), "--no-recovery",
                                cwd=self.folder, calls="8k")
             found = result["findings"] + result["also_violated"]
             self.assertEqual([one["symptom"] for one in found], symptoms)
-
-    def test_a_release_is_blamed_whatever_the_store_calls_its_key(self):
-        target = self.mended(LEASE, FREES, ('lease="boss"', ""))
-        expect(self.call("check", *target, "--continue", *sets(max_signals=1)), 1,
-               "gave the lease back", "> signal.signal(")
 
     def test_a_holder_that_waits_for_its_renewal_is_named(self):
         target = self.mended(LEASE, ("try:", "try:\n                soon = time.monotonic() + 1"),
