@@ -244,6 +244,9 @@ class ProgramSimulator final : public Simulator {
     if (rough && is_known(rough->cause)) return suspicion_.clear();
     TracedViolation traced = trace_violation(context, shrunk_violation(context, steps, first, last),
                                              last.property, Use::confirmation);
+    // Shrinking may move a panic to a known caller, such as the first call of a start.
+    if (rough && rough->cause.harm == Harm::panic && traced.found && is_known(traced.found->cause))
+      traced = trace_violation(context, steps, last.property, Use::confirmation);
     const std::string suspicion = std::exchange(suspicion_, {});
     if (!traced.found)
       return tally_.unconfirmed.add(suspicion +

@@ -115,14 +115,18 @@ class Findings(Case):
                "n1 still waited for the answer to GET")
 
     def test_one_line_that_panics_for_two_callers_is_two_causes(self):
-        target = self.program(LEASE, ("except redis.RedisError:", "except KeyError:"),
-                              ("self.client.set(", "self.call(self.client.set, "),
-                              ("self.client.expire(", "self.call(self.client.expire, "),
-                              ("    def run(", "    def call(self, it, *words, **more):\n"
-                               "        return it(*words, **more)\n    def run("))
-        expect(self.simulate(target, "--continue", "--property", "no_panic", runs=30), 1,
-               f"no_panic at {LEASE}:12, called from {LEASE}:17",
-               f"no_panic at {LEASE}:12, called from {LEASE}:19")
+        # Both calls are equal, so a shorter run always has the first one fail.
+        target = self.program(LEASE, ("    def run(self):\n        while True:\n", """\
+    def look(self):
+        self.client.get("boss")
+    def run(self):
+        self.look()
+        while True:
+            self.look()
+"""))
+        expect(self.simulate(target, "--continue", "--property", "no_panic", runs=20), 1,
+               f"no_panic at {LEASE}:12, called from {LEASE}:14",
+               f"no_panic at {LEASE}:12, called from {LEASE}:16")
 
     def test_equal_messages_are_not_shown_as_duplicates(self):
         target = self.mended(BEATLESS, ('{"role"', '{"beats": min(node.beats, 3), "role"'),
