@@ -2,11 +2,13 @@
 
 #include <algorithm>
 #include <array>
+#include <iterator>
 #include <tuple>
 #include <utility>
 
 #include "explorer/paths/shortening.h"
 #include "explorer/walks/random_walk.h"
+#include "traces/story/sendings.h"
 
 namespace scrutineer::recovery {
 namespace {
@@ -18,14 +20,6 @@ std::optional<World> state_after(const Nodes& nodes, const World& before, const 
 } catch (const kit::RuleFault&) {
   if (nodes.are_stale()) throw;
   return std::nullopt;
-}
-
-void add_sent(const kit::Machine& machine, const World& before, const Action& step,
-              std::vector<kit::Value>& sent) {
-  for (const auto& [i, event] : machine.events_of(before, step)) {
-    const kit::Outcome outcome = machine.protocol().turn(i, before.node[at(i)], event);
-    sent.insert(sent.end(), outcome.sent.begin(), outcome.sent.end());
-  }
 }
 
 std::tuple<unsigned, ServerId, ServerId> type_and_link_of(const kit::Machine& machine,
@@ -273,7 +267,7 @@ class Walker {
     }
     const bool fits = top_term(*next) <= last_term_ && nodes_.is_realistic(walk_.end, step);
     if (!fits && !walk_.violated) return false;
-    add_sent(machine_, walk_.end, step, pending_);
+    std::ranges::copy(sent_by(machine_, walk_.end, step), std::back_inserter(pending_));
     const ServerId i = machine_.actor_of(step);
     const bool is_elected =
         i != no_server && status(*next, i).leads() && !status(walk_.end, i).leads();
@@ -349,7 +343,7 @@ Walk walk_again(const Nodes& nodes, const World& begin, const Steps& steps) {
     }
     std::optional<World> next = state_after(nodes, walk.end, step);
     if (!next || !nodes.is_realistic(walk.end, step)) continue;
-    add_sent(machine, walk.end, step, sent);
+    std::ranges::copy(sent_by(machine, walk.end, step), std::back_inserter(sent));
     walk.steps.push_back(step);
     walk.end = *std::move(next);
   }
