@@ -37,10 +37,13 @@ class Project:
         assert found, report
         return found[1]
 
-    def expect_suite(self, *patterns: str) -> None:
-        """Runs the rows that no other test repeats; with `test --all`, every row."""
-        for pattern in ("*",) if RUNS_ALL else patterns:
-            expect(run("suite", self.folder / "suite.toml", "--only", pattern), 0, " passed")
+    def expect_suite(self, counts: dict[str, int]) -> None:
+        """Runs so many rows for each pattern; with `test --all`, every row."""
+        suite = self.folder / "suite.toml"
+        if RUNS_ALL:
+            return expect(run("suite", suite), 0)
+        for pattern, count in counts.items():
+            expect(run("suite", suite, "--only", pattern), 0, f"{count} passed")
 
     def draft(self, *words):
         (self.folder / "scrutineer.go").unlink()

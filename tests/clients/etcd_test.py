@@ -56,7 +56,7 @@ class Example(unittest.TestCase):
 
     def test_the_suite(self):
         # The two searches for fencing take a minute. The next test samples them instead.
-        PROJECT.expect_suite("two-leaders", "recovery")
+        PROJECT.expect_suite({"two-leaders": 1, "recovery": 1})
 
     def test_only_a_write_without_a_guard_lands_late(self):
         for guarded, status, text in ("false", 1, "VIOLATED: fencing"), ("true", 2, "no violation"):

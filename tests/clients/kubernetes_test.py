@@ -31,7 +31,7 @@ class Example(unittest.TestCase):
         PROJECT.take(PROJECT.example)
 
     def test_the_suite(self):
-        PROJECT.expect_suite("shutdown", "release-after-failures")
+        PROJECT.expect_suite({"shutdown": 2, "release-after-failures": 1})
 
     def test_the_draft_finds_an_early_release(self):
         expect(PROJECT.draft("--dry-run"), 0, "a client of Kubernetes")

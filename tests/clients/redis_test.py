@@ -48,7 +48,7 @@ class Example(unittest.TestCase):
         expect(PROJECT.draft(), 0, "a client of Redis", " leads a")
 
     def test_the_suite(self):
-        PROJECT.expect_suite("redislock", "drift")
+        PROJECT.expect_suite({"redislock": 2, "drift": 1})
 
     @only_with_all
     def test_an_adapter_without_the_store_is_told_so(self):
