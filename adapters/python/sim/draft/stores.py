@@ -15,7 +15,7 @@ from .sheet import Sheet, call_text, fill_in, quoted
 WAITS = {"sleep": 0, "wait": 0, "wait_for": 1, "join": 0, "Timer": 0, "call_later": 0, "timeout": 0}
 EXPIRIES = {"expire": 1, "pexpire": 1, "setex": 1, "psetex": 1, "lock": 1, "add": 2}
 TICKS_MAX = 60  # A lease of more ticks is too slow to search, so its short waits are rounded up.
-SIMULATED_MAX = 200  # Beyond this, even few simulated runs end, so a tick may exceed a second.
+SIMULATED_MAX = 200  # A lease of more ticks gets few runs, so its tick may exceed a second.
 HOLDER = r"\w*(holder|owner|leader|locked_by|instance|node|worker)\w*"
 
 
