@@ -1,5 +1,5 @@
 cmake_minimum_required(VERSION 3.22)
-project(scrutineer VERSION 0.13.0 LANGUAGES CXX
+project(scrutineer VERSION 0.14.0 LANGUAGES CXX
         DESCRIPTION "An exhaustive checker of leader elections")
 
 option(SCRUTINEER_TESTS "Build the tests" ${PROJECT_IS_TOP_LEVEL})
@@ -260,8 +260,20 @@ add_part(reading each_state)   # runs for each line of a log
 add_part(analyses each_case)   # of safety, of progress and of logs
 add_part(nodes each_case)      # JSON, for each call of a node program
 add_part(simulation each_case)
+add_part(postgres each_case)
 add_part(models each_case)
 add_part(words each_run)       # reports, traces and files
+
+# PostgreSQL loads this library, so it must have none of our flags, such as a sanitizer.
+set(clock ${PROJECT_SOURCE_DIR}/programs/postgres/clock_library.cpp)
+set(embed_clock ${PROJECT_SOURCE_DIR}/programs/postgres/embed_clock.cmake)
+add_custom_command(
+  OUTPUT clock_bytes.cpp
+  COMMAND ${CMAKE_CXX_COMPILER} -std=c++20 -Os -s -shared -fPIC -Wl,--as-needed -o clock.so ${clock}
+  COMMAND ${CMAKE_COMMAND} -DLIBRARY=clock.so -DSOURCE=clock_bytes.cpp -P ${embed_clock}
+  DEPENDS ${clock} ${embed_clock}
+  VERBATIM)
+target_sources(scrutineer_postgres PRIVATE ${PROJECT_BINARY_DIR}/clock_bytes.cpp)
 
 set(unlisted)
 set(layers model properties explorer traces checks programs audit)
@@ -275,6 +287,7 @@ foreach(target ${parts} scrutineer_compile_prelude)
   get_target_property(sources ${target} SOURCES)
   list(REMOVE_ITEM unlisted ${sources})
 endforeach()
+list(REMOVE_ITEM unlisted ${clock})
 if(unlisted)
   message(FATAL_ERROR "No target has ${unlisted}; add it to the CMakeLists.txt of its layer")
 endif()
@@ -345,7 +358,7 @@ endif()
 target_compile_definitions(scrutineer_library PUBLIC SCRUTINEER_VERSION="${PROJECT_VERSION}")
 target_link_libraries(scrutineer_library
   PUBLIC Boost::headers TBB::tbb fmt::fmt
-  PRIVATE ${LUA_LIBRARY} ${RE2_LIBRARY} ${ZLIB_LIBRARY} ${ZSTD_LIBRARY})
+  PRIVATE ${LUA_LIBRARY} ${RE2_LIBRARY} ${ZLIB_LIBRARY} ${ZSTD_LIBRARY} ${CMAKE_DL_LIBS})
 
 # ---- the program; all but main() is a library of its own, so that tests can call it, and programs
 # for protocols of their own

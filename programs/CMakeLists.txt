@@ -16,7 +16,13 @@ target_sources(scrutineer_nodes PRIVATE
   traces/separate_clusters.cpp traces/story.cpp
   wire/child.cpp wire/json_text.cpp wire/members.cpp wire/overtime.cpp wire/plain_text.cpp
   wire/process_pool.cpp wire/replies.cpp wire/request.cpp wire/sites.cpp wire/sorted_text.cpp
-  wire/wire.cpp)
+  wire/spawn.cpp wire/wire.cpp)
+
+target_sources(scrutineer_postgres PRIVATE
+  postgres/connection.cpp postgres/contents.cpp postgres/database.cpp postgres/engine.cpp
+  postgres/failures.cpp postgres/journal.cpp postgres/migrations.cpp postgres/observation.cpp
+  postgres/party.cpp postgres/replay.cpp postgres/schemas.cpp postgres/server.cpp
+  postgres/statements.cpp postgres/store.cpp postgres/values.cpp postgres/views.cpp)
 
 target_sources(scrutineer_simulation PRIVATE
   recovery/program_nodes.cpp
@@ -37,6 +43,7 @@ target_sources(scrutineer_simulation PRIVATE
 target_sources(scrutineer_words PRIVATE
   subject/basis.cpp subject/first_exchanges.cpp subject/program_subject.cpp subject/remarks.cpp
   sweep/condition_margins.cpp sweep/estimates.cpp sweep/known_violations.cpp
-  sweep/lease_searches.cpp sweep/lease_sweep.cpp sweep/margin_estimator.cpp sweep/margin_section.cpp
-  sweep/margins.cpp sweep/program_offer.cpp sweep/time_axes.cpp
+  sweep/lease_searches.cpp sweep/lease_sweep.cpp sweep/linger_margin.cpp
+  sweep/margin_estimator.cpp sweep/margin_section.cpp sweep/margins.cpp
+  sweep/program_offer.cpp sweep/time_axes.cpp
   traces/departure.cpp traces/phrases.cpp)

@@ -260,10 +260,10 @@ ServedProtocol CheckedProgram::served(const std::shared_ptr<CheckedProgram>& pro
     return is_default_property(program->rules(values)->words(), values, name);
   };
   served.other_actions = [program] {
-    std::vector<std::string> names = {"max_inputs", "leave_out", "view",   "bound",
-                                      "tick",       "renewal",   "adapter"};
-    for (const kit::EventBound* one :
-         {&kit::failed_write_bound, &kit::failed_dial_bound, &kit::signal_bound}) {
+    std::vector<std::string> names = {"max_inputs", "leave_out", "view",    "bound",
+                                      "tick",       "renewal",   "adapter", "sql"};
+    for (const kit::EventBound* one : {&kit::failed_write_bound, &kit::failed_dial_bound,
+                                       &kit::signal_bound, &kit::break_bound}) {
       if (kit::event_row(program->described_.settings, *one) != nullptr)
         names.emplace_back(one->key);
     }

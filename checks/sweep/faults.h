@@ -44,6 +44,7 @@ inline constexpr Fault preemption = Fault::of(kit::preemption_bound);
 inline constexpr Fault signal = Fault::of(kit::signal_bound);
 inline constexpr Fault failed_write = Fault::of(kit::failed_write_bound);
 inline constexpr Fault failed_dial = Fault::of(kit::failed_dial_bound);
+inline constexpr Fault broken_connection = Fault::of(kit::break_bound);
 inline constexpr Fault power_loss = {
     .key = "power_loss",
     .need = "a power loss",

@@ -316,6 +316,7 @@ std::string table_text(const SweepResult& result, const Invocation& invocation) 
   if (!result.closed.empty() && std::ranges::any_of(result.tables, has_proof)) {
     text += "note         a proof leaves out the properties that had a finding before it\n";
   }
+  for (const std::string& one : invocation.warnings) text += labelled("warning", one);
   text += "not tried    any larger bounds\n";
   if (!result.findings.empty()) text += labelled("no search", result.search_obstacle);
   text += not_varied_text(invocation);
@@ -352,6 +353,7 @@ std::string summary_text(const SweepResult& result, const Invocation& invocation
     text += own;
   }
   for (const std::string& one : invocation.relies_on) text += labelled("assumes", one);
+  for (const std::string& one : invocation.warnings) text += labelled("warning", one);
   if (has_finding) return text + labelled("no search", result.search_obstacle);
   text += not_varied_text(invocation);
   text += labelled("fixed", fixed_choices_text(fixed_choices_in(result), true));
@@ -464,6 +466,7 @@ std::string json_text(const SweepResult& result, const Invocation& invocation) {
   json["not_varied"] = invocation.json_of(invocation.not_varied);
   json["assumes"] = invocation.assumptions;
   for (const std::string& one : invocation.relies_on) json["assumes"].push_back(one);
+  if (!invocation.warnings.empty()) json["warnings"] = invocation.warnings;
   if (!result.search_obstacle.empty()) json["search_obstacle"] = result.search_obstacle;
   json["fixed_choices"] = fixed_choices_in(result);
   json["no_proof_had"] = faults_left_out(result);

@@ -14,7 +14,7 @@ struct Invocation {
   std::string program;              // Scrutineer was started under this name.
   std::vector<std::string> target;  // These words name the target and its settings.
   Assignments not_varied;           // The sweep has kept these settings of the rules at one value.
-  std::vector<std::string> assumptions, relies_on;
+  std::vector<std::string> assumptions, relies_on, warnings;
   SettingTable settings;             // The table has all settings that the target accepts.
   bool has_usual_properties = true;  // The sweep asks what `simulate` would by default.
 

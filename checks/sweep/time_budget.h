@@ -130,6 +130,8 @@ inline constexpr double base_proof = 0.8;
 inline constexpr double time_margin_max = 0.8;
 /// A search with unlimited delay, combined margins or one more condition gets half.
 inline constexpr double usual_search = 0.5;
+/// All searches for the margin of a broken connection divide this share.
+inline constexpr double linger = 0.3;
 /// Within the user's bounds a condition gets less, because the margins of time come after it.
 inline constexpr double early_condition = 0.2;
 /// A search that only looks for a quick violation under some conditions gets this share.

@@ -80,9 +80,10 @@ class CutSearch {
   }
 
  private:
-  // Step variants and signals are faults, and that a run has only so many is no news.
+  // These are faults, and that a run has only so many is no news.
   [[nodiscard]] bool is_event(unsigned kind) const {
-    return machine_.kinds().is_step_variant(kind) || machine_.spends(kind, kit::signal_budget);
+    return machine_.kinds().is_step_variant(kind) || machine_.spends(kind, kit::signal_budget) ||
+           machine_.spends(kind, kit::break_budget);
   }
 
   // What one event does to one node, as far as bounds go.

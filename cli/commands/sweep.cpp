@@ -108,6 +108,8 @@ class SweepCommand final : public Command {
     if (!result.tables.empty() && !result.tables[0].plan.raised.empty()) {
       invocation_ = invocation_of(usual_check(result.tables[0].plan.raised, streams));
     }
+    if (const sweep::Offer* const offer = check.protocol->sweep_offer())
+      invocation_.warnings = offer->warnings();
     std::erase_if(invocation_.not_varied, [&](const auto& one) {
       return !result.tables.empty() && result.tables[0].plan.axis_of(one.first) != nullptr;
     });

@@ -30,8 +30,9 @@ enum class CutKind : std::uint8_t { groups, links };
 /// What a failed link does to the messages it carries.
 enum class CutMessages : std::uint8_t { lost, held };
 
-/// The budgets that `max_signals`, `max_failures` and `max_ticks` set, among the budgets of inputs
-/// and step variants. No input has such a name.
+/// The budgets that `max_signals`, `max_breaks`, `max_failures` and `max_ticks` set, among the
+/// budgets of inputs and step variants. No input has such a name.
+inline constexpr std::string_view break_budget = "(broken_connections)";
 inline constexpr std::string_view signal_budget = "(signals)";
 inline constexpr std::string_view failure_budget = "(failures)";
 inline constexpr std::string_view tick_budget = "(ticks)";
@@ -89,7 +90,7 @@ using Budgets = boost::container::static_vector<std::uint8_t, 2>;
 /// What a budget counts: "inputs timeout", or "delays".
 [[nodiscard]] std::string budget_text(const std::string& name);
 
-/// A bound on signals, or on a step variant. It is 0 unless it is set.
+/// A bound on signals, on broken connections, or on a step variant. It is 0 unless it is set.
 struct EventBound {
   std::string_view budget;  // among the budgets of inputs
   std::string_view key;
@@ -128,11 +129,18 @@ inline constexpr EventBound failed_dial_bound = {
     .need = "a failed dial",
     .left_out = "that a dial may fail",
     .unseen = "no node has dialled"};
+inline constexpr EventBound break_bound = {
+    .budget = break_budget,
+    .key = "max_breaks",
+    .sentence = "connections to the store that break unnoticed by their node in a run, at most",
+    .need = "a broken connection",
+    .left_out = "that a connection breaks while its node does not use it",
+    .unseen = "no connection has held a lock or a transaction"};
 inline constexpr ByStepVariant<const EventBound*> step_variant_bounds = {
     {&preemption_bound, &failed_write_bound, &failed_dial_bound}};
 /// In the order of their budgets in a state.
 inline constexpr std::array event_bounds = {&signal_bound, &failed_write_bound, &failed_dial_bound,
-                                            &preemption_bound};
+                                            &preemption_bound, &break_bound};
 
 [[nodiscard]] Setting event_setting(const EventBound& bound);
 /// The row of this bound; null if the table has none. A protocol may have a setting of its own with

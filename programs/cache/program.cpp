@@ -391,7 +391,10 @@ bool Program::has_event(std::string_view budget) const {
   for (const kit::StepVariant one : kit::step_variants) {
     if (budget == kit::step_variant_texts[one].budget) return has_choices(one);
   }
-  return has_signals();
+  if (budget != kit::break_budget) return has_signals();
+  return std::ranges::any_of(transitions(), [](const Transition* one) {
+    return one->server == no_server && !one->answer->inputs.empty();
+  });
 }
 
 std::map<std::string, int> Program::asked_values() const {

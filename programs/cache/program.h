@@ -219,6 +219,9 @@ class Program {
   [[nodiscard]] ProcessPool::Caveats caveats() const {
     return is_live() ? pool_->caveats(hello) : ProcessPool::Caveats();
   }
+  [[nodiscard]] std::vector<std::string> failing_statements() const {
+    return is_live() ? pool_->postgres.failing_statements(hello) : std::vector<std::string>();
+  }
   [[nodiscard]] bool has_state() const { return answers_.has_state(); }
   /// A program that fails at its start has had no chance to give a `state`.
   [[nodiscard]] bool lacks_state() const { return !has_state() && transitions_.local_count() > 0; }

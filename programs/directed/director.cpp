@@ -273,6 +273,7 @@ class Director::Simulation {
     if (plan.call.phase == Stage::asked && plan.takes_effect) {
       if (plan.served_at > now_ && !is_forced_) return false;
       if (serve(i, slot)) return true;
+      if (plan.call.is_held) return false;
       plan.fails = true;  // The bound max_term forbids the service to grant the lease.
     }
     if (plan.ends_at > now_ && !is_forced_) return false;
@@ -356,8 +357,20 @@ class Director::Simulation {
     return true;
   }
 
+  bool close(ServerId i) {
+    return rules_.environment().has_connections && take_one_of(variants_of(i, Act::close));
+  }
+
+  bool break_connection(ServerId i) {
+    for (std::size_t slot = 0; slot < rules_.calls().names().size(); ++slot) {
+      const std::vector<kit::Action> variants = variants_of(i, Act::cut, slot);
+      if (!variants.empty() && take(variants[0])) return true;
+    }
+    return false;
+  }
+
   bool act(ServerId i) {
-    if (advance_calls(i)) return true;
+    if (close(i) || advance_calls(i)) return true;
     if (!rules_.is_up(node(i))) return restart(i);
     const Answer* const answer = rules_.answer_in(node(i));
     return answer != nullptr && (wake(i, *answer) || take_optional_input(i, *answer));
@@ -373,7 +386,8 @@ class Director::Simulation {
       return !answer->due.contains(name) && !dice_.one_in(odds::skip_disrupting_input) &&
              give(i, name);
     };
-    has_disrupted_ = (script_.may_signal && std::ranges::any_of(answer->signals, may_give)) ||
+    has_disrupted_ = break_connection(i) ||
+                     (script_.may_signal && std::ranges::any_of(answer->signals, may_give)) ||
                      (script_.may_crash && take({machine_.kinds().crash, i})) ||
                      (script_.may_resign && std::ranges::any_of(answer->inputs, may_give));
     return has_disrupted_;

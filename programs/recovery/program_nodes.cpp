@@ -67,6 +67,9 @@ class ProgramNodes final : public recovery::Nodes {
     const Meaning& meaning = meaning_of(input);
     if (meaning.step == Step::serve || meaning.step == Step::reply || meaning.step == Step::answer)
       return Purpose::reply;
+    // A node that stays down takes only the inputs that end its calls.
+    if (meaning.step == Step::close && rules_->is_up(node)) return Purpose::reply;
+    if (meaning.step == Step::cut) return Purpose::other;
     if (meaning.step != Step::input) return Purpose::failure;
     if (is_resume(meaning.name)) return Purpose::resume;
     if (meaning.name == "fail") return Purpose::failure;
@@ -89,6 +92,8 @@ class ProgramNodes final : public recovery::Nodes {
     // Recovery needs no client, but the trace that it begins in may have one.
     if (meaning.step == Step::call) return false;
     if (meaning.step == Step::answer) return rules_->waiting_in(node).has_replies();
+    if (meaning.step == Step::close) return !rules_->pending_in(node).endings.is_empty();
+    if (meaning.step == Step::cut) return true;
     const Phase phase = rules_->pending_in(node).slots.at(meaning.slot).phase;
     if (meaning.step == Step::serve) return phase == Phase::asked;
     return meaning.step == Step::reply ? phase == Phase::answered : phase != Phase::none;

@@ -1,6 +1,7 @@
 #include "programs/rules/calls.h"
 
 #include <algorithm>
+#include <cmath>
 
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
@@ -16,7 +17,20 @@ using Phase = OpenCall::Phase;
 // Returns whether the counter was below its bound.
 bool counts_up(int& counter, int bound) { return bound == no_bound || counter++ < bound; }
 
+// Returns the seconds from now to the latest timestamp in a body, if it has any.
+std::optional<double> latest_timestamp_in(const nlohmann::json& value) {
+  if (!value.is_structured()) return std::nullopt;
+  if (value.contains("now") && value["now"].is_number()) return value["now"].get<double>();
+  std::optional<double> latest;
+  for (const nlohmann::json& part : value) latest = std::max(latest, latest_timestamp_in(part));
+  return latest;
+}
+
 }  // namespace
+
+std::string name_of_connection(ServerId node, std::string_view call) {
+  return fmt::format("n{} {}", node, call);
+}
 
 std::vector<Setting> CallBounds::settings(const Environment& environment) {
   std::vector<Setting> all;
@@ -32,6 +46,11 @@ std::vector<Setting> CallBounds::settings(const Environment& environment) {
   all.push_back(any_setting("max_failures", no_bound, "calls that fail in a run, at most"));
   all.push_back(integer_setting("max_orphans", 0, 3, 0,
                                 "calls that a node has given up and that may still land, at most"));
+  if (!environment.has_connections) return all;
+  all.push_back(kit::event_setting(kit::break_bound));
+  all.push_back(
+      integer_setting(linger_key, 0, linger_max, 0,
+                      "ticks for which the server keeps the locks of a broken connection"));
   return all;
 }
 
@@ -42,6 +61,11 @@ CallBounds CallBounds::of(const Settings& values, const Environment& environment
   if (environment.has_service()) bounds.max_delay = values["max_delay"];
   bounds.max_pause = values["max_pause"];
   bounds.max_drift = values["max_drift"];
+  if (environment.has_connections) {
+    bounds.linger = values[linger_key];
+    bounds.memory = find_setting(values.table(), "memory") == nullptr ? 0 : values["memory"];
+    return bounds;
+  }
   if (environment.age_max > 0 && bounds.max_drift == no_bound) {
     throw SettingError("max_drift",
                        "max_drift is any, and the node program asks for ages, which depend on how "
@@ -59,6 +83,8 @@ CallRules::CallRules(const CallBounds& bounds, const Environment& environment,
                      const std::set<std::string>& names)
     : bounds_(bounds),
       age_max_(environment.age_max),
+      has_connections_(environment.has_connections),
+      tick_seconds_(environment.tick_seconds()),
       reads_(environment.reads),
       names_(names.begin(), names.end()) {
   for (const std::string& name : names_) data_.push_back(number_of_json(name));
@@ -83,12 +109,21 @@ void CallRules::for_each_number(Pending& pending, const Visit& visit) const {
   pending.slots.resize(slots());
   if (bounds_.max_pause > 0) visit("overdue", slots(), pending.overdue, 0, bounds_.max_pause);
   if (bounds_.max_drift > 0) visit("missed", slots(), pending.missed, 0, bounds_.max_drift);
+  if (has_connections_) {
+    const int all = (1 << std::max<std::size_t>(names_.size(), 1)) - 1;
+    visit("closed", slots(), pending.endings.closed, 0, all);
+    visit("broken", slots(), pending.endings.broken, 0, all);
+    visit("crashed", slots(), pending.endings.has_crashed, 0, 1);
+  }
   for (std::size_t slot = 0; slot < slots(); ++slot) {
     OpenCall& call = pending.slots[slot];
     visit("phase", slot, call.phase, 0, static_cast<int>(Phase::none));
     visit("body", slot, call.body, 0, no_bound);
     if (bounds_.max_delay > 0) visit("waited", slot, call.waited, 0, bounds_.max_delay);
-    if (age_max_ > 0) visit("age", slot, call.age, -bounds_.max_drift, age_max_);
+    if (age_max_ > 0) visit("age", slot, call.age, -std::max(bounds_.max_drift, 0), age_max_);
+    if (!has_connections_) continue;
+    visit("held", slot, call.is_held, 0, 1);
+    visit("cancelled", slot, call.is_cancelled, 0, 1);
   }
 }
 
@@ -127,17 +162,73 @@ void CallRules::write(std::span<const kit::FieldPlace> fields, Pending pending,
 
 // ---- steps
 
-void CallRules::send(Pending& pending, const Sent& call) const {
-  const std::size_t slot = slot_of(call.call);
-  abandon(pending, slot);
-  pending.slots[slot] = {Phase::asked, call.body, 0, std::min(pending.missed, age_max_)};
+// Most bodies have no timestamp, and their ages would only multiply the states.
+int CallRules::age_max_of(std::uint64_t body) const {
+  if (bounds_.memory == no_bound) return age_max_;
+  const std::string& text = kit::datum_of(body).json;
+  if (text.find(R"("now":)") == std::string::npos) return 0;
+  const std::optional<double> latest = latest_timestamp_in(nlohmann::json::parse(text));
+  if (!latest) return 0;
+  const double ticks = std::ceil(*latest / tick_seconds_) + bounds_.memory + 1;
+  return static_cast<int>(std::clamp<double>(ticks, 1, age_max_));
 }
 
-void CallRules::serve(Pending& pending, std::size_t slot, std::uint64_t reply) const {
+int CallRules::first_age_of(std::uint64_t body, int clock_offset) const {
+  const int most = age_max_of(body);
+  if (most == 0) return 0;
+  if (bounds_.max_drift == no_bound) {
+    throw kit::RuleFault(
+        "max_drift is any, but a call has a timestamp, whose age depends on how "
+        "far a clock is behind; accepted: a number");
+  }
+  return std::min(clock_offset, most);
+}
+
+// A client that closes a connection during a call has given up on the network.
+void CallRules::take_notice(Pending& pending, const Sent& notice) const {
+  const std::size_t slot = slot_of(notice.call);
+  OpenCall& open = pending.slots[slot];
+  if (notice.type == "Cancel") {
+    open.is_held = false;
+    open.is_cancelled = open.phase == Phase::asked;
+  } else if (open.phase == Phase::none) {
+    pending.endings.closed |= 1 << slot;
+  } else {
+    fail(pending, slot);
+  }
+}
+
+void CallRules::send(Pending& pending, const Sent& call) const {
+  if (is_notice(call)) return take_notice(pending, call);
+  const std::size_t slot = slot_of(call.call);
+  abandon(pending, slot);
+  pending.slots[slot] = {Phase::asked, call.body, 0, first_age_of(call.body, pending.missed)};
+}
+
+Request CallRules::request_for(ServerId node, const Pending& pending, std::size_t slot) const {
+  const OpenCall& call = pending.slots[slot];
+  Request request{
+      .kind = Request::Kind::deliver, .server = node, .what = call.body, .age = call.age};
+  if (call.is_cancelled) request.caller = Request::Caller::cancels;
+  if (has_connections_ && is_orphan(slot)) request.caller = Request::Caller::is_gone;
+  return request;
+}
+
+void CallRules::serve(Pending& pending, std::size_t slot,
+                      std::optional<std::uint64_t> reply) const {
   OpenCall& call = pending.slots[slot];
-  call = is_orphan(slot)
-             ? OpenCall{}
-             : OpenCall{Phase::answered, reply, call.waited, age_max_ > 0 ? -pending.missed : 0};
+  if (is_orphan(slot)) {
+    call = {};
+  } else if (reply) {
+    call = {Phase::answered, *reply, call.waited, first_age_of(*reply, -pending.missed)};
+  } else {
+    call = {.phase = Phase::asked, .body = call.body, .waited = call.waited, .is_held = true};
+  }
+}
+
+void CallRules::fail(Pending& pending, std::size_t slot) const {
+  abandon(pending, slot);
+  if (has_connections_) pending.endings.broken |= 1 << slot;
 }
 
 bool CallRules::is_read(const OpenCall& call) const {
@@ -148,7 +239,9 @@ bool CallRules::is_read(const OpenCall& call) const {
 }
 
 void CallRules::abandon(Pending& pending, std::size_t slot) const {
-  const OpenCall call = std::exchange(pending.slots[slot], {});
+  OpenCall call = std::exchange(pending.slots[slot], {});
+  if (call.is_held) return;
+  call.is_cancelled = false;
   const auto free =
       std::find(pending.slots.begin() + std::ssize(names_), pending.slots.end(), OpenCall{});
   if (call.phase == Phase::asked && free != pending.slots.end() && !is_read(call)) *free = call;
@@ -156,17 +249,40 @@ void CallRules::abandon(Pending& pending, std::size_t slot) const {
 
 void CallRules::crash(Pending& pending) const {
   pending.overdue = 0;
+  pending.endings.has_crashed = has_connections_;
   for (std::size_t slot = names_.size(); slot-- > 0;) abandon(pending, slot);
 }
 
 std::string_view CallRules::tick(Pending& pending, bool has_due, bool is_late) const {
+  if (!pending.endings.is_empty()) return unheard_ending;
   if (is_late && !counts_up(pending.missed, bounds_.max_drift)) return "max_drift";
   for (OpenCall& call : pending.slots) {
-    if (call.phase == Phase::none) continue;
+    if (call.phase == Phase::none || call.is_held) continue;
     if (!counts_up(call.waited, bounds_.max_delay)) return "max_delay";
-    if (call.age < age_max_ && !(is_late && call.phase == Phase::answered)) ++call.age;
+    if (call.age < age_max_of(call.body) && !(is_late && call.phase == Phase::answered)) ++call.age;
   }
   return has_due && !counts_up(pending.overdue, bounds_.max_pause) ? "max_pause" : "";
+}
+
+// ---- what the server hears of connections
+
+nlohmann::json CallRules::body_for(const Endings& endings,
+                                   std::span<const std::string> names) const {
+  nlohmann::json body = {{"type", "Close"}, {"linger", bounds_.linger}};
+  for (const auto& [member, mask] :
+       {std::pair("closed", endings.closed), std::pair("broken", endings.broken)}) {
+    std::set<std::string> chosen;
+    for (std::size_t slot = 0; slot < names.size(); ++slot) {
+      if ((mask >> slot & 1) != 0) chosen.insert(names[slot]);
+    }
+    if (!chosen.empty()) body[member] = chosen;
+  }
+  if (endings.has_crashed) body["crashed"] = true;
+  return body;
+}
+
+nlohmann::json CallRules::body_of_break(const std::string& name) const {
+  return {{"type", "Break"}, {"connection", name}, {"linger", bounds_.linger}};
 }
 
 }  // namespace scrutineer::node

@@ -54,7 +54,7 @@ void Rules::require_words(const Transition& transition, AddWords add) const {
   thread_local Vocabulary more;
   more = words_;
   (more.*add)(transition, bounds_.cluster);
-  std::string fault = fault_of_exchange(transition);
+  std::string fault = fault_of_exchange(transition, environment());
   if (more.calls.size() > Vocabulary::calls_max) {
     fault = fmt::format(
         "its calls have more than {} names; accepted: names that are used again, "
@@ -240,7 +240,10 @@ class Rules::HandlerCall {
               kit::TurnNotes* notes = nullptr)
       : rules_(rules), node_(node), event_(event), notes_(notes), me_(me) {
     if (me == no_server) {
-      ask(no_server, {Request::Kind::tick});
+      // A call that has got its lock ends its wait before time goes on.
+      is_possible_ = ask(no_server, {Request::Kind::tick}) &&
+                     (!rules.environment().has_connections || from_->answer->due.empty() ||
+                      needs(false, "", "serves a call first that has got its lock"));
       return;
     }
     is_possible_ = !rules.has_panicked(node) || needs(false, "runs", "has panicked");
@@ -297,9 +300,10 @@ class Rules::HandlerCall {
     if (asked_ && asked_->server != no_server) return outcome_at_node(*transition);
     if (asked_) outcome.service = rules_.service_->value_after(*transition);
     if (me_ == no_server) return outcome;
-    if (asked_) {
-      rules_.calls_.serve(pending_, rules_.meanings_[event_.number].slot,
-                          transition->answer->sent[0].body);
+    if (const Meaning* const served = meaning_if(Step::serve)) {
+      const std::vector<Sent>& sent = transition->answer->sent;
+      rules_.calls_.serve(pending_, served->slot,
+                          sent.empty() ? std::nullopt : std::optional(sent[0].body));
     }
     outcome.node = rules_.with_pending(kit::ValueEditor(node_), pending_);
     return outcome;
@@ -357,6 +361,8 @@ class Rules::HandlerCall {
       }
     } else if (meaning.step == Step::answer) {
       return true;
+    } else if (meaning.step == Step::close || meaning.step == Step::cut) {
+      return meaning.step == Step::close ? begin_close() : begin_break(meaning.slot);
     } else if (!(meaning.step == Step::restart ? begin_restart()
                  : meaning.step == Step::tick  ? begin_tick()
                  : meaning.step == Step::call  ? begin_client(meaning.call)
@@ -379,6 +385,7 @@ class Rules::HandlerCall {
     if (is_up ? now_ == nullptr : is_late && !needs(false, "", "is down")) return false;
     const std::string_view bound =
         rules_.calls_.tick(pending_, is_up && !now_->answer->due.empty(), is_late);
+    if (bound == unheard_ending) return are_endings_heard();
     if (!bound.empty()) return needs(false, "", fmt::format("would go beyond {}", bound), bound);
     if (notes_ != nullptr && me_ == 1) notes_->wants.push_back(kit::told("time passes", "", true));
     return !is_up || is_late || ask(me_, {Request::Kind::tick});
@@ -392,9 +399,12 @@ class Rules::HandlerCall {
     }
     if (meaning.step == Step::serve) {
       return needs(call.phase == Phase::asked, "has not been served", "has been served") &&
-             ask(no_server, {Request::Kind::deliver, me_, call.body, 0, 0, 0, call.age});
+             are_endings_heard() &&
+             ask(no_server, rules_.calls_.request_for(me_, pending_, meaning.slot)) &&
+             (!call.is_held || needs(from_->answer->due.contains(connection_of(meaning.slot)),
+                                     "has got its lock", "still waits for a lock"));
     }
-    if (meaning.step == Step::fail) rules_.calls_.abandon(pending_, meaning.slot);
+    if (meaning.step == Step::fail) rules_.calls_.fail(pending_, meaning.slot);
     pending_.slots[meaning.slot] = {};
     if (meaning.step == Step::drop) return true;
     Request reply{.kind = Request::Kind::deliver,
@@ -405,6 +415,33 @@ class Rules::HandlerCall {
     reply.age = call.age;
     return needs(call.phase == Phase::answered, "has been served", "has not been served") &&
            ask(me_, reply);
+  }
+
+  // ---- connections
+
+  [[nodiscard]] std::string connection_of(std::size_t slot) const {
+    return name_of_connection(me_, rules_.calls_.names()[slot]);
+  }
+
+  bool are_endings_heard() {
+    return pending_.endings.is_empty() || needs(false, "", "closes a connection first");
+  }
+
+  bool tell_service(const nlohmann::json& body) {
+    return ask(no_server, {Request::Kind::deliver, me_, number_of_json(body)});
+  }
+
+  bool begin_close() {
+    const Endings endings = std::exchange(pending_.endings, {});
+    return needs(!endings.is_empty(), "has ended a connection", "has ended no connection") &&
+           tell_service(rules_.calls_.body_for(endings, rules_.calls_.names()));
+  }
+
+  bool begin_break(std::size_t slot) {
+    return are_endings_heard() &&
+           tell_service(rules_.calls_.body_of_break(rules_.calls_.names()[slot])) &&
+           needs(from_->answer->inputs.contains(connection_of(slot)),
+                 "holds a lock or a transaction there", "holds no lock or transaction there");
   }
 
   // ---- clients

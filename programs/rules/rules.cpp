@@ -44,7 +44,8 @@ Rules::Rules(std::shared_ptr<Program> program, StepBounds bounds,
       extent_{bounds_.cluster.servers, bounds_.max_term},
       service_name_(environment().has_service() ? number_of_json(environment().service) : 0),
       words_(with_first_words(std::move(words))),
-      calls_(bounds_.calls, environment(), words_.calls),
+      calls_(words_.is_of_simulation() ? bounds_.calls.with_exact_ages() : bounds_.calls,
+             environment(), words_.calls),
       remembered_(std::make_shared<kit::Remembered>()) {
   roles_.push_back(
       texts_.emplace_back(program_->transition_for(nullptr, first_request(1))->answer->role));
@@ -152,12 +153,13 @@ void Rules::add_input(Meaning meaning, std::string called, std::string_view budg
   input.budget = texts_.emplace_back(budget);
   input.is_crash = meaning.crash_point > 0;
   if (meaning.choice > 0) input.step_variant = meaning.step_variant;
-  input.is_no_help = budget == kit::signal_budget || meaning.step == Step::call;
+  input.is_no_help =
+      budget == kit::signal_budget || meaning.step == Step::call || meaning.step == Step::cut;
   input.is_common = meaning.step == Step::tick;
   if (input.is_common) input.chosen = "late";
-  input.is_for_all = input.is_common || meaning.step == Step::serve || meaning.step == Step::drop ||
+  input.is_for_all = input.is_common || meaning.is_at_service() || meaning.step == Step::drop ||
                      meaning.step == Step::answer;
-  if (service_ && (input.is_common || meaning.step == Step::serve)) input.service = 0;
+  if (service_ && (input.is_common || meaning.is_at_service())) input.service = 0;
   if (meaning.step == Step::call || meaning.step == Step::answer)
     input.service = static_cast<int>(clients_->service);
   if (meaning.step == Step::input) meaning.datum = number_of_json(meaning.name);
@@ -210,8 +212,16 @@ void Rules::list_inputs() {
   for (std::size_t slot = 0; slot < calls_.slots(); ++slot) {
     add_input({Step::serve, "", slot}, "Serve" + calls_.suffix_of(slot), "");
   }
+  if (environment().has_connections) list_connection_inputs();
   if (clients_) list_client_inputs();
   if (environment().has_time()) add_input({Step::tick}, "Tick", kit::tick_budget);
+}
+
+void Rules::list_connection_inputs() {
+  add_input({Meaning::Step::close}, "Close", "");
+  if (!bounds_.cluster.has_budget(kit::break_budget) && !words_.is_of_simulation()) return;
+  for (std::size_t slot = 0; !calls_.is_orphan(slot); ++slot)
+    add_input({Meaning::Step::cut, "", slot}, "Break" + calls_.suffix_of(slot), kit::break_budget);
 }
 
 void Rules::list_client_inputs() {

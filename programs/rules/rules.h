@@ -5,8 +5,8 @@
 // message consists of its envelope and its body.
 //
 // A service (`service.h`), calls to it (`calls.h`) and time add five kinds of input: Serve, Return,
-// Fail, Drop and Tick. `docs/leases.md` explains them. Clients (`client_rules.h`) add Put, Get and
-// Reply.
+// Fail, Drop and Tick. `docs/leases.md` explains them. Connections add Close and Break
+// (`docs/postgres.md`), and clients (`client_rules.h`) add Put, Get and Reply.
 #pragma once
 
 #include <deque>
@@ -48,7 +48,19 @@ struct StepBounds {
 
 /// Says what one of the kit's inputs means for the node program.
 struct Meaning {
-  enum class Step : std::uint8_t { input, restart, serve, reply, fail, drop, tick, call, answer };
+  enum class Step : std::uint8_t {
+    input,
+    restart,
+    serve,
+    reply,
+    fail,
+    drop,
+    tick,
+    call,
+    answer,
+    close,
+    cut
+  };
   Step step = Step::input;
   std::string name = {};  // The program's own name for the input.
   std::size_t slot = 0;   // The slot of the call (`calls.h`).
@@ -59,6 +71,10 @@ struct Meaning {
   /// The key of the input's budget, if the user has set that to 0.
   std::string_view spent_budget = {};
   ClientCall call = ClientCall::get;  // A client begins this in `call`, and ends in `answer`.
+
+  [[nodiscard]] bool is_at_service() const {
+    return step == Step::serve || step == Step::close || step == Step::cut;
+  }
 };
 
 /// The class is thread-safe. Handler calls (`turn`) throw kit::RuleFault and kit::Refusal.
@@ -202,6 +218,7 @@ class Rules final : public kit::Protocol,
   void list_services();
   void list_inputs();
   void list_client_inputs();
+  void list_connection_inputs();
   void list_types();
   void list_members();
   [[nodiscard]] const kit::FieldPlace& waiting() const { return node_.end()[-4]; }

@@ -28,13 +28,14 @@ kit::Value Service::value_after(const Transition& transition) const {
   return value.set(fields_.back(), transition.local).value();
 }
 
-std::string fault_of_exchange(const Transition& transition) {
+std::string fault_of_exchange(const Transition& transition, const Environment& environment) {
   const Answer& answer = *transition.answer;
   const Request& request = transition.request;
   if (request.kind == Request::Kind::tick && !answer.sent.empty()) {
     return "a tick sends nothing; accepted: an input in due, whose step then sends";
   }
-  if (transition.server != no_server) return "";
+  // Scrutineer writes the answers of a store with connections itself.
+  if (transition.server != no_server || environment.has_connections) return "";
   if (!answer.leaves_it_up()) {
     return "a service never fails; accepted: a reply that tells of the error";
   }

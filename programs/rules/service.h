@@ -37,6 +37,7 @@ class Service {
 
 /// Checks the rules that depend on the request or on who answers, such as "a tick sends nothing".
 /// Returns the error, or "".
-[[nodiscard]] std::string fault_of_exchange(const Transition& transition);
+[[nodiscard]] std::string fault_of_exchange(const Transition& transition,
+                                            const Environment& environment);
 
 }  // namespace scrutineer::node

@@ -36,10 +36,11 @@ bool is_due_for_a_look(std::uint64_t times, Harm harm) {
 class ProgramSimulator final : public Simulator {
  public:
   ProgramSimulator(node::CheckedProgram& program, const Check& check, SubjectMaker subject_of,
-                   std::vector<Remark> remarks)
+                   std::vector<Remark> remarks, LatestRemarks latest_remarks)
       : setup_(program, check.settings, check.simulation),
         seed_(check.simulation.seed),
-        subject_of_(std::move(subject_of)) {
+        subject_of_(std::move(subject_of)),
+        latest_remarks_(std::move(latest_remarks)) {
     program.require_runnable(check.settings);
     PropertyChoice choice = check.properties;
     choice.witnesses.clear();
@@ -83,6 +84,7 @@ class ProgramSimulator final : public Simulator {
         tally_.unconfirmed.add(
             fmt::format("{}, but {}", std::exchange(suspicion_, {}), stopped.text()));
     }
+    renew_remarks();
     if (found_.empty()) return std::nullopt;
     Found next = std::move(found_.front());
     found_.pop_front();
@@ -114,6 +116,14 @@ class ProgramSimulator final : public Simulator {
  private:
   [[nodiscard]] Context context_until(const Deadline& deadline) const {
     return {setup_, *baseline_, rules_->words(), subject_of_, deadline};
+  }
+
+  void renew_remarks() {
+    std::vector<Remark>& all = tally_.remarks;
+    all.erase(all.begin(), all.begin() + renewed_remarks_);
+    const std::vector<Remark> latest = latest_remarks_();
+    all.insert(all.begin(), latest.begin(), latest.end());
+    renewed_remarks_ = std::ssize(latest);
   }
 
   void begin(const Effort& effort) {
@@ -346,6 +356,8 @@ class ProgramSimulator final : public Simulator {
   Setup setup_;
   const std::uint64_t seed_;
   const SubjectMaker subject_of_;
+  const LatestRemarks latest_remarks_;
+  std::ptrdiff_t renewed_remarks_ = 0;  // The tally begins with this many of them.
   std::shared_ptr<const node::Rules> rules_;
   bool has_begun_ = false;
   std::optional<Baseline> baseline_;
@@ -368,10 +380,11 @@ class ProgramSimulator final : public Simulator {
 }  // namespace
 
 std::unique_ptr<Simulator> make_simulator(node::CheckedProgram& program, const Check& check,
-                                          SubjectMaker subject_of, std::vector<Remark> remarks) {
+                                          SubjectMaker subject_of, std::vector<Remark> remarks,
+                                          LatestRemarks latest_remarks) {
   SCRUTINEER_REQUIRES(program.has_simulation());
   return std::make_unique<ProgramSimulator>(program, check, std::move(subject_of),
-                                            std::move(remarks));
+                                            std::move(remarks), std::move(latest_remarks));
 }
 
 std::optional<node::Departure> departure_from(const node::Run& recorded, const std::string& script,

@@ -10,6 +10,7 @@
 //   4. `findings/` shrinks such a run, and turns it into an ordinary trace.
 #pragma once
 
+#include <functional>
 #include <memory>
 #include <optional>
 
@@ -19,11 +20,15 @@
 
 namespace scrutineer::simulation {
 
+/// Returns the remarks that later runs may still take back.
+using LatestRemarks = std::function<std::vector<Remark>()>;
+
 /// The program must be the check's, and must outlive the result. The tally begins with `remarks`.
 /// REQUIRES: it has a simulation.
 [[nodiscard]] std::unique_ptr<Simulator> make_simulator(node::CheckedProgram& program,
                                                         const Check& check, SubjectMaker subject_of,
-                                                        std::vector<Remark> remarks);
+                                                        std::vector<Remark> remarks,
+                                                        LatestRemarks latest_remarks);
 
 /// Takes the script of a recorded run in a live program, and returns the first difference. Throws
 /// NotATrace and kit::Refusal.

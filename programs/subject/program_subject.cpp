@@ -304,7 +304,10 @@ std::unique_ptr<simulation::Simulator> ProgramSubject::simulator(const Check& ch
     return all.emplace_back(recorded).asking(asked);
   };
   return simulation::make_simulator(*program_, check, subject_of,
-                                    view_errors(program_->rules(check.settings)->words(), check));
+                                    view_errors(program_->rules(check.settings)->words(), check),
+                                    [program = program_->program_for(check.settings), check] {
+                                      return remarks_on_sql(*program, check);
+                                    });
 }
 
 HuntOutcome ProgramSubject::direct_runs(const Values& values, const PropertyChoice& choice,

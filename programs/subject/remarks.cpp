@@ -120,8 +120,10 @@ void remark_on_view(const Vocabulary& words, const Check& check, std::vector<Rem
 void remark_on_events(const Rules& rules, const Check& check, CheckOutcome& outcome) {
   if (outcome.stop != StopReason::exhausted) return;
   const kit::Bounds bounds = kit::bounds_of(check.settings);
-  for (const kit::EventBound* one : {&kit::preemption_bound, &kit::signal_bound,
-                                     &kit::failed_write_bound, &kit::failed_dial_bound}) {
+  for (const kit::EventBound* one :
+       {&kit::preemption_bound, &kit::signal_bound, &kit::failed_write_bound,
+        &kit::failed_dial_bound, &kit::break_bound}) {
+    if (one == &kit::break_bound && !rules.environment().has_connections) continue;
     const bool is_set = bounds.has_budget(one->budget);
     if (is_set == rules.program().has_event(one->budget)) continue;
     const Setting* const setting = kit::event_row(check.settings.table(), *one);
@@ -213,12 +215,24 @@ std::vector<Remark> view_errors(const Vocabulary& words, const Check& check) {
   return remarks;
 }
 
+std::vector<Remark> remarks_on_sql(const Program& program, const Check& check) {
+  std::vector<Remark> remarks;
+  for (std::string& text : program.failing_statements()) {
+    remarks.push_back(caveat("sql", std::move(text), Weight::decisive));
+    remarks.back().is_allowed = check.allowed.contains("sql");
+  }
+  return remarks;
+}
+
 void add_remarks(const std::shared_ptr<const Rules>& rules, const Check& check,
                  const CheckOptions& options, const SpotCheckCounts& tests, CheckOutcome& outcome) {
   // An unused `resume_2` only means that few threads were preempted at once, which needs no remark.
   std::erase_if(outcome.remarks, [](const Remark& one) {
     return is_resume(one.subject) && one.subject.find('_') != std::string::npos;
   });
+  // A broken statement is often the cause of the other remarks, so it comes first.
+  const std::vector<Remark> on_sql = remarks_on_sql(rules->program(), check);
+  outcome.remarks.insert(outcome.remarks.begin(), on_sql.begin(), on_sql.end());
   remark_on_roles(rules->words(), outcome);
   remark_on_view(rules->words(), check, outcome.remarks);
   if (!check.properties.companions_stop) remark_on_defaults(rules->words(), check, outcome.remarks);

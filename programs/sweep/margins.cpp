@@ -7,6 +7,7 @@
 #include "checks/sweep/time_budget.h"
 #include "programs/sweep/condition_margins.h"
 #include "programs/sweep/lease_searches.h"
+#include "programs/sweep/linger_margin.h"
 
 namespace scrutineer::node {
 namespace {
@@ -36,7 +37,12 @@ class MarginSearch {
       lease_.report(lease_.finding_at(asked));
       lease_.base = lease_.lowest;
     }
-    if (!searches_.prove_base()) return only_estimate();
+    const bool has_proof = searches_.prove_base();
+    if (has_proof || lease_.is_violated(lease_.base)) {
+      if (auto margin = linger_margin(lease_, lease_.base))
+        lease_.section->margins.push_back(*std::move(margin));
+    }
+    if (!has_proof) return only_estimate();
     if (lease_.has_users_bounds() && lease_.base == asked) {
       continue_from_users_bounds();
     } else {

@@ -83,12 +83,19 @@ class ProgramOffer : public sweep::Offer {
   }
 
   [[nodiscard]] std::span<const Fault* const> faults() const override {
-    static constexpr std::array all = {&faults::crash,        &time_faults::slow_call,
-                                       &time_faults::pause,   &time_faults::slow_clock,
-                                       &failed_call,          &orphan,
-                                       &faults::preemption,   &faults::signal,
-                                       &faults::failed_write, &faults::failed_dial,
-                                       &faults::power_loss,   &faults::store_error};
+    static constexpr std::array all = {&faults::crash,
+                                       &time_faults::slow_call,
+                                       &time_faults::pause,
+                                       &time_faults::slow_clock,
+                                       &failed_call,
+                                       &orphan,
+                                       &faults::preemption,
+                                       &faults::signal,
+                                       &faults::failed_write,
+                                       &faults::failed_dial,
+                                       &faults::power_loss,
+                                       &faults::store_error,
+                                       &faults::broken_connection};
     return all;
   }
 
@@ -129,6 +136,10 @@ class ProgramOffer : public sweep::Offer {
   }
   [[nodiscard]] std::vector<std::string> relies_on(const Check& check) const override {
     return program_of(check).caveats().relies_on;
+  }
+
+  [[nodiscard]] std::vector<std::string> warnings() const override {
+    return program_->pool().postgres.failing_statements("");
   }
 
   [[nodiscard]] bool lacks_disk(const Check& check) const override {
@@ -249,16 +260,18 @@ class LeaseOffer final : public ProgramOffer {
     const CallBounds least =
         program().rules_of(settings.rules->extent())->least_bounds_of(path.steps);
     const kit::ActionKinds& kinds = settings.machine->kinds();
-    const bool has_failed_call = std::ranges::any_of(path.steps, [&](const auto& step) {
-      return kinds.is_input(step.first.kind) &&
-             settings.rules->inputs()[kinds.input_of(step.first.kind)].budget ==
-                 kit::failure_budget;
-    });
+    const auto spent = [&](std::string_view budget) {
+      return static_cast<int>(std::ranges::count_if(path.steps, [&](const auto& step) {
+        return kinds.is_input(step.first.kind) &&
+               settings.rules->inputs()[kinds.input_of(step.first.kind)].budget == budget;
+      }));
+    };
     return {{&time_faults::slow_call, least.max_delay},
             {&time_faults::pause, least.max_pause},
             {&time_faults::slow_clock, least.max_drift},
             {&orphan, least.max_orphans},
-            {&faults::store_error, has_failed_call ? 1 : 0}};
+            {&faults::broken_connection, spent(kit::break_budget)},
+            {&faults::store_error, std::min(spent(kit::failure_budget), 1)}};
   }
 
   [[nodiscard]] Runs take_runs(const Check& check, const Deadline& end) const override {
@@ -289,8 +302,8 @@ class LeaseOffer final : public ProgramOffer {
     builder.keep_servers(usual);
     if (program().environment().has_time()) add_time_axes(builder, usual.settings);
     for (const Fault* one :
-         {&orphan, &faults::crash, &faults::preemption, &faults::signal, &faults::failed_write,
-          &faults::failed_dial, &faults::power_loss, &faults::store_error}) {
+         {&faults::broken_connection, &orphan, &faults::crash, &faults::preemption, &faults::signal,
+          &faults::failed_write, &faults::failed_dial, &faults::power_loss, &faults::store_error}) {
       if (!may_raise(*one, usual, builder.target)) continue;
       builder.add({{std::string(one->setting_in(usual.settings)->key)}, {0, 1}, one});
     }

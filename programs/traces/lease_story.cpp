@@ -65,6 +65,7 @@ class LeaseStory {
     std::size_t request, transit;
     std::size_t served = 0;
     std::optional<std::size_t> ended = {};
+    std::size_t held_since = 0, held_ticks = 0;  // A wait for a lock does not make the call slow.
   };
 
   [[nodiscard]] const kit::World& world(std::size_t k) const { return state_after(path_, k); }
@@ -124,15 +125,18 @@ class LeaseStory {
       deliver(k, call_of(k));
       call_of(k).ended = k;
     }
+    if (meaning_at(k) != nullptr && meaning_at(k)->is_at_service()) moment.actor = store_lane();
+    for (Call& call : calls_)
+      call.held_ticks += is_tick(k) && call.held_since > 0 && !call.ended ? 1U : 0U;
     for (const Exchange& one : run_) {
       if (one.step != k || one.is_preview) continue;
-      if (one.server == no_server && one.request.kind == Request::Kind::deliver) serve(k, one);
+      if (one.server == no_server && is(Meaning::Step::serve, k)) serve(k, one);
       const Answer& answer = *one.answer;
       const std::size_t count = one.crash_point == 0
                                     ? answer.sent.size()
                                     : answer.crash_points.at(one.crash_point - 1).sent;
       for (const Sent& sent : std::span(answer.sent).first(count)) {
-        if (sent.to != no_server) continue;
+        if (sent.to != no_server || rules_.calls().is_notice(sent)) continue;
         const std::size_t slot = rules_.calls().slot_of(sent.call);
         for (Call& old : calls_) {
           if (old.node == one.server && old.slot == slot && !old.ended) old.slot.reset();
@@ -149,9 +153,13 @@ class LeaseStory {
 
   void serve(std::size_t k, const Exchange& exchange) {
     Call& call = call_of(k);
-    deliver(k, call);
-    story_.moments[k].actor = store_lane();
+    if (std::exchange(call.held_since, 0) == 0) deliver(k, call);
     call.served = k;
+    if (call.slot && exchange.answer->sent.empty()) {
+      call.held_since = k;
+      story_.moments[k].twists.emplace_back("and waits for a lock");
+      return;
+    }
     if (call.slot) {
       call.transit = send(k, store_lane(), at(call.node) - 1, exchange.answer->sent.at(0));
       return;
@@ -174,6 +182,10 @@ class LeaseStory {
       const auto orphan = std::ranges::find(orphans, call.body, &OpenCall::body);
       const bool is_orphan = !call.slot && call.served == 0 && orphan != orphans.end();
       if (is_orphan) *orphan = {};
+      if (call.held_since > 0) {
+        if (!call.slot) call.ended = k;
+        continue;
+      }
       if (call.slot || is_orphan) {
         story_.moments[k].in_flight.push_back(call.transit);
         story_.transits[call.transit].is_in_flight_at_end = k == last_;
@@ -271,7 +283,8 @@ class LeaseStory {
   void add_slow_renewal(ServerId holder, std::size_t k, Sentences& proof) {
     for (const Call& call : calls_) {
       const Transit& request = story_.transits[call.request];
-      if (call.node != holder || call.ended || !call.slot || ticks_[request.sent] >= ticks_[k])
+      if (call.node != holder || call.ended || !call.slot || call.held_since > 0 ||
+          ticks_[request.sent] >= ticks_[k])
         continue;
       const std::string sent = when(request.sent);
       return proof.push_back(cite_.sentence(
@@ -412,7 +425,8 @@ class LeaseStory {
       parts.push_back(fmt::format("{} ({})", what, cite_.step(step)));
     };
     const auto ticks_of = [&](const Call& one) {
-      return ticks_[one.ended.value_or(last_)] - ticks_[story_.transits[one.request].sent];
+      return ticks_[one.ended.value_or(last_)] - ticks_[story_.transits[one.request].sent] -
+             one.held_ticks;
     };
     const auto slowest = std::ranges::max_element(calls_, {}, ticks_of);
     if (slowest != calls_.end() && ticks_of(*slowest) > 0) {
@@ -444,6 +458,7 @@ class LeaseStory {
     add_first("a call that lands after its end", [&](std::size_t k) {
       return is(Meaning::Step::serve, k) && rules_.calls().is_orphan(meaning_at(k)->slot);
     });
+    add_first(kit::break_bound.need, [&](std::size_t k) { return is(Meaning::Step::cut, k); });
     add_first("a crash", [&](std::size_t k) { return kinds_.is_crash[action(k).kind]; });
     add_first("a signal",
               [&](std::size_t k) { return machine_.spends(action(k).kind, kit::signal_budget); });

@@ -12,11 +12,11 @@
 #include <fcntl.h>
 #include <fmt/format.h>
 #include <poll.h>
-#include <spawn.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
 #include "model/kit/condition.h"
+#include "programs/wire/spawn.h"
 
 namespace scrutineer::node {
 namespace {
@@ -36,34 +36,6 @@ void open_pipe(int& reading, int& writing) {
 
 void close_pipe(int& end) {
   if (end >= 0) close(std::exchange(end, -1));
-}
-
-// Returns 0 on success, or else the error number. If `group` is 0, starts a new group.
-int spawn_in_group(pid_t& started, Command command, std::array<int, 3> streams, pid_t group) {
-  posix_spawn_file_actions_t files;
-  posix_spawnattr_t attributes;
-  posix_spawn_file_actions_init(&files);
-  posix_spawnattr_init(&attributes);
-  for (int k = 0; k < 3; ++k) {
-    posix_spawn_file_actions_adddup2(&files, streams.at(static_cast<std::size_t>(k)), k);
-  }
-  posix_spawn_file_actions_addclosefrom_np(&files, 3);
-  if (!command.folder.empty()) posix_spawn_file_actions_addchdir_np(&files, command.folder.c_str());
-  sigset_t signals;
-  sigemptyset(&signals);
-  posix_spawnattr_setsigmask(&attributes, &signals);
-  sigfillset(&signals);
-  posix_spawnattr_setsigdefault(&attributes, &signals);
-  posix_spawnattr_setpgroup(&attributes, group);
-  posix_spawnattr_setflags(&attributes,
-                           POSIX_SPAWN_SETPGROUP | POSIX_SPAWN_SETSIGMASK | POSIX_SPAWN_SETSIGDEF);
-  std::vector<char*> words;
-  for (std::string& word : command.words) words.push_back(word.data());
-  words.push_back(nullptr);
-  const int error = posix_spawnp(&started, words[0], &files, &attributes, words.data(), environ);
-  posix_spawnattr_destroy(&attributes);
-  posix_spawn_file_actions_destroy(&files);
-  return error;
 }
 
 // Appends what can be read at once, and returns its size. Closes a pipe that has ended.

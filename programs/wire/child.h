@@ -13,6 +13,7 @@
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
+#include <memory>
 #include <string>
 #include <string_view>
 #include <thread>
@@ -22,6 +23,10 @@
 
 #include "explorer/deadline.h"
 #include "model/function_ref.h"
+
+namespace scrutineer::postgres {
+class Party;
+}  // namespace scrutineer::postgres
 
 namespace scrutineer::node {
 
@@ -88,6 +93,8 @@ class Process {
   Claim claim;
   /// The node's current state, in a form that the claim's user chooses. Empty means unknown.
   std::any position;
+  /// If set, this answers the requests to the store in place of the program.
+  std::shared_ptr<postgres::Party> store;
 
  private:
   void spawn(const Command& command);

@@ -37,7 +37,15 @@ bool is_foreign(const std::string& line) {
   return line.size() > 2 && is_there("\"") && std::ranges::none_of(known, is_there);
 }
 
+std::filesystem::path folder_of_adapter(const Command& command) {
+  if (!command.python_file.empty()) return std::filesystem::path(command.python_file).parent_path();
+  return command.go_package.empty() ? command.folder : command.go_package;
+}
+
 }  // namespace
+
+ProcessPool::ProcessPool(Command its_command)
+    : command(std::move(its_command)), postgres(folder_of_adapter(command)) {}
 
 void require_no_more(Process& process, const Process::Response& response, std::size_t count,
                      milliseconds wait) {
@@ -74,7 +82,7 @@ Process::Response ProcessPool::ask(Process& process, std::string_view text, std:
   // Python may import further modules inside a step, so slow imports lengthen the timeouts.
   const milliseconds extra = 2 * import_time_;
   const bool is_replay = purpose == Purpose::replay;
-  return process.ask(text, count, first_timeout + extra, command.timeout + extra, [&] {
+  const auto heed_limits = [&] {
     if (purpose == Purpose::preparation) last_moment.heed(before_ready);
     const auto reason =
         overtime.reason_to_stop(deadline, is_replay ? Overtime::of_replay : Overtime::of_search);
@@ -83,7 +91,13 @@ Process::Response ProcessPool::ask(Process& process, std::string_view text, std:
                       is_replay ? "before the node program could confirm a finding"
                                 : "while the node program was busy",
                       is_replay};
-  });
+  };
+  const auto ask_process = [&](std::string_view lines, std::size_t their_count) {
+    return process.ask(lines, their_count, first_timeout + extra, command.timeout + extra,
+                       heed_limits);
+  };
+  return process.store ? process.store->ask(text, ask_process, heed_limits)
+                       : ask_process(text, count);
 }
 
 Process::Response ProcessPool::ask_steps(Process& process, std::string_view text, std::size_t count,
@@ -135,12 +149,18 @@ std::string ProcessPool::greet(Process& process, const std::string& hello, Purpo
         quoted_line(hello)));
   }
   require_no_more(process, response, 1);
+  if (Environment::of(answer).has_connections)
+    process.store = std::make_shared<postgres::Party>(postgres, hello, response.lines[0]);
   process.greeting = hello;
   process.reader = 0;
   process.position.reset();
   (void)process.take_log();  // Discard the log so far, which belongs to no step.
   const std::lock_guard lock(mutex_);
   caveats_[hello].assumptions = texts_in(answer, "assumes");
+  if (process.store) {
+    std::ranges::move(postgres::Host::assumptions(),
+                      std::back_inserter(caveats_[hello].assumptions));
+  }
   if (answer.value("events", nlohmann::json()) == true) {
     caveats_[hello].warnings = texts_in(answer, "warns");
     caveats_[hello].relies_on = texts_in(answer, "relies_on");

@@ -14,6 +14,7 @@
 #include <string>
 #include <vector>
 
+#include "programs/postgres/party.h"
 #include "programs/wire/child.h"
 #include "programs/wire/overtime.h"
 
@@ -22,7 +23,7 @@ namespace scrutineer::node {
 /// A thread that needs a process takes an idle one, or starts a new one. The class is thread-safe.
 class ProcessPool {
  public:
-  explicit ProcessPool(Command its_command) : command(std::move(its_command)) {}
+  explicit ProcessPool(Command its_command);
 
   /// The purpose of a request decides how long it may outlast the limits (`overtime.h`).
   enum class Purpose : std::uint8_t { preparation, search, replay };
@@ -57,6 +58,7 @@ class ProcessPool {
 
   const Command command;
   Overtime overtime;
+  postgres::Host postgres;  // It starts no server unless the program asks for one.
   // Only the thread that reads the settings may write the following members.
   std::string first_greeting;
   Deadline deadline;  // The whole command ends at this deadline.

@@ -1,4 +1,6 @@
 // Writes and reads a `Request` of `wire.h`.
+#include <array>
+
 #include <fmt/ranges.h>
 
 #include "model/kit/fields.h"
@@ -7,6 +9,8 @@
 namespace scrutineer::node {
 
 using nlohmann::json;
+
+constexpr std::array<const char*, 3> caller_names = {"waits", "cancels", "gone"};
 
 std::string Request::party() const {
   return service == 0 ? fmt::format("n{}", server)
@@ -22,6 +26,8 @@ std::string Request::line(bool is_replay, std::string_view text) const {
                       : fmt::format(R"(,"fail":"{}","at":{})", fault_names[step_variant], choice));
   }
   if (taken != 0) end.insert(0, fmt::format(R"(,"taken":[{}])", fmt::join(taken_numbers(), ",")));
+  if (caller != Caller::waits)
+    end.insert(0, fmt::format(R"(,"caller":"{}")", caller_names[static_cast<std::size_t>(caller)]));
   if (age != 0) end.insert(0, fmt::format(R"(,"age":{})", age));
   if (kind == Kind::tick) return R"({"type":"tick")" + end;
   if (kind == Kind::client) return std::string(text.substr(0, text.rfind('}'))) + end;
@@ -70,6 +76,10 @@ Request Request::of(const json& all) {
   request.service = request.server == no_server ? number_of_json(who) : 0;
   request.call = number_of_json(member_of(all, "call"));
   request.age = all.value("age", 0);
+  for (const Caller one : {Caller::cancels, Caller::is_gone}) {
+    if (member_of(all, "caller") == caller_names[static_cast<std::size_t>(one)])
+      request.caller = one;
+  }
   return request;
 }
 

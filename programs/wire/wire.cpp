@@ -313,7 +313,10 @@ Environment Environment::of(const json& greeting) {
   }
   if (ages == true) all.age_max = exact_ages;
   if (ages.is_number()) all.age_max = ages;
-  if (member_of(greeting, "events") == true) all.reads = texts_in(greeting, "reads");
+  if (member_of(greeting, "events") != true) return all;
+  all.reads = texts_in(greeting, "reads");
+  all.has_connections = member_of(greeting, "postgres").is_object();
+  if (all.has_connections) all.age_max = exact_ages;
   return all;
 }
 

@@ -46,6 +46,8 @@ struct Environment {
   /// Ages of calls are capped at this value. 0 means that the program needs no ages.
   int age_max = 0;
   std::vector<std::string> reads = {};  // The types of read-only calls, which never become orphans.
+  /// Scrutineer plays the store on PostgreSQL, and each name of a call is a connection.
+  bool has_connections = false;
 
   /// No call reaches this age under finite `max_delay` and `max_drift`, so this cap loses nothing.
   static constexpr int exact_ages = 511;
@@ -77,6 +79,9 @@ struct Request {
   int age = 0;             // The age of a call or a reply, in ticks.
   kit::StepVariant step_variant = kit::StepVariant::delay;
   std::uint8_t taken = 0;  // Has a bit for each token of the node that still exists.
+  /// A store with connections must know what its caller has done with a call since sending it.
+  enum class Caller : std::uint8_t { waits, cancels, is_gone };
+  Caller caller = Caller::waits;
 
   /// Returns the name of the party that starts, or of the sender.
   [[nodiscard]] std::string party() const;

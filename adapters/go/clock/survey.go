@@ -99,7 +99,7 @@ func (s *Survey) Blur() { s.setAges(true) }
 func (s *Survey) MakeYoungest() { s.setAges(false) }
 
 func (s *Survey) setAges(addsGaps bool) {
-	if s.old == nil {
+	if givesLeastAges = !addsGaps; s.old == nil {
 		return
 	}
 	var ages []time.Duration
@@ -129,6 +129,9 @@ func (s *Survey) MemoryIsTooShort() *node.Refusal {
 	var names []string
 	for _, one := range s.old {
 		names = lists.WithLast(names, one.name)
+	}
+	if names == nil {
+		names = []string{"a timestamp from the store"}
 	}
 	refusal, advice := &node.Refusal{}, "give "+s.clock.options.ChosenBy+" a longer Memory"
 	if count := s.clock.longerMemory(); count > 0 {

@@ -7,6 +7,7 @@ import (
 	"context"
 	"encoding/json"
 	"strconv"
+	"time"
 
 	"scrutineer/clock"
 	"scrutineer/network"
@@ -32,6 +33,8 @@ var live incarnation
 type openCall struct {
 	goroutine *sched.Goroutine
 	reply     []byte // The reply stays nil if the call fails.
+	age       int    // The reply has been under way for this many ticks.
+	hasEnded  bool
 }
 
 // Restart begins a new incarnation.
@@ -82,6 +85,17 @@ var asks = &program.Site{Where: "a call of the store", Names: []string{"call"}}
 // Ask sends `call` to the store as a JSON object, and fills `reply`. The member "type" names the
 // call in a trace. After network.ErrLost or the context's error, the call may have taken effect.
 func Ask(ctx context.Context, verb string, call, reply any) error {
+	body, _, err := AskOn(ctx, "", verb, call, false)
+	if err != nil {
+		return err
+	}
+	return decodeReply(body, reply)
+}
+
+// AskOn is like Ask for a call with this name, which is that of its connection, if it has one. With
+// `cancels`, the end of the context only asks the store to cancel the call.
+func AskOn(ctx context.Context, name, verb string, call any, cancels bool,
+) (reply []byte, age time.Duration, err error) {
 	body, err := json.Marshal(call)
 	if sched.Admit(); err != nil {
 		sched.Refuse("this cannot go to the store: " + err.Error())
@@ -94,11 +108,34 @@ func Ask(ctx context.Context, verb string, call, reply any) error {
 	frame := sched.Enter()
 	defer frame.Leave()
 	frame.At(asks, &body)
-	return exchange(ctx, verb, body, reply)
+	if name == "" {
+		name = freeCallName(verb)
+	}
+	c, err := exchange(ctx, name, verb, body, cancels)
+	if err != nil {
+		return nil, 0, err
+	}
+	return c.reply, time.Duration(c.age) * Tick(), nil
 }
 
+// Close tells the store that the named connection has ended. A call on it fails.
+func Close(name string) {
+	network.SendToStore(name, []byte(`{"type":"Close"}`), "closes a connection")
+	Deliver(name, []byte("null"), 0)
+}
+
+// Cancel asks the store to end the call on the named connection if it waits for a lock.
+func Cancel(name string) { network.SendToStore(name, []byte(`{"type":"Cancel"}`), "cancels a call") }
+
+// HasTimestamp reports whether a reply of the store may have a timestamp.
+func HasTimestamp(body []byte) bool { return active.TakesSQL && bytes.Contains(body, []byte(`"now":`)) }
+
 func refuseTimestamp(text string) {
-	CheckTimestamps(text, "the store", "let the adapter leave it out, and give the key a ttl")
+	advice := "let the adapter leave it out, and give the key a ttl"
+	if active.TakesSQL {
+		advice = "pass it as a time.Time argument, and not as a number or inside a text"
+	}
+	CheckTimestamps(text, "the store", advice)
 }
 
 // CheckTimestamps refuses a call with a timestamp, unless the nodes share their time.
@@ -119,13 +156,14 @@ func freeCallName(verb string) string {
 	}
 }
 
-func exchange(ctx context.Context, verb string, body []byte, reply any) error {
-	if err := ctx.Err(); err != nil {
-		return err
+func exchange(ctx context.Context, name, verb string, body []byte, cancels bool,
+) (*openCall, error) {
+	if err := ctx.Err(); err != nil && !cancels {
+		return nil, err
 	} else if live.calls == nil {
 		live.calls = map[string]*openCall{}
 	}
-	name, g := freeCallName(verb), sched.Me()
+	g := sched.Me()
 	c := &openCall{goroutine: g}
 	live.calls[name] = c
 	g.Calls = &sched.Call{Method: verb, Peer: "the store", Key: verb + " at the store as " + name}
@@ -137,17 +175,25 @@ func exchange(ctx context.Context, verb string, body []byte, reply any) error {
 	frame := sched.Enter()
 	defer frame.Leave()
 	frame.At(network.WaitsForReply, &ctx)
-	sched.ParkUntil(ctx.Done())
-	delete(live.calls, name)
+	if ctx.Err() == nil {
+		sched.ParkUntil(ctx.Done())
+	}
+	if cancels && !c.hasEnded {
+		Cancel(name)
+		sched.Park(nil)
+	}
+	if live.calls[name] == c {
+		delete(live.calls, name)
+	}
 	if g.Calls = nil; c.reply != nil {
-		return decodeReply(c.reply, reply)
+		return c, nil
 	}
 	setStartMetFailure(!live.hasStarted)
-	if err := ctx.Err(); err != nil {
+	if err := ctx.Err(); err != nil && !cancels {
 		trail.Did("abandons its " + verb)
-		return err
+		return nil, err
 	}
-	return network.ErrLost
+	return nil, network.ErrLost
 }
 
 func decodeReply(body []byte, reply any) error {
@@ -160,10 +206,10 @@ func decodeReply(body []byte, reply any) error {
 
 // Deliver hands the store's reply to the named call, unless the node has abandoned that call. The
 // body null means that the call fails.
-func Deliver(name string, body []byte) {
+func Deliver(name string, body []byte, age int) {
 	if c := live.calls[name]; c == nil {
 		return
-	} else if string(body) == "null" {
+	} else if c.hasEnded, c.age = true, age; string(body) == "null" {
 		c.goroutine.Wake("whose call fails")
 	} else {
 		c.reply = body

@@ -25,6 +25,9 @@ type Options struct {
 	Tick             time.Duration
 	Memory           time.Duration
 	Lease, Protected string
+
+	Migrations, Schema string
+	View               string
 }
 
 // HasFencing reports whether the options switch on the property `fencing`.
@@ -49,6 +52,10 @@ type Client struct {
 	LeaveOut   []string // These fields, named "import/path.Type.field", stay out of the state.
 	Remembers  bool     // The client calls Remember, so the default of Options.Memory is 0.
 	CallsLead  bool     // The client runs the leader's callback with Lead.
+	TakesSQL   bool     // The options have SQL in place of keys.
+
+	// Announce, if set, adds members to the answer to hello.
+	Announce func(hello jsonbuf.Object)
 
 	// NewSimulatedBackend, if set, replaces NewBackend in a simulation.
 	NewSimulatedBackend func() Backend
@@ -88,7 +95,7 @@ func Use(name string, chosen Options) {
 			chosen.Tick = usual
 		}
 	}
-	sched.RefuseIf(chosen.check())
+	sched.RefuseIf(chosen.check(client))
 	active, options, grid = client, chosen, clock.Grid{Tick: chosen.Tick, ChosenBy: "sim.Use" + name}
 	clock.UseTicks(clock.TickOptions{Grid: grid, Memory: usualMemory(),
 		ShowsLengths: client.isBuiltIn})
@@ -106,8 +113,13 @@ func Use(name string, chosen Options) {
 	}
 }
 
-func (o Options) check() error {
+func (o Options) check(client Client) error {
 	switch {
+	case client.TakesSQL && o.Lease+o.Protected != "":
+		return errors.New("a database has no keys for Lease and Protected; for fencing, give it a " +
+			"View with the columns term and write_term")
+	case !client.TakesSQL && o.Migrations+o.Schema+o.View != "":
+		return errors.New("only sim.UsePostgres has Migrations, a Schema and a View")
 	case o.Tick < 0 || o.Tick%time.Millisecond != 0 || o.Tick > time.Minute:
 		return fmt.Errorf("the Tick is %v; accepted: whole milliseconds, up to a minute", o.Tick)
 	case o.Memory < 0 || o.Memory%o.Tick != 0 || o.Memory > time.Hour:
@@ -163,11 +175,14 @@ func Announce(hello jsonbuf.Object) {
 	if hello["service"], hello["usual"] = network.StoreName, usual; active.Reads != nil {
 		hello["reads"] = active.Reads
 	}
+	if active.Announce != nil {
+		active.Announce(hello)
+	}
 }
 
 // Assumptions returns what a report says about the store.
 func Assumptions() (all []string) {
-	if IsInUse() {
+	if IsInUse() && !active.TakesSQL {
 		all = append(all,
 			"the store takes each call in one step, never loses a write, and drops a key on time")
 	}

@@ -54,7 +54,10 @@ func (call KeyCall) Do(ctx context.Context, ttl time.Duration) (reply KeyReply, 
 		sched.Refuse(fmt.Sprintf("only the Lease of sim.UseStore has tokens, and that is %q, not %q; "+
 			"name this key there, or use SetIfAbsent", options.Lease, call.Key))
 	}
-	err = exchange(ctx, call.Type, call.body(ttl), &reply)
+	ended, err := exchange(ctx, freeCallName(call.Type), call.Type, call.body(ttl), false)
+	if err == nil {
+		err = decodeReply(ended.reply, &reply)
+	}
 	if reply.Grant > live.grants.Latest {
 		live.grants.Latest = reply.Grant
 	}

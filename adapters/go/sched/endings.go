@@ -189,10 +189,14 @@ func RefuseSearch(what string) { RefuseIf(node.InSearch(what)) }
 // RefuseIf is like Refuse, but returns if the error is nil.
 func RefuseIf(err error) {
 	if err != nil {
-		refusal := node.RefusalFor(err)
-		refusal.Text = program.RefusalHere(refusal.Text)
-		stop(refusal.Text, func(string) { node.Current.Refusal = refusal })
+		RefuseWith(node.RefusalFor(err))
 	}
+}
+
+// RefuseWith adds the user's line to the refusal, and never returns.
+func RefuseWith(refusal *node.Refusal) {
+	refusal.Text = program.RefusalHere(refusal.Text)
+	stop(refusal.Text, func(string) { node.Current.Refusal = refusal })
 }
 
 // stop records the ending with `note`, unless there is one already. It never returns.

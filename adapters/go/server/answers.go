@@ -165,6 +165,7 @@ func (s *server) appendEffects(text []byte, done *effects) []byte {
 	if done.Abandons {
 		text = append(text, `,"abandons":true`...)
 	}
+	text = appendFailedSQL(text, &done.Record)
 	bounds := append([]string(nil), done.Bounds...)
 	for _, one := range s.bounds {
 		bounds = lists.WithLast(bounds, one)
@@ -177,6 +178,13 @@ func appendNotes(text []byte, of trail.Record) []byte {
 		return jsonbuf.Member(append(text, ','), "note", notes)
 	}
 	return text
+}
+
+func appendFailedSQL(text []byte, of *step.Record) []byte {
+	if of.FailedSQL == nil {
+		return text
+	}
+	return jsonbuf.Member(append(text, ','), "failed_sql", of.FailedSQL)
 }
 
 func appendFaults(text []byte, of *step.Record) []byte {

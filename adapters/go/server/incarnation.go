@@ -150,7 +150,7 @@ func (s *server) runEvent(r *request) (handler *sched.Goroutine) {
 	case r.isOperation():
 		live.beginOperation(r)
 	case r.Src == network.StoreName:
-		datastore.Deliver(r.Call, r.Body)
+		datastore.Deliver(r.Call, r.Body, r.Age)
 	case r.Type == "deliver":
 		handler = network.Deliver(r.node, r.message)
 	case datastore.TakeInput(r.Name):

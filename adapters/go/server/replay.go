@@ -9,6 +9,7 @@ import (
 	"scrutineer/choice"
 	"scrutineer/clock"
 	"scrutineer/coverage"
+	"scrutineer/datastore"
 	"scrutineer/jsonbuf"
 	"scrutineer/lists"
 	"scrutineer/network"
@@ -132,7 +133,7 @@ func (s *server) stepWithTrial(r *request) effects {
 		return s.takeStep(r)
 	}
 	survey := clock.Current().Survey(0)
-	if !survey.HasOldTimestamps() {
+	if !survey.HasOldTimestamps() && !datastore.HasTimestamp(r.Body) {
 		return s.takeStep(r)
 	}
 	live.isTrial = true

@@ -21,7 +21,7 @@ type request struct {
 	Value                       string
 	Nodes                       []string
 	Settings, Disk, Body        json.RawMessage
-	Choice, At, Edition         int
+	Choice, At, Edition, Age    int
 	Fail                        step.Fault
 	Taken                       []int
 	Replay, Explain, Digest     bool
@@ -142,6 +142,9 @@ func (r *request) prepareForSearch() {
 	hash := fnv.New64a()
 	fmt.Fprint(hash, r.Type, r.node, r.Name, r.Call, string(r.Disk), string(r.Body), r.Fail, r.At,
 		r.Taken)
+	if r.Age != 0 {
+		fmt.Fprint(hash, " age ", r.Age)
+	}
 	if r.isOperation() {
 		fmt.Fprintf(hash, "%d %q", r.Client, r.Value)
 	}

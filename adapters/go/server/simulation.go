@@ -115,7 +115,7 @@ func (m *simulation) runEvent(r *request) {
 	case r.isOperation():
 		live.beginOperation(r)
 	case r.Src == network.StoreName:
-		datastore.Deliver(r.Call, r.Body)
+		datastore.Deliver(r.Call, r.Body, r.Age)
 	case r.Type == "deliver":
 		network.Deliver(r.node, network.Incoming(r.Body, r.ID, r.ReplyTo))
 	case datastore.TakeInput(r.Name):
@@ -162,7 +162,7 @@ func (m *simulation) appendMembers(text []byte, r *request) []byte {
 	if text = jsonbuf.Positive(text, "preempted", m.preemption.Thread); m.server.explains {
 		text = appendNotes(text, trail.Current())
 	}
-	return appendBounds(text, step.Current.Bounds)
+	return appendBounds(appendFailedSQL(text, &step.Current), step.Current.Bounds)
 }
 
 func (m *simulation) appendNode(text []byte, v nodeview.View) []byte {

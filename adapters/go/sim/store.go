@@ -18,6 +18,13 @@ type StoreOptions struct {
 	// Lease is the key of the lease. Protected is the prefix of the keys that only its holder may
 	// write. Together they switch on the property `fencing`.
 	Lease, Protected string
+
+	// Only UsePostgres has the next three. Migrations is a file, a folder or a pattern of files,
+	// relative to the adapter. These run before the nodes start, and then the SQL in Schema does.
+	Migrations, Schema string
+	// View is a SELECT of one row, whose columns become the store's view. The columns `term` and
+	// `write_term` switch on the property `fencing`.
+	View string
 }
 
 // UseKubernetes simulates the API server for client-go's Leases. Call it before Main.
@@ -28,6 +35,9 @@ func UseRedis(options StoreOptions) { datastore.Use("Redis", datastore.Options(o
 
 // UseEtcd simulates etcd for its clientv3. Call it before Main.
 func UseEtcd(options StoreOptions) { datastore.Use("Etcd", datastore.Options(options)) }
+
+// UsePostgres runs the SQL of database/sql and pgx on a private PostgreSQL. Call it before Main.
+func UsePostgres(options StoreOptions) { datastore.Use("Postgres", datastore.Options(options)) }
 
 // UseStore gives all nodes one simple store, and lets time pass in ticks. Call it before Main.
 func UseStore(options StoreOptions) Store {

@@ -43,6 +43,8 @@ type Record struct {
 	Failure       string        // Failure describes the operation that has failed.
 	Bounds        []string      // These sorted sentences say which behaviour was cut.
 	Abandons      bool          // A call or a goroutine was dropped where real code would go on.
+
+	FailedSQL map[string]string // Each statement that has got an error maps to the user's line.
 }
 
 // Current is the record of the present step.
@@ -57,6 +59,14 @@ func Begin(options Options) {
 	Current = Record{Options: options, Number: number}
 	Current.Choices.Variant = options.Variant
 	trail.BeginStep()
+}
+
+// NoteFailedSQL lets Scrutineer name the line of a statement that fails each time.
+func NoteFailedSQL(sql, place string) {
+	if Current.FailedSQL == nil {
+		Current.FailedSQL = map[string]string{}
+	}
+	Current.FailedSQL[sql] = place
 }
 
 // IsStart reports whether the node has had no event since its start.

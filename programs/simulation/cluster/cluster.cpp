@@ -121,6 +121,7 @@ void Cluster::stop(ServerId i) {
   leave_bounds();
   parties_[at(i)].is_up = false;
   parties_[at(i)].pending.slots.assign(calls().slots(), {});
+  calls().crash(parties_[at(i)].pending);
   note_status(i);
 }
 
@@ -183,7 +184,7 @@ std::string Cluster::ask(ServerId party, const std::string& request) {
 }
 
 bool Cluster::take_at_party(Step& step) {
-  const ServerId i = step.kind == Kind::serve ? no_server : step.node;
+  const ServerId i = step.is_at_store() ? no_server : step.node;
   const std::string answer = ask(i, request_of(step));
   const Reply reply = Reply::of(answer);
   if (!reply.skipped.empty()) {
@@ -198,7 +199,7 @@ bool Cluster::take_at_party(Step& step) {
   if (step.kind == Kind::timer) step.time = now += lead;
   if (!setup.is_lease && step.kind != Kind::crash) note_clock(step);
   parties_[at(i)].clock = step.time + step.skew + (step.kind == Kind::timer ? Time() : lead);
-  note_request(step);
+  note_request(step, step.kind == Kind::serve && parts_of(reply.send).empty());
   apply(step, i, reply);
   return true;
 }
@@ -209,7 +210,9 @@ void Cluster::take_tick(const Step& tick) {
   late_ticks += tick.late.size();
   for (ServerId i = setup.servers; i >= no_server && !is_over(); --i) {
     Party& party = parties_[at(i)];
-    const auto is_open = [](const node::OpenCall& one) { return one != node::OpenCall(); };
+    const auto is_open = [](const node::OpenCall& one) {
+      return one != node::OpenCall() && !one.is_held;
+    };
     slow_ticks += std::ranges::any_of(party.pending.slots, is_open) ? 1 : 0;
     paused_ticks += party.has_due() ? 1 : 0;
     (void)tick_calls(i, tick, party.pending);
@@ -237,17 +240,20 @@ void Cluster::note_clock(const Step& step) {
 }
 
 // Updates the threads, messages and calls that the step uses up.
-void Cluster::note_request(const Step& step) {
+void Cluster::note_request(const Step& step, bool is_held) {
   Party& party = parties_[at(step.node)];
   if (step.is_of_client()) party.waiting.begin(step.call(), clients.history);
   if (step.kind == Kind::resume) party.preempted.erase(step.cause);
   if (step.kind == Kind::start && steps.size() >= setup.parties()) lose_messages_of(step.node);
+  if (step.kind == Kind::close) party.pending.endings = {};
   if (!step.has_message()) return;
   Message& message = messages[step.message];
   if (message.to == no_server) {
     const std::size_t slot = slot_of(step.message).value();
-    if (step.kind == Kind::serve) return calls().serve(party.pending, slot, step.message);
-    if (step.kind == Kind::fail) calls().abandon(party.pending, slot);
+    if (step.kind == Kind::serve)
+      return calls().serve(party.pending, slot,
+                           is_held ? std::nullopt : std::optional(step.message));
+    if (step.kind == Kind::fail) calls().fail(party.pending, slot);
     party.pending.slots[slot] = {};
   } else if (step.kind == Kind::fail) {
     close_calls(step.node, [&](const Message& one) {
@@ -287,7 +293,7 @@ void Cluster::apply(Step& step, ServerId i, const Reply& reply) {
     if (records_) events.back().crash_point = k + 1;
   }
   if (records_ && !reply.view.empty()) events.back().view = reply.view;
-  if (step.kind == Kind::serve && sent.size() != 1)
+  if (step.kind == Kind::serve && sent.size() != 1 && !setup.program.environment().has_connections)
     throw kit::Refusal("the store does not answer a call; accepted: exactly one message");
   for (const std::string_view one : sent) post(step, one);
   if (!reply.exit.empty()) parties_[at(i)].last_exit = first_line(text_in(reply.exit));
@@ -409,14 +415,19 @@ void Cluster::post(const Step& step, std::string_view text) {
 void Cluster::call_store(std::size_t message) {
   std::string& name = messages[message].call_name;
   if (name.empty()) name = R"("")";
-  if (std::ranges::count(call_names_, name) == 0) call_names_.push_back(name);
+  const std::string plain = text_in(name);
+  if (std::ranges::count(call_names_, plain) == 0) call_names_.push_back(plain);
   if (call_names_.size() > node::Vocabulary::calls_max) {
     void_reason = fmt::format("the calls have more than {} names", node::Vocabulary::calls_max);
     return;
   }
-  const auto slot = std::ranges::find(call_names_, name) - call_names_.begin();
-  calls().send(parties_[at(messages[message].from)].pending,
-               {.body = message, .call = std::string(1, static_cast<char>('a' + slot))});
+  const auto slot = std::ranges::find(call_names_, plain) - call_names_.begin();
+  const std::string type = setup.program.environment().has_connections
+                               ? text_in(member_in(parts_of(messages[message].body), R"("type")"))
+                               : "";
+  calls().send(
+      parties_[at(messages[message].from)].pending,
+      {.body = message, .type = type, .call = std::string(1, static_cast<char>('a' + slot))});
 }
 
 void Cluster::close_calls(ServerId i, FunctionRef<bool(const Message&)> is_meant) {

@@ -175,7 +175,7 @@ class Cluster {
   void take_tick(const Step& tick);
   void restart_adopted(Step& step);
   void note_clock(const Step& step);
-  void note_request(const Step& step);
+  void note_request(const Step& step, bool is_held = false);
   void apply(Step& step, ServerId i, const Reply& reply);
   [[nodiscard]] bool ends_run(const Step& step, ServerId i, const Reply& reply);
   void read_outlook(Step& step, Party& party, const Reply& reply);

@@ -26,6 +26,7 @@ enum class Fault : std::uint8_t {
   failed_dial,
   failed_call,
   slow_call,
+  broken_connection,
 };
 
 struct FaultText {
@@ -51,8 +52,9 @@ inline constexpr auto fault_texts = std::to_array<FaultText>({
     {"failed dials", kit::failed_dial_bound.need, kit::failed_dial_bound.key},
     {"failed calls", "a failed call", "max_failures"},
     {"slow calls", "a slow call"},
+    {"broken connections", kit::break_bound.need, kit::break_bound.key},
 });
-static_assert(fault_texts.size() == static_cast<std::size_t>(Fault::slow_call) + 1);
+static_assert(fault_texts.size() == static_cast<std::size_t>(Fault::broken_connection) + 1);
 
 struct FaultCounts {
   std::array<int, fault_texts.size()> all{};

@@ -43,6 +43,11 @@ bool Cluster::allows(const Step& step) const {
     case Kind::serve:
     case Kind::drop: return false;
     case Kind::lose: return true;
+    case Kind::close: return !party.pending.endings.is_empty();
+    case Kind::cut:
+      return party.pending.endings.is_empty() &&
+             std::ranges::count((*this)[no_server].inputs,
+                                node::name_of_connection(step.node, step.input)) > 0;
     case Kind::put:
       return party.is_up && party.takes_clients && clients.history.puts() < setup.puts_max;
     case Kind::get:
@@ -53,7 +58,7 @@ bool Cluster::allows(const Step& step) const {
   for (ServerId i = 1; i <= setup.servers; ++i) {
     if (node::Pending pending = (*this)[i].pending; !tick_calls(i, step, pending)) return false;
   }
-  return setup.is_lease;
+  return setup.is_lease && (*this)[no_server].due.empty();
 }
 
 bool Cluster::allows_delivery(std::size_t message) const {
@@ -75,9 +80,15 @@ bool Cluster::allows_delivery(std::size_t message) const {
 bool Cluster::allows_store_step(const Step& step) const {
   const std::optional<std::size_t> slot = slot_of(step.message);
   if (!slot) return false;
-  const Phase phase = (*this)[step.node].pending.slots[*slot].phase;
-  if (step.kind == Kind::serve) return phase == Phase::asked;
-  if (step.kind == Kind::deliver) return phase == Phase::answered;
+  const node::Pending& pending = (*this)[step.node].pending;
+  const node::OpenCall& call = pending.slots[*slot];
+  if (step.kind == Kind::serve) {
+    return call.phase == Phase::asked && pending.endings.is_empty() &&
+           (!call.is_held ||
+            std::ranges::count((*this)[no_server].due,
+                               node::name_of_connection(step.node, call_names_[*slot])) > 0);
+  }
+  if (step.kind == Kind::deliver) return call.phase == Phase::answered;
   return calls().is_orphan(*slot) == (step.kind == Kind::drop);
 }
 
@@ -108,6 +119,13 @@ std::string Cluster::head_of_request(const Step& step) const {
   }
   if (step.kind == Kind::resume)
     return fmt::format(R"({{"type":"resume","thread":{})", party.preempted.at(step.cause));
+  if (step.kind == Kind::close || step.kind == Kind::cut) {
+    const nlohmann::json body = step.kind == Kind::cut
+                                    ? calls().body_of_break(step.input)
+                                    : calls().body_for(party.pending.endings, call_names_);
+    return fmt::format(R"({{"type":"deliver","src":"n{}","body":{})", step.node,
+                       node::text_of_json(body));
+  }
   if (!step.has_message())
     return step.kind == Kind::tick ? R"({"type":"tick")" : R"({"type":"wait")";
 
@@ -121,8 +139,14 @@ std::string Cluster::head_of_request(const Step& step) const {
     return text;
   };
   if (message.to == no_server) {
-    const int age = party.pending.slots[slot_of(step.message).value()].age;
-    if (step.kind == Kind::serve) return deliver(message.from, message.body, "age", age);
+    const std::size_t slot = slot_of(step.message).value();
+    const int age = party.pending.slots[slot].age;
+    if (step.kind == Kind::serve) {
+      std::string line =
+          calls().request_for(message.from, party.pending, slot).line(false, message.body);
+      line.pop_back();
+      return line;
+    }
     const bool fails = step.kind == Kind::fail;
     return deliver(no_server, fails ? "null" : message.store_reply, "age", fails ? 0 : age) +
            R"(,"call":)" + message.call_name;

@@ -12,7 +12,7 @@ node::CallRules call_rules(const node::CallBounds& bounds, node::Environment env
   for (std::size_t k = 0; k < node::Vocabulary::calls_max && environment.has_service(); ++k)
     names.emplace(1, static_cast<char>('a' + k));
   environment.reads.clear();
-  return {bounds, environment, names};
+  return {bounds.with_exact_ages(), environment, names};
 }
 
 // Returns INT_MAX unless the user has set this bound.
@@ -29,8 +29,12 @@ FaultCounts limits_of_faults(const Setup& setup, const Request& request) {
     most.all[k] = given_bound(values, request, fault_texts[k].key);
   if (setup.is_lease) {
     if (values["max_failures"] != no_bound) most[Fault::failed_call] = values["max_failures"];
+    // A break gives nearly all correct code two leaders, so the user has to ask for it.
+    const Setting* const breaks = kit::event_row(values.table(), kit::break_bound);
+    most[Fault::broken_connection] = breaks == nullptr ? 0 : values.get(*breaks);
     return most;
   }
+  most[Fault::broken_connection] = 0;
   const auto is = [&](std::string_view key, std::string_view text) {
     const Setting* const setting = find_setting(values.table(), key);
     return setting != nullptr && value_text(*setting, values) == text;
@@ -52,9 +56,9 @@ Setup::Setup(node::CheckedProgram& its_program, const Settings& its_values, cons
       bounds(kit::bounds_of(values)),
       call_bounds(node::CallBounds::of(values, program.environment())),
       calls(call_rules(call_bounds, program.environment())),
-      unbounded_calls(
-          call_rules({no_bound, no_bound, call_bounds.max_drift, call_bounds.max_orphans},
-                     program.environment())),
+      unbounded_calls(call_rules(
+          {no_bound, no_bound, call_bounds.max_drift, call_bounds.max_orphans, call_bounds.linger},
+          program.environment())),
       depth_max(request.depth_max) {
   if (const Setting* const setting = find_setting(values.table(), node::max_slowdown_key))
     slowdown_max = values.get(*setting);

@@ -48,6 +48,8 @@ struct Step {
     put,
     get,
     last_get,  // See `runs/last_reads.h`.
+    close,     // The store hears that connections of the node have ended.
+    cut,       // The connection that `input` names breaks.
   };
 
   Kind kind = Kind::start;
@@ -68,7 +70,10 @@ struct Step {
   Time skew{};  // The node's clock is this far ahead of `time`.
 
   [[nodiscard]] bool has_message() const { return kind >= Kind::deliver && kind <= Kind::drop; }
-  [[nodiscard]] bool is_of_client() const { return kind >= Kind::put; }
+  [[nodiscard]] bool is_of_client() const { return kind >= Kind::put && kind <= Kind::last_get; }
+  [[nodiscard]] bool is_at_store() const {
+    return kind == Kind::serve || kind == Kind::close || kind == Kind::cut;
+  }
   /// REQUIRES: `is_of_client`.
   [[nodiscard]] node::ClientCall call() const {
     if (kind == Kind::put) return node::ClientCall::put;

@@ -88,7 +88,7 @@ class Recording::Writer {
 
   [[nodiscard]] node::Request request_of(const Event& event, const Step& step) {
     const Node& own = nodes_[at(event.party)];
-    std::string input = step.input;
+    std::string input = step.kind == Kind::cut ? "" : step.input;
     if (step.kind == Kind::timer)
       input = View::of(own.view).status.leads() ? "heartbeat" : "timeout";
     if (step.kind == Kind::resume) input = "resume";
@@ -112,6 +112,7 @@ class Recording::Writer {
     for (const char* name : {"send", "due", "exit", "renews", "clients", "replies"}) {
       if (whole.contains(name)) answer[name] = whole[name];
     }
+    if (event.party == no_server && whole.contains("inputs")) answer["inputs"] = whole["inputs"];
     own.preempted += whole.contains("preempted") ? 1 : 0;
     if (own.preempted > 0 && cluster_.setup.is_lease) answer["due"].push_back("resume");
     if (event.crash_point > 0) {
@@ -233,6 +234,9 @@ bool Recording::is_action_of(const Shown& shown, const kit::Action& action, cons
   const node::Meaning& meaning = rules.meaning_of(kinds.input_of(action.kind));
   if (step.kind == Kind::tick) return meaning.step == Means::tick && action.chosen == step.late;
   if (step.is_of_client()) return meaning.step == Means::call && meaning.call == step.call();
+  if (step.kind == Kind::close) return meaning.step == Means::close;
+  if (step.kind == Kind::cut)
+    return meaning.step == Means::cut && rules.calls().names()[meaning.slot] == step.input;
   if (!shown.is_store_step)
     return meaning.step == Means::input && meaning.datum == shown.request.what;
 

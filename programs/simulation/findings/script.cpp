@@ -15,7 +15,7 @@ constexpr auto claim_names =
     std::to_array<std::string_view>({"violation", "no recovery", "short tenure"});
 constexpr auto kind_names = std::to_array<std::string_view>(
     {"start", "crash", "timer", "input", "resume", "deliver", "fail", "serve", "drop", "tick",
-     "lose", "put", "get", "last get"});
+     "lose", "put", "get", "last get", "close", "break"});
 constexpr std::array step_failures = {kit::StepVariant::failed_write,
                                       kit::StepVariant::failed_dial};
 
@@ -75,7 +75,8 @@ Step step_at(const JsonPlace& place, int servers) {
     value = static_cast<std::uint32_t>(number_at(place.member(name), number_max));
   });
   if (step.twist.preempt != 0) (void)place.member("one_in").integer(1, INT_MAX);
-  if (step.kind == Kind::input) step.input = place.member("input").string();
+  if (step.kind == Kind::input || step.kind == Kind::cut)
+    step.input = place.member("input").string();
   step.late = servers_at(place.member("late"), servers);
   for (const kit::StepVariant one : step_failures) {
     if (const auto k = number_at(place.member(node::fault_names[one]), number_max); k > 0)

@@ -16,6 +16,7 @@ void count_faults(const Step& step, FaultCounts& counts) {
   if (step.twist.failure == kit::StepVariant::failed_write) ++counts[Fault::failed_write];
   if (step.twist.failure == kit::StepVariant::failed_dial) ++counts[Fault::failed_dial];
   if (step.input.starts_with("(SIG")) ++counts[Fault::signal];
+  if (step.kind == Kind::cut) ++counts[Fault::broken_connection];
 }
 
 }  // namespace
@@ -55,7 +56,7 @@ void Driver::restart_exited() {
 }
 
 bool Driver::take(Step step) {
-  if (conditions_.down.contains(step.node)) return false;
+  if (conditions_.down.contains(step.node) && step.kind != Kind::close) return false;
   if (const auto most = setup.inputs_max.find(step.input); most != setup.inputs_max.end()) {
     // As in a sample of recovery, only a budget of 0 lasts beyond the bounds.
     const auto spent = cluster.is_within_bounds()

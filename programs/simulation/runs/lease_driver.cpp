@@ -32,6 +32,7 @@ bool LeaseDriver::advance(Time end) {
 }
 
 void LeaseDriver::add_call_steps(ServerId i, Steps& ready) const {
+  if (!cluster[i].pending.endings.is_empty()) ready.push_back({Kind::close, i});
   const auto& slots = cluster[i].pending.slots;
   for (std::size_t slot = 0; slot < slots.size(); ++slot) {
     if (slots[slot].phase == Phase::none) continue;
@@ -115,6 +116,8 @@ class LeaseFaults final : LeaseDriver {
                             Fault::crash, Fault::signal}) {
       if (chance.percent(50)) strikes_.push_back(one);
     }
+    if (may(Fault::broken_connection) && chance.percent(50))
+      strikes_.push_back(Fault::broken_connection);
   }
 
   void run() {
@@ -193,12 +196,21 @@ class LeaseFaults final : LeaseDriver {
     return true;
   }
 
+  void break_connection(ServerId i) {
+    const std::string prefix = node::name_of_connection(i, "");
+    std::vector<std::string> own = cluster[no_server].inputs;
+    std::erase_if(own, [&](const std::string& one) { return !one.starts_with(prefix); });
+    if (own.empty()) return;
+    (void)take({.kind = Kind::cut, .node = i, .input = chance.one_of(own).substr(prefix.size())});
+  }
+
   void strike(ServerId i) {
     if (strikes_.empty()) return;
     const Fault fault = chance.one_of(strikes_);
     Client& client = clients_[at(i)];
     until_[{fault, i}] = cluster.now + chance.between(election / 4, 3 * election);
     if (fault == Fault::signal) send_signal(i);
+    if (fault == Fault::broken_connection && may(fault)) break_connection(i);
     if (fault == Fault::crash) {
       crash(i);
       client.down_until = cluster.now + (chance.percent(30) ? Time() : chance.up_to(2 * election));

@@ -25,7 +25,7 @@ var waitingNames = map[string]string{
 		"Do Get Head Post PostForm RoundTrip ",
 	importpath.Sim: " Call CallContext Get Set Delete Expire CompareAndSet SetIfAbsent " +
 		"DeleteIfEqual Acquire SetFenced Pick WaitFor ",
-	importpath.Datastore: " AnyTicks Ask ",
+	importpath.Datastore: " AnyTicks Ask AskOn ",
 }
 
 // spread adds every function that waits to the set. Waits consults the same set for callees, so the

@@ -17,7 +17,7 @@ func (p *Project) chooseClient(stores map[string]bool) {
 		isImplied := p.Listed[c.ElectionPackage] != nil && p.Client.Name == "" && len(stores) == 0 &&
 			p.fits(c)
 		isImported := false
-		for importPath := range c.Patches {
+		for _, importPath := range c.EntryPaths() {
 			isImported = isImported || p.Listed[importPath] != nil
 		}
 		// The draft will select this client, so its unpatched code need never be compiled.
@@ -33,9 +33,12 @@ func (p *Project) chooseClient(stores map[string]bool) {
 				p.TypedDir, p.Client.Name, c.Name)
 		} else if !isImported {
 			try.Fail("%s: the adapter calls sim.Use%s, but the code imports none of %s", p.TypedDir,
-				c.Name, strings.Join(lists.SortedKeys(c.Patches), ", "))
+				c.Name, strings.Join(c.EntryPaths(), ", "))
 		}
 		p.Client = *c
+	}
+	if p.Client.Patches[patch.CopyOfSQL] != nil {
+		p.copySQL()
 	}
 	// Little of this code ever runs, so a quick compilation matters more than optimisation.
 	for _, pattern := range p.Client.NotRewritten {

@@ -144,6 +144,9 @@ func (p *Project) mustRewrite(one *ListedPackage) bool {
 	stays := importpath.MatchesAny(one.Path, p.Client.NotRewritten) ||
 		importpath.IsBelow(one.Path, importpath.Clients)
 	return !stays && p.importsAny(one, func(other *ListedPackage) bool {
+		if other.Path == patch.CopyOfSQL {
+			return callsSQL(one)
+		}
 		return other.IsRewritten || importpath.MatchesAny(other.Path, p.Client.RewritesImporters)
 	})
 }

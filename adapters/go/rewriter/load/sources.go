@@ -42,6 +42,9 @@ func (p *Project) read(one *ListedPackage, staysWhole bool) {
 	if one.Sources = one.readGoFiles(); !staysWhole {
 		isChanged = p.trim(one)
 	}
+	if one.Path == patch.CopyOfSQL {
+		withoutLinknames(one.Sources)
+	}
 	if p.Client.Patches[one.Path] != nil {
 		library := patch.Package{ImportPath: one.Path, Module: one.Module, Files: one.Sources}
 		one.Sources, isChanged = p.Client.Apply(library, p.readPatch), true

@@ -1,10 +1,20 @@
 package patch
 
+import "scrutineer/lists"
+
 // Clients lists the supported client libraries. Each is described in a file client_NAME.go.
-var Clients = []*Client{etcdClient(), kubernetesClient(), redisClient()}
+var Clients = []*Client{etcdClient(), kubernetesClient(), postgresClient(), redisClient()}
 
 // HasStore reports whether the nodes share a store through this client, which may be zero.
 func (c *Client) HasStore() bool { return c.Name != "" && c.Name != Raft.Name }
+
+// EntryPaths returns the Entries, or their default.
+func (c *Client) EntryPaths() []string {
+	if c.Entries == nil {
+		return lists.SortedKeys(c.Patches)
+	}
+	return c.Entries
+}
 
 // A Client describes how to build the client library of a store. In its lists, an import path
 // matches one package, and a path that ends in /... also matches the packages below it.
@@ -13,6 +23,9 @@ type Client struct {
 	// ElectionPackage is imported only by code that elects a leader. If the adapter names no store,
 	// that import selects this client, so the user gets the refusal without minutes of compiling.
 	ElectionPackage string
+	// Entries lists the packages of which the code must import one. By default, these are all that
+	// have patches.
+	Entries []string
 	// LeaderTest is the expression by which a drafted adapter asks whether the node leads. It is ""
 	// if only the user's code knows.
 	LeaderTest string

@@ -26,6 +26,8 @@ var dialers = map[string]dialer{
 	EtcdPaths[1]:                        {"(*Client).dial", "etcd", "Etcd"},
 	EtcdPaths[2]:                        {"(*Client).dial", "etcd", "Etcd"},
 	clientGo + "rest":                   {"NewRequest", "Kubernetes", "Kubernetes"},
+	PGX + "/pgconn":                     {"ConnectConfig", "PostgreSQL", "Postgres"},
+	"github.com/jackc/pgconn":           {"ConnectConfig", "PostgreSQL, as only pgx 5 is played", ""},
 	"github.com/hashicorp/consul/api":   {"(*Client).doRequest", "Consul", ""},
 	"github.com/go-zookeeper/zk":        {"Connect", "ZooKeeper", ""},
 	"github.com/samuel/go-zookeeper/zk": {"Connect", "ZooKeeper", ""},

@@ -43,6 +43,9 @@ type Patch struct {
 // The build fails unless each of these declarations has a match.
 type Edit struct{ In, Old, New string }
 
+// Anywhere, as Edit.In, stands for the whole package. One match is then enough.
+const Anywhere = "(package)"
+
 // The name of each patch's file in the library begins like this.
 const patchPrefix = "zz_scrutineer_"
 
@@ -142,10 +145,13 @@ func (c *Client) Apply(library Package, read func(name string) File) (all []File
 }
 
 // apply edits one declaration in the files, and reports whether it has a match.
-func (e Edit) apply(name string, files []File) bool {
+func (e Edit) apply(name string, files []File) (has bool) {
 	old, lastWord := regexp.MustCompile(e.Old), name[strings.LastIndex(name, ".")+1:]
 	for i, f := range files {
-		if !strings.Contains(f.Text, lastWord) {
+		if name == Anywhere {
+			has = has || old.MatchString(f.Text)
+			files[i].Text = old.ReplaceAllString(f.Text, e.New)
+		} else if !strings.Contains(f.Text, lastWord) {
 			continue
 		} else if n := declarationsIn(f.Parsed(0))[name]; n != nil {
 			text := f.Text[n.Pos()-1 : n.End()-1]
@@ -153,7 +159,7 @@ func (e Edit) apply(name string, files []File) bool {
 			return old.MatchString(text)
 		}
 	}
-	return false
+	return has
 }
 
 // relocate returns the text of a patch with the library's own paths for c.Relocated.
@@ -205,6 +211,8 @@ func (p Patch) fail(library Package, cause string) {
 	page := "leases"
 	if strings.HasPrefix(library.ImportPath, RaftPath) {
 		page = "hashicorp-raft"
+	} else if strings.HasPrefix(p.File, "postgres/") {
+		page = "postgres"
 	}
 	try.Fail("Scrutineer's %s does not fit %s: %s; docs/%s.md lists the tested versions",
 		strings.TrimSpace("patch "+p.File),

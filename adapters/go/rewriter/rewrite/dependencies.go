@@ -17,6 +17,7 @@ import (
 	"scrutineer/advice"
 	"scrutineer/rewriter/importpath"
 	"scrutineer/rewriter/load"
+	"scrutineer/rewriter/patch"
 	"scrutineer/rewriter/query"
 	"scrutineer/rewriter/try"
 )
@@ -72,6 +73,9 @@ func copyDependency(p *load.Project, one *load.ListedPackage) {
 			if other != nil && other.Path == importpath.WithoutVendor(resolved) {
 				text = strings.ReplaceAll(text, strconv.Quote(written), strconv.Quote(other.Path))
 			}
+		}
+		if p.Listed[patch.CopyOfSQL] != nil {
+			text = strings.ReplaceAll(text, strconv.Quote(patch.SQL), strconv.Quote(patch.CopyOfSQL))
 		}
 		if importsSystem.MatchString(text) {
 			text = withoutSystem(text, importpath.WithoutVendor(one.Path))

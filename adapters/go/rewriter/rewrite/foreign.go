@@ -25,9 +25,11 @@ const (
 		"that uses sim.Call, or replace yours with sim.Replace"
 	mixedFiles = advice.MixedFiles + ", so only ReadFile " +
 		"and WriteFile work; put this code behind //go:build !" + workspace.BuildTag + ": "
-	noSystem = "the real system is out of reach; put another function in its place with sim.Replace"
-	noWaits  = "it would wait outside the scheduler; use a channel, or sim.Replace"
-	oldGRPC  = "gRPC is simulated from version 1.21 on; require a later one, or use sim.Replace"
+	noSystem   = "the real system is out of reach; put another function in its place with sim.Replace"
+	noDatabase = "call sim.UsePostgres(sim.StoreOptions{}) before sim.Main; for another " +
+		"database, put another function in its place with sim.Replace"
+	noWaits = "it would wait outside the scheduler; use a channel, or sim.Replace"
+	oldGRPC = "gRPC is simulated from version 1.21 on; require a later one, or use sim.Replace"
 )
 
 // A rule refuses names of a package and of the packages below it. "Type.*" matches all methods.
@@ -68,7 +70,8 @@ var rules = []rule{
 	{importpath.GRPC, oldGRPC, "Dial DialContext Server.Serve", ""},
 	{"golang.org/x/net/context", noSockets, "", "Background TODO WithValue"},
 	{"golang.org/x/net", noSockets, "", "NewHandler"},
-	{"database/sql", noSystem, "", "Named Result.* NullBool.* NullInt64.* NullString.* NullTime.*"},
+	{path: "database/sql/driver"},
+	{"database/sql", noDatabase, "", "Named Result.* NullBool.* NullInt64.* NullString.* NullTime.*"},
 	{"syscall", noSystem, "", "Errno.* Signal.*"},
 	{"golang.org/x/sys", noSystem, "", ""},
 	{"plugin", noSystem, "", ""},

@@ -1,0 +1,62 @@
+// Package link has what all clients of PostgreSQL share: a connection, and the values that travel
+// on it. Scrutineer itself plays the server; docs/wire.md describes the calls.
+package link
+
+import (
+	"strings"
+	"time"
+
+	"scrutineer/clock"
+	"scrutineer/datastore"
+	"scrutineer/jsonbuf"
+	"scrutineer/node"
+	"scrutineer/sched"
+)
+
+// Name selects this store, as in sim.UsePostgres.
+const Name = "Postgres"
+
+// A longer limit on the age of a connection would multiply the states by its length.
+const lifetimeTicksMax = 30
+
+func init() {
+	var options datastore.Options
+	datastore.Offer(datastore.Client{Name: Name, TakesSQL: true,
+		NewBackend: func() datastore.Backend { return absentServer{} },
+		Prepare:    func(chosen datastore.Options) { options = chosen },
+		Announce:   func(hello jsonbuf.Object) { announce(options, hello) },
+		Hides: strings.Fields(
+			"connection session options types columns parameters earlier form position hint detail"),
+		Assumes: []string{
+			"a connection opens at once, and only a call on it can fail",
+			"in a search, a pool's limits on the age of a connection never run out if they are above " +
+				"30 ticks",
+			"the code compares no two timestamps from different replies once both are older than " +
+				"the memory"},
+		ServerErrors: "a failed call may also be a reset connection, which database/sql does not repeat",
+		ErrorTexts:   []string{"bad connection", "unexpected EOF", "conn closed", "connection reset"}})
+}
+
+func announce(options datastore.Options, hello jsonbuf.Object) {
+	hello["postgres"] = jsonbuf.Object{"schema": options.Schema, "migrations": options.Migrations,
+		"view": options.View, "epoch": clock.Now().Add(-clock.SinceEpoch()).Unix()}
+	if strings.Contains(options.View, "write_term") {
+		hello["usual"].(jsonbuf.Object)["max_term"] = 3
+	}
+}
+
+// Only the trial of a build asks this process to be the store. It then tries the code's retries.
+type absentServer struct{}
+
+func (absentServer) Serve(string, []byte) (any, bool) { return reply{Type: "Lost"}, false }
+func (absentServer) Tick()                            {}
+func (absentServer) State() any                       { return nil }
+func (absentServer) View() jsonbuf.Object             { return nil }
+
+// Lifetime returns the limit that a pool is to apply to the age of its connections; 0 means none.
+func Lifetime(limit time.Duration) time.Duration {
+	if !sched.IsLoading() && !node.Current.IsSimulated && limit > lifetimeTicksMax*datastore.Tick() {
+		return 0
+	}
+	return limit
+}

@@ -1,0 +1,38 @@
+// A shared library that the private server preloads, so that its clock shows what Scrutineer says.
+// It gives `now()`, `CURRENT_TIMESTAMP` and `clock_timestamp()` their values, and no SQL is
+// translated. The build embeds the library in the program.
+#include <cstdint>
+#include <cstdlib>
+
+#include <fcntl.h>
+#include <sys/mman.h>
+#include <sys/time.h>
+#include <unistd.h>
+
+namespace {
+
+const volatile std::int64_t* microseconds = nullptr;
+
+[[gnu::constructor]] void map_clock() {
+  const char* const path = std::getenv("SCRUTINEER_CLOCK");  // NOLINT(concurrency-mt-unsafe)
+  const int file = path == nullptr ? -1 : open(path, O_RDONLY | O_CLOEXEC);
+  void* const memory = mmap(nullptr, sizeof(std::int64_t), PROT_READ, MAP_SHARED, file, 0);
+  if (memory == MAP_FAILED) _exit(1);
+  microseconds = static_cast<std::int64_t*>(memory);
+  close(file);
+}
+
+}  // namespace
+
+// NOLINTBEGIN(readability-inconsistent-declaration-parameter-name)
+extern "C" int gettimeofday(timeval* time, void* /*zone*/) noexcept {
+  const std::int64_t now = *microseconds;
+  *time = {now / 1'000'000, now % 1'000'000};
+  return 0;
+}
+
+// The server's timeouts would run out in real time, so they never start. The store plays them.
+extern "C" int setitimer(int /*kind*/, const itimerval* /*value*/, itimerval* /*old*/) noexcept {
+  return 0;
+}
+// NOLINTEND(readability-inconsistent-declaration-parameter-name)

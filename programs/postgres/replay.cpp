@@ -1,0 +1,230 @@
+#include "programs/postgres/replay.h"
+
+#include <algorithm>
+#include <csignal>
+#include <span>
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include "model/kit/condition.h"
+#include "programs/postgres/schemas.h"
+
+namespace scrutineer::postgres {
+namespace {
+
+using std::chrono::microseconds;
+using Status = Connection::Status;
+
+constexpr const char* reset_sql =
+    "ROLLBACK; RESET ALL; DEALLOCATE ALL; CLOSE ALL; UNLISTEN *; DISCARD SEQUENCES; "
+    "SELECT pg_advisory_unlock_all()";
+
+// Most statements finish within this time, and then nobody has to ask whether they wait.
+constexpr microseconds usual_time{700};
+
+// The server ignores a cancel that arrives before the statement has begun, so we repeat it.
+std::vector<Result> cancelled(Connection& real) {
+  for (;;) {
+    kill(real.pid(), SIGINT);
+    if (auto results = real.receive(std::chrono::milliseconds(100))) return *std::move(results);
+  }
+}
+
+void set_stopped(Replay::Player& player, bool is_stopped) {
+  if (std::exchange(player.is_stopped, is_stopped) != is_stopped)
+    kill(player.real->pid(), is_stopped ? SIGSTOP : SIGCONT);
+}
+
+std::string as_bytea(const std::string& bytes) {
+  std::string text = "\\x";
+  for (const char c : bytes) text += fmt::format("{:02x}", static_cast<unsigned char>(c));
+  return text;
+}
+
+}  // namespace
+
+Connection& ConnectionPool::take() {
+  if (taken_ == all_.size()) all_.push_back(server_.connect(users_role));
+  return *all_[taken_++];
+}
+
+void ConnectionPool::reset() {
+  const std::span taken = std::span(all_).first(taken_);
+  for (const auto& one : taken) {
+    if (one->status() == Status::busy) (void)cancelled(*one);
+  }
+  for (const auto& one : taken) (void)one->run(reset_sql);
+  taken_ = 0;
+}
+
+Replay::Replay(Server& server, Connection& restorer, ConnectionPool& pool, const Contents& contents,
+               Milliseconds present)
+    : finished(contents.journal.size()),
+      server_(server),
+      restorer_(restorer),
+      pool_(pool),
+      contents_(contents),
+      present_(present) {
+  for (const auto& [connection, session] : contents.base.sessions) {
+    Player& player = player_of(connection);
+    player.unapplied = &session;
+    std::string sql;
+    for (const Session::Lock& one : session.locks) {
+      sql += fmt::format("SELECT pg_advisory_lock{}({}) FROM generate_series(1, {});",
+                         one.is_shared ? "_shared" : "", one.key, one.times);
+    }
+    if (!sql.empty()) (void)player.real->run(sql);
+  }
+}
+
+Replay::~Replay() {
+  for (auto& [connection, player] : players) set_stopped(player, false);
+}
+
+Replay::Player& Replay::player_of(const std::string& connection) {
+  Player& player = players[connection];
+  if (player.real == nullptr) player.real = &pool_.take();
+  return player;
+}
+
+// Each entry runs a microsecond after the one before, and a stored timestamp is a whole
+// millisecond. So `ends < now()` is true from the tick at which a lease ends, as it is on a real
+// clock.
+bool Replay::run() {
+  Sequences latest;
+  for (const Entry& entry : contents_.journal) {
+    for (const auto& [name, value] : entry.sequences) {
+      if (contents_.sequences.contains(name)) latest[name] = contents_.sequences.at(name);
+    }
+    const bool is_new = &entry == &contents_.journal.back() && entry.sequences.empty();
+    if (const std::string sql = setting_sql(is_new ? latest : entry.sequences); !sql.empty())
+      (void)restorer_.run(sql);
+    server_.set_clock((present_ + entry.from_now) * 1000 + 1 +
+                      static_cast<std::int64_t>(position_));
+    if (!take(entry)) return false;
+    ++position_;
+  }
+  return true;
+}
+
+// Statements that wake at the same moment would race. So if several wait, we stop their processes,
+// and let them go on one at a time, the longest waiting first.
+bool Replay::take(const Entry& entry) {
+  Player& player = player_of(entry.connection);
+  if (entry.kind == Entry::Kind::statement && player.running) return false;
+  const std::vector<Player*> waiting = waiting_players();
+  const bool stops = waiting.size() > 1;
+  for (Player* one : waiting) set_stopped(*one, stops && one != &player);
+  if (entry.kind == Entry::Kind::statement) {
+    send(player, entry.statement);
+    if (!moves(player, usual_time) && waiting.empty()) return true;
+  } else if (player.running) {
+    cancel(player, entry.error);
+  }
+  if (entry.kind == Entry::Kind::close) {
+    (void)player.real->run(reset_sql);
+    player = {player.real};
+  }
+  if (stops) settle(true);
+  settle(false);
+  return true;
+}
+
+void Replay::begin_session(Player& player, const Statement& statement) {
+  const Session session = player.unapplied == nullptr ? Session() : *player.unapplied;
+  std::string sql;
+  for (const auto* settings : {&statement.options, &session.settings}) {
+    for (const auto& [name, value] : *settings)
+      sql += fmt::format("SELECT set_config({}, {}, false);", literal_of(name), literal_of(value));
+  }
+  for (const std::string& one : session.prepared) sql += one + "\n;";
+  if (sql.empty()) return;
+  player.real->send(sql);
+  const Error error = player.real->await().back().error;
+  if (!error.empty())
+    throw kit::Refusal("PostgreSQL rejects a setting of the connection: " + error.at("message"));
+}
+
+void Replay::send(Player& player, const Statement& statement) {
+  if (!std::exchange(player.has_begun, true)) begin_session(player, statement);
+  Connection& real = *player.real;
+  if (real.status() == Status::idle) player.first_open = position_;
+  player.running = position_;
+  if (statement.is_prepare) return real.send_describe(statement.sql, statement.types);
+  if (!statement.arguments) return real.send(statement.sql);
+  std::vector<Oid> types;
+  if (std::ranges::count(*statement.arguments, Value::Kind::bytes, &Value::kind) > 0) {
+    real.send_describe(statement.sql, statement.types);
+    const std::vector<Result> description = real.await();
+    if (!description.back().error.empty()) return finish(player, description);
+    types = description.back().parameters;
+  }
+  types.resize(statement.arguments->size());
+  std::vector<Text> texts;
+  for (const Value& one : *statement.arguments) {
+    const bool is_bytea = one.kind == Value::Kind::bytes && types[texts.size()] == types::bytea;
+    texts.push_back(is_bytea ? as_bytea(one.text) : one.text_at(present_));
+  }
+  real.send(statement.sql, texts, statement.types);
+}
+
+void Replay::cancel(Player& player, const Error& error) {
+  std::vector<Result> results = cancelled(*player.real);
+  if (!results.back().error.empty() && !error.empty()) results.back().error = error;
+  finish(player, results);
+}
+
+void Replay::finish(Player& player, const std::vector<Result>& results) {
+  const std::size_t entry = std::exchange(player.running, std::nullopt).value();
+  finished[entry] = {Reply::of(contents_.journal[entry].statement, results, present_), position_};
+}
+
+std::vector<std::string> Replay::blockers_of(const Player& player) {
+  const Result pids =
+      restorer_.run(fmt::format("SELECT unnest(pg_blocking_pids({}))", player.real->pid())).back();
+  std::vector<std::string> all;
+  for (const auto& [connection, other] : players) {
+    if (std::ranges::count(pids.rows, std::vector<Text>{std::to_string(other.real->pid())}) > 0)
+      all.push_back(connection);
+  }
+  return all;
+}
+
+// Waits until the statement has finished or waits for a lock. Returns whether it has been running.
+bool Replay::moves(Player& player, microseconds patience) {
+  const auto end = std::chrono::steady_clock::now() + statement_time_max;
+  for (bool has_run = false; player.running; has_run = true, patience = usual_time) {
+    if (const auto results = player.real->receive(patience)) {
+      finish(player, *results);
+    } else if (!blockers_of(player).empty()) {
+      return has_run;
+    } else if (std::chrono::steady_clock::now() > end) {
+      throw kit::Refusal(fmt::format("this statement has not ended within {} s: {}",
+                                     statement_time_max.count(),
+                                     contents_.journal[*player.running].statement.shown()));
+    }
+  }
+  return true;
+}
+
+std::vector<Replay::Player*> Replay::waiting_players() {
+  std::vector<Player*> all;
+  for (auto& [connection, player] : players) {
+    if (player.running) all.push_back(&player);
+  }
+  std::ranges::sort(all, {}, &Player::running);
+  return all;
+}
+
+void Replay::settle(bool stops) {
+  for (bool has_moved = true; std::exchange(has_moved, false);) {
+    for (Player* one : waiting_players()) {
+      set_stopped(*one, false);
+      has_moved |= moves(*one, microseconds(0));
+      set_stopped(*one, stops && one->running);
+    }
+  }
+}
+
+}  // namespace scrutineer::postgres

@@ -1,0 +1,109 @@
+#include "programs/postgres/views.h"
+
+#include <algorithm>
+#include <iterator>
+#include <set>
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+#include <nlohmann/json.hpp>
+
+#include "programs/wire/wire.h"
+
+namespace scrutineer::postgres {
+namespace {
+
+// REQUIRES: both lists are sorted.
+template <class Element>
+std::vector<Element> only_in(const std::vector<Element>& one, const std::vector<Element>& other) {
+  std::vector<Element> rest;
+  std::ranges::set_difference(one, other, std::back_inserter(rest));
+  return rest;
+}
+
+std::vector<Row> rows_in(const Contents& contents, const std::string& table) {
+  const auto found = contents.latest.tables.find(table);
+  return found == contents.latest.tables.end() ? std::vector<Row>() : found->second;
+}
+
+std::set<std::string> tables_in(const Contents& one, const Contents& other) {
+  std::set<std::string> names;
+  for (const Contents* contents : {&one, &other}) {
+    for (const auto& [name, rows] : contents->latest.tables) names.insert(name);
+  }
+  return names;
+}
+
+std::string node_of(const std::string& connection) {
+  return connection.substr(0, connection.find(' '));
+}
+
+// A timestamp would change the view at each tick, and hide the changes that matter.
+nlohmann::json without_times(const std::vector<Row>& rows) {
+  nlohmann::json all = nlohmann::json::array();
+  for (const Row& row : rows) {
+    nlohmann::json own = nlohmann::json::array();
+    for (const Value& one : row) {
+      if (!one.is_time() && !one.text.starts_with("1970-01-01 ")) own.push_back(one);
+    }
+    all.push_back(own.size() == 1 ? own[0] : own);
+  }
+  return all.size() == 1 ? all[0] : all.empty() ? nlohmann::json() : all;
+}
+
+}  // namespace
+
+std::string connection_text(const std::string& connection) {
+  const std::string name = connection.substr(connection.find(' ') + 1);
+  if (name.starts_with("broken")) return node_of(connection) + "'s broken connection";
+  return fmt::format("{}'s connection {}", node_of(connection), name);
+}
+
+std::vector<std::string> changes_between(const Contents& before, const Contents& after) {
+  std::vector<std::string> lines;
+  for (const std::string& table : tables_in(before, after)) {
+    const std::vector<Row> gone = only_in(rows_in(before, table), rows_in(after, table)),
+                           added = only_in(rows_in(after, table), rows_in(before, table));
+    const std::string name = short_name_of(table);
+    if (gone.size() == 1 && added.size() == 1) {
+      lines.push_back(fmt::format("in {}, {} becomes {}", name, shown(gone[0]), shown(added[0])));
+      continue;
+    }
+    for (const Row& row : gone) lines.push_back(fmt::format("{} loses {}", name, shown(row)));
+    for (const Row& row : added) lines.push_back(fmt::format("{} gains {}", name, shown(row)));
+  }
+  for (const auto& [key, holder] : only_in(before.advisory_locks, after.advisory_locks))
+    lines.push_back(fmt::format("{} no longer holds the lock {}", connection_text(holder), key));
+  for (const auto& [key, holder] : only_in(after.advisory_locks, before.advisory_locks))
+    lines.push_back(fmt::format("{} holds the lock {}", connection_text(holder), key));
+  return lines;
+}
+
+nlohmann::json usual_view(const Contents& contents, const Contents& first) {
+  nlohmann::json view = {{"locks", nullptr}};
+  for (const auto& [key, holder] : contents.advisory_locks)
+    view["locks"].push_back(node_of(holder));
+  for (const std::string& table : tables_in(contents, first)) {
+    const nlohmann::json rows = without_times(rows_in(contents, table));
+    if (rows != without_times(rows_in(first, table)))
+      view["in_" + node::identifier_of(short_name_of(table))] = rows;
+  }
+  return view;
+}
+
+nlohmann::json view_in(const Reply::Part& reply) {
+  nlohmann::json view = nlohmann::json::object();
+  for (std::size_t k = 0; const auto& [name, type] : reply.columns.value()) {
+    const Value value = reply.rows.empty() ? Value() : reply.rows[0][k++];
+    const bool is_number =
+        type == types::int2 || type == types::int4 || type == types::int8 || type == types::numeric;
+    nlohmann::json& member = view[name] = value;
+    if (value.is_time()) member = nlohmann::json(member["now"]);
+    if (value.kind != Value::Kind::text) continue;
+    if (type == types::boolean) member = value.text == "t";
+    if (is_number && nlohmann::json::accept(value.text)) member = nlohmann::json::parse(value.text);
+  }
+  return view;
+}
+
+}  // namespace scrutineer::postgres
