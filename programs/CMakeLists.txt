@@ -20,9 +20,10 @@ target_sources(scrutineer_nodes PRIVATE
 
 target_sources(scrutineer_postgres PRIVATE
   postgres/connection.cpp postgres/contents.cpp postgres/database.cpp postgres/engine.cpp
-  postgres/failures.cpp postgres/journal.cpp postgres/migrations.cpp postgres/observation.cpp
-  postgres/party.cpp postgres/replay.cpp postgres/schemas.cpp postgres/server.cpp
-  postgres/statements.cpp postgres/store.cpp postgres/values.cpp postgres/views.cpp)
+  postgres/failures.cpp postgres/journal.cpp postgres/labels.cpp postgres/migrations.cpp
+  postgres/observation.cpp postgres/party.cpp postgres/replay.cpp postgres/schemas.cpp
+  postgres/server.cpp postgres/statements.cpp postgres/store.cpp postgres/values.cpp
+  postgres/views.cpp)
 
 target_sources(scrutineer_simulation PRIVATE
   recovery/program_nodes.cpp

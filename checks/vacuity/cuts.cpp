@@ -127,7 +127,7 @@ class CutSearch {
     Turn all;
     for (const auto& [i, event] : machine_.events_of(world, action)) {
       const Turn& turn = turn_of(i, world.node[at(i)], event);
-      if (!turn.is_possible && turn.bound.empty()) return;
+      if (!turn.is_possible && turn.bound.empty() && turn.cut.empty()) return;
       if (!turn.bound.empty()) all.bound = turn.bound;
       if (!turn.cut.empty()) all.cut = turn.cut;
       all.burst = std::max(all.burst, turn.burst);

@@ -61,7 +61,7 @@ void limit_stacks(const Contents& before, Effect& effect) {
           std::ranges::count(earlier->second.locks, full) == 0)
         continue;
       effect.bound = fmt::format(
-          "a session has taken an advisory lock {0} times or more, which counts as {0}", times_max);
+          "a session never unlocks an advisory lock that it has taken {} times or more", times_max);
     }
   }
 }

@@ -1,6 +1,7 @@
 #include "programs/postgres/party.h"
 
 #include <cmath>
+#include <cstdlib>
 #include <shared_mutex>
 #include <unordered_map>
 
@@ -151,7 +152,12 @@ class Host::Setup {
 };
 
 Host::Host(std::filesystem::path folder) : shared_(new Shared{std::move(folder)}) {}
-Host::~Host() = default;
+
+// bench/postgres reads this line.
+Host::~Host() {
+  if (std::getenv("SCRUTINEER_POSTGRES_COSTS") != nullptr)  // NOLINT(concurrency-mt-unsafe)
+    fmt::print(stderr, "postgres: {}\n", costs_text());
+}
 
 std::vector<std::string> Host::failing_statements(const std::string& hello) {
   return shared_->failures.sentences(hello);

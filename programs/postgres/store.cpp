@@ -113,11 +113,8 @@ void StoreStep::note_effect(const Entry& entry, const Effect& effect) {
         is_own ? entry.statement : last_statement_of(state.contents, connection);
     if (!statement.is_prepare || !reply.error.empty())
       statements.emplace_back(statement.sql, reply.error);
-    const std::string text = reply.shown();
-    if (text.empty() && is_own) continue;
-    notes.push_back(
-        is_own ? "returns " + text
-               : fmt::format("the wait of {} ends: {}", connection_text(connection), text));
+    if (!is_own) notes.push_back(fmt::format("the wait of {} ends", connection_text(connection)));
+    if (!reply.error.empty()) notes.push_back(reply.shown());
   }
   for (const std::string& one : effect.changes) notes.push_back(one);
 }
@@ -217,9 +214,8 @@ void StoreStep::hear_endings(const std::string& node, const json& body) {
 
 void StoreStep::break_connection(const std::string& connection, int linger) {
   const bool has_waited = waits_in(state.contents, connection);
-  notes.push_back({{"text", fmt::format("{} breaks{}", connection_text(connection),
-                                        has_waited ? "" : ", and its node does not know yet")},
-                   {"why", true}});
+  if (!has_waited)
+    notes.push_back(connection.substr(0, connection.find(' ')) + " does not know that yet");
   const StoreState::Link link = state.links[connection];
   abandon(connection, linger);
   if (has_waited || link.is_due)
@@ -232,22 +228,15 @@ void StoreStep::end_with(const std::string& connection, const Error& error) {
   const bool is_due = link.is_due || waits_in(state.contents, connection);
   close(connection);
   if (link.linger > 0) return;
-  state.links[connection] = {.reply = {{"type", "Lost"}}, .is_due = is_due};
-  if (!error.empty()) state.links[connection].reply["error"] = error;
+  state.links[connection] = {.reply = {{"type", "Lost"}, {"error", error}}, .is_due = is_due};
 }
 
 void StoreStep::limit_journal() {
   const Contents& contents = state.contents;
   const std::size_t most = timing_.present ? journal_max : ended_entries_in_search;
   if (contents.ended_entries <= most && contents.journal.size() <= journal_max) return;
-  const auto oldest = std::ranges::find_if(contents.journal, [&](const Entry& one) {
-    return contents.activities.contains(one.connection);
-  });
-  end_with(std::string(oldest->connection), {});
   answer["bound"] = fmt::format(
-      "a transaction loses its connection once it overlaps with more than {} statements that it "
-      "may depend on",
-      most);
+      "a transaction overlaps with at most {} statements that it may depend on", most);
 }
 
 // ---- time
@@ -285,9 +274,8 @@ void StoreStep::heed_timeouts(const std::string& connection) {
   if (!activity->waits()) {
     if (activity->idle_timeout > 0) link.waited = now;
     if (!runs_out(activity->idle_timeout)) return;
-    notes.push_back({{"text", fmt::format("the server ends {}, which has idled in a transaction",
-                                          connection_text(connection))},
-                     {"why", true}});
+    notes.push_back(fmt::format("the server ends {}, which has idled in a transaction",
+                                connection_text(connection)));
     return end_with(connection, idle_timeout);
   }
   link.waited = std::min(

@@ -226,9 +226,15 @@ void CallRules::serve(Pending& pending, std::size_t slot,
   }
 }
 
+// The server keeps nothing of a connection without a session or a waiting call. A search saves the
+// step that tells it of such an end; a simulation has no bodies here to look at.
 void CallRules::fail(Pending& pending, std::size_t slot) const {
+  const OpenCall& call = pending.slots[slot];
+  if (has_connections_ &&
+      (bounds_.memory == no_bound || call.is_held || call.is_cancelled ||
+       kit::datum_of(call.body).json.find(R"("session":)") != std::string::npos))
+    pending.endings.broken |= 1 << slot;
   abandon(pending, slot);
-  if (has_connections_) pending.endings.broken |= 1 << slot;
 }
 
 bool CallRules::is_read(const OpenCall& call) const {

@@ -533,6 +533,12 @@ class Rules::HandlerCall {
       return nullptr;
     }
     if (notes_ != nullptr) notes_->cut = rules_.bound_in(answer);
+    // The server cannot go on from a state that it has not kept whole.
+    if (asked_->server == no_server && rules_.environment().has_connections &&
+        !answer.bound.empty()) {
+      (void)needs(false, "", "would go beyond what the store can keep");
+      return nullptr;
+    }
     rules_.require_words(*transition);
     return transition;
   }

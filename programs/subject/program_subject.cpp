@@ -151,6 +151,11 @@ std::string ProgramSubject::fit_options(const Values& values, CheckOptions& opti
     options.closure_rows_max = 0;
     options.table_rows_max = options.table_rows_max.value_or(table_rows_with_service);
   }
+  // Each row of a database's table is a call of the server, and few rows occur in any run.
+  if (program_->environment().has_connections) {
+    options.table_rows_max = 0;
+    options.guesses = false;
+  }
   // Rules that read the whole cluster cannot have tables.
   if (rules->abilities().glances != nullptr) options.guesses = false;
   if (growth.empty()) return growth;

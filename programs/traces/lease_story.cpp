@@ -3,12 +3,14 @@
 #include <algorithm>
 #include <map>
 #include <optional>
+#include <sstream>
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 #include <nlohmann/json.hpp>
 
 #include "model/user_text.h"
+#include "programs/postgres/labels.h"
 #include "programs/properties/lease_properties.h"
 #include "programs/properties/view_properties.h"
 #include "programs/wire/sites.h"
@@ -97,6 +99,8 @@ class LeaseStory {
     std::string label = has_type ? message.type : to == store_lane() ? "call" : "reply";
     if (message.term > 0) label += fmt::format(" t{}", message.term);
     if (!rest.empty()) label += " " + rest;
+    if (rules_.environment().has_connections)
+      label = postgres::label_of(nlohmann::json::parse(kit::datum_of(message.body).json));
     const std::string route = story_.lanes[from].name + ">" + story_.lanes[to].name;
     story_.transits.push_back({label + " " + route, label, from, to, k, {}, {}, {}});
     story_.moments[k].sent.push_back(story_.transits.size() - 1);
@@ -131,6 +135,7 @@ class LeaseStory {
     for (const Exchange& one : run_) {
       if (one.step != k || one.is_preview) continue;
       if (one.server == no_server && is(Meaning::Step::serve, k)) serve(k, one);
+      if (one.server == no_server && rules_.environment().has_connections) show_sql(k, one.note);
       const Answer& answer = *one.answer;
       const std::size_t count = one.crash_point == 0
                                     ? answer.sent.size()
@@ -153,7 +158,12 @@ class LeaseStory {
 
   void serve(std::size_t k, const Exchange& exchange) {
     Call& call = call_of(k);
-    if (std::exchange(call.held_since, 0) == 0) deliver(k, call);
+    if (std::exchange(call.held_since, 0) == 0) {
+      deliver(k, call);
+    } else {
+      story_.moments[k].event =
+          fmt::format("answers n{}'s {}", call.node, story_.transits[call.request].label);
+    }
     call.served = k;
     if (call.slot && exchange.answer->sent.empty()) {
       call.held_since = k;
@@ -168,6 +178,28 @@ class LeaseStory {
     story_.moments[k].twists.emplace_back("after its caller gave up");
     story_.moments[k].remarks.push_back(
         fmt::format("n{} has given this call up, and it lands now", call.node));
+  }
+
+  // Even the short list of steps shows each statement, and the rows that it has changed.
+  void show_sql(std::size_t k, const std::string& note) {
+    constexpr std::size_t line_max = 84;
+    Moment& moment = story_.moments[k];
+    if (is(Meaning::Step::close, k) || is(Meaning::Step::cut, k)) {
+      moment.event =
+          fmt::format(fmt::runtime(is(Meaning::Step::cut, k) ? "a connection of n{} breaks"
+                                                             : "a connection of n{} has ended"),
+                      action(k).server);
+    }
+    std::istringstream lines(note);
+    for (std::string line; std::getline(lines, line);) {
+      if (!moment.delivered.empty() && story_.transits[moment.delivered[0]].label == line) continue;
+      for (std::size_t end = 0;
+           line.size() > line_max && (end = line.rfind(' ', line_max)) != line.npos && end > 2;) {
+        moment.shown.push_back(line.substr(0, end));
+        line.replace(0, end, " ");
+      }
+      moment.shown.push_back(line);
+    }
   }
 
   // Marks the node's calls as in flight or lost. A call that has left its slot is lost, unless it
@@ -213,7 +245,8 @@ class LeaseStory {
           fmt::format("n{} pauses, although {} is due", i,
                       printable(*rules_.answer_in(world(k - 1).node[at(i)])->due.begin())));
     }
-    bool is_idle = moment.remarks.empty() && moment.properties == story_.moments[k - 1].properties;
+    bool is_idle = moment.remarks.empty() && moment.shown.empty() &&
+                   moment.properties == story_.moments[k - 1].properties;
     for (std::size_t lane = 0; lane < story_.lanes.size(); ++lane) {
       is_idle = is_idle && is_countdown(fields_of(lane), value_of(lane, k - 1), value_of(lane, k));
     }

@@ -118,6 +118,8 @@ type outline struct {
 	isSelected map[types.Object]bool     // Some code uses each of these fields and methods.
 	mayBeNil   map[string]bool           // Some code compares these lower-case names with nil.
 
+	hasPostgres bool // The server behind the project's SQL is PostgreSQL.
+
 	// These maps keep answers.
 	reaches map[*types.Func]reach
 	behind  map[*types.Named]reach
@@ -153,6 +155,7 @@ func newOutline(p *load.Project, project *survey.Project) *outline {
 			o.methods[f.Name.Name] = append(o.methods[f.Name.Name], p.Info.Defs[f.Name])
 		}
 	})
+	o.hasPostgres = o.speaksPostgres()
 	eachNode(o, o.noteZeroRule)
 	eachNode(o, o.noteDefault)
 	eachNode(o, o.noteLock)

@@ -184,7 +184,7 @@ func (d *drafter) mayProvide(folder *survey.Folder, t types.Type) bool {
 	hasClient, hasLibrary := false, false
 	for _, imported := range folder.ImportPaths() {
 		host, _, _ := strings.Cut(imported, "/")
-		hasClient = hasClient || clientAt(imported) != nil
+		hasClient = hasClient || d.clientAt(imported) != nil
 		hasLibrary = hasLibrary || matches(otherStores, imported) ||
 			strings.Contains(host, ".") && d.Listed[imported] == nil &&
 				(d.Root.Module == nil || !importpath.IsBelow(imported, d.Root.Module.Path))

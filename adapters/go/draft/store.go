@@ -24,12 +24,14 @@ func (o *outline) clientOf(x types.Object) *patch.Client {
 	} else if x.Pkg().Path() == patch.GoRedis6 && x.Pkg().Scope().Lookup("Limiter") == nil {
 		return nil // No patch fits a release before 6.15.
 	}
-	return clientAt(x.Pkg().Path())
+	return o.clientAt(x.Pkg().Path())
 }
 
-func clientAt(path string) *patch.Client {
+func (o *outline) clientAt(path string) *patch.Client {
 	return firstOf(patch.Clients, func(c *patch.Client) bool {
-		if c.LeaderTest != "" { // Most of this library has nothing to do with an election.
+		if isPostgres(c) {
+			return o.hasPostgres && matches(sqlLibraries, path)
+		} else if c.LeaderTest != "" { // Most of this library has nothing to do with an election.
 			return importpath.IsBelow(path, c.ElectionPackage)
 		}
 		return c.Patches[path] != nil || importpath.MatchesAny(path, c.Rewritten)
@@ -57,13 +59,19 @@ func (o *outline) storeOf(code reach) (client *patch.Client, shares bool) {
 		count(x)
 		hasOther = hasOther || o.isOfOtherStore(x)
 		hasLease = hasLease || o.bodies[x] != nil && (matches(acquireNames, x.Name()) ||
-			matches(electionNames, x.Name()) && o.callsOtherStore(x))
+			matches(electionNames, x.Name()) && (o.callsOtherStore(x) || o.callsPostgres(x)))
 		if t := o.leaseCalls[x]; t != nil {
 			shares = shares || takesLease(x)
 			for y := range o.codeBehind(t) {
 				count(y)
 			}
 		}
+	}
+	// Most services keep their data in PostgreSQL, wherever they elect.
+	if c := firstOf(patch.Clients, isPostgres); points[c] > 0 && o.leaseStatementsIn(code) != nil {
+		points[c] += 50
+	} else if len(points) > 1 || hasOther || !hasLease && !shares {
+		points[c] = 0
 	}
 	client = best(patch.Clients, func(c *patch.Client) int { return points[c] })
 	return client, client != nil || shares || hasOther && hasLease
@@ -125,6 +133,12 @@ var connections = []struct{ library, function string }{
 	{etcd + "/concurrency", "NewSession"},
 	{etcd + "/concurrency", "NewElection"},
 	{etcd + "/concurrency", "NewMutex"},
+	{patch.SQL, "Open"},
+	{patch.PGX + "/pgxpool", "New"},
+	{patch.PGX + "/pgxpool", "ParseConfig"},
+	{patch.PGX, "Connect"},
+	{patch.PGX, "ParseConfig"},
+	{"github.com/jmoiron/sqlx", "Open"},
 	{rest, "InClusterConfig"},
 	{"k8s.io/client-go/kubernetes", "NewForConfigOrDie"},
 	{"k8s.io/client-go/kubernetes/typed/coordination/v1", "NewForConfigOrDie"},
@@ -150,7 +164,7 @@ func (d *drafter) connection(t types.Type) string {
 	}
 	for _, one := range connections {
 		library := d.library(one.library)
-		if library == nil {
+		if library == nil || matches(sqlLibraries, library.Path()) != isPostgres(d.client) {
 			continue
 		}
 		f, ok := library.Scope().Lookup(one.function).(*types.Func)
@@ -173,6 +187,8 @@ func (d *drafter) storeAddress(name string) string {
 	host, port := "redis", "6379"
 	if d.client != nil && d.client.Name == "Etcd" {
 		host, port = "etcd", "2379"
+	} else if isPostgres(d.client) {
+		host, port = "postgres", "5432"
 	}
 	switch {
 	case matches(".*port", name):
@@ -204,6 +220,8 @@ func (d *drafter) storeText(name string) string {
 	case isIdentity(name):
 		d.knowsSelf = true
 		return d.hostName(self)
+	case d.postgresText(name) != "":
+		return d.postgresText(name)
 	case d.client != nil && matches(serverNames+"|addr(ess)?(e?s)?|ur[li]|hosts?|port", name):
 		return fmt.Sprintf("%q", d.storeAddress(name))
 	case matches(".*namespace|ns", name):
@@ -228,8 +246,13 @@ func (d *drafter) useStore() string {
 		d.declare("var $store sim.Store")
 		call = "$store = " + call
 	}
+	var options []string
+	if isPostgres(d.client) {
+		options = d.schemaOptions()
+	}
 	tick, comment := d.tickOption()
-	return fmt.Sprintf("%s(sim.StoreOptions{%s}) %s\nsim.MayExit() %s\n", call, tick, comment,
+	return fmt.Sprintf("%s(sim.StoreOptions{%s}) %s\nsim.MayExit() %s\n", call,
+		strings.TrimSuffix(commas(append(options, tick)), ", "), comment,
 		ofStart.guess("a process that exits is restarted"))
 }
 

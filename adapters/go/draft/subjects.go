@@ -42,7 +42,8 @@ func (o *outline) shapeOf(s *subject) string {
 	case s.usesRaft:
 		return "a service on hashicorp/raft"
 	case s.client != nil:
-		return "a client of " + strings.Replace(s.client.Name, "Etcd", "etcd", 1)
+		return "a client of " + strings.NewReplacer("Etcd", "etcd", "Postgres", "PostgreSQL").
+			Replace(s.client.Name)
 	case s.shares:
 		return "a client of a store that the adapter replaces"
 	case s.isFunction():

@@ -25,10 +25,28 @@ func (p *Package) isOfLibrary() bool {
 func (l Line) IsInLibrary() bool { return packageOf(l.File).isOfLibrary() }
 
 // IsInLibrary reports whether the site is in a package of the Library.
-func (s *Site) IsInLibrary() bool {
+func (s *Site) IsInLibrary() bool { return s.isIn((*Package).isOfLibrary) }
+
+// PoolPaths lists the beginnings of the import paths of a database's rewritten clients.
+var PoolPaths []string
+
+// IsInPool reports whether the site is in one of these clients. Its line would tell the user
+// nothing.
+func (s *Site) IsInPool() bool {
+	return s.isIn(func(p *Package) bool {
+		for _, one := range PoolPaths {
+			if strings.HasPrefix(p.Path, one) {
+				return true
+			}
+		}
+		return false
+	})
+}
+
+func (s *Site) isIn(fits func(*Package) bool) bool {
 	folder, _ := path.Split(s.Where)
 	for i := range Packages {
-		if p := &Packages[i]; p.isOfLibrary() && p.ShortFolder == folder {
+		if p := &Packages[i]; p.ShortFolder == folder && fits(p) {
 			return true
 		}
 	}

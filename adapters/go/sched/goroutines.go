@@ -159,7 +159,7 @@ func Go(f func(), site *program.Site, variables ...any) {
 	place := mix(me.placeHash(), uint64(site.Key))
 	g.Leads, g.Client, g.lineage = me.Leads, me.Client, me.lineage.nextChild(place)
 	me.handSharesTo(g)
-	if trail.Watching {
+	if trail.Watching && !site.IsInPool() {
 		trail.Did("starts " + g.name())
 	}
 	if me.hasJustLocked = false; me.startsLate(site) || live.plan.stopsNew(g, place) {

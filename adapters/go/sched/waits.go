@@ -47,7 +47,7 @@ func Waits() []string {
 	const textsMax = 6
 	all, kinds := []string{}, map[string]int{}
 	for _, g := range live.all {
-		if kind, what := g.wait(); what != "" && g.place() != "" {
+		if kind, what := g.wait(); what != "" && g.place() != "" && !g.usersSite().IsInPool() {
 			text := g.place() + " " + what
 			if g.usersSite().IsInLibrary() {
 				if g.Name != program.Library.Loop {
@@ -73,7 +73,8 @@ func Waits() []string {
 // the adapter, and then to the goroutine's origin.
 func (g *Goroutine) usersSite() *program.Site {
 	for k := g.thread.depth - 1; k >= 0; k-- {
-		if site := g.thread.frames[k].Site; site.IsInSource() && !site.IsInAdapter() {
+		if site := g.thread.frames[k].Site; site.IsInSource() && !site.IsInAdapter() &&
+			!site.IsInPool() {
 			return g.outsideLibrary(site)
 		}
 	}

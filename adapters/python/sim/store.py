@@ -34,6 +34,9 @@ class Store:
     # Calls of these types change nothing, so they cannot take effect late.
     read_types: Sequence[str] = ()
     settings: Json = {}
+    # If set, Scrutineer itself plays the store, and these members of `hello` describe it.
+    hosted: Json = {}
+    shows_terms = False  # The view of such a store has `term` and `write_term`.
     lacked_methods = ""  # A refusal also lists the calls of methods that match this pattern.
 
     def assumes(self, settings: Json) -> list[str]:

@@ -28,6 +28,7 @@ class Range(NamedTuple):
 TESTED = {
     "Python": Range("3.11", "3.15"),
     "redis-py": Range("4.3", "8"),
+    "psycopg": Range("3.1", "3"),
     "kubernetes": Range("22.6", "37"),
 }
 in_use = {"Python": "{}.{}.{}".format(*sys.version_info)}

@@ -52,6 +52,7 @@ type Project struct {
 	top, module string // The folder top has the module with this path, if there is one.
 	folders     []*Folder
 	files       map[*token.File]*file
+	names       []string // These are the paths of all files.
 	uses
 }
 
@@ -86,12 +87,36 @@ func Read(dir string) *Project {
 		case err != nil:
 		case entry.IsDir() && skipped.MatchString(entry.Name()) && !isBelow(p.Dir, name):
 			return filepath.SkipDir
-		case !entry.IsDir() && strings.HasSuffix(name, ".go"):
-			p.add(name, purposeOf(try.Must(filepath.Rel(p.Dir, name))))
+		case entry.Type().IsRegular() || strings.HasSuffix(name, ".go") && !entry.IsDir():
+			if p.names = append(p.names, name); strings.HasSuffix(name, ".go") {
+				p.add(name, purposeOf(try.Must(filepath.Rel(p.Dir, name))))
+			}
 		}
 		return nil
 	}))
 	return p
+}
+
+// FilesWith returns the paths of the project's files that have this ending.
+func (p *Project) FilesWith(ending string) (all []string) {
+	for _, name := range p.names {
+		if strings.HasSuffix(name, ending) {
+			all = append(all, name)
+		}
+	}
+	return all
+}
+
+// ImportsAny reports whether a file of the project, even a test, imports a path that fits.
+func (p *Project) ImportsAny(fits func(path string) bool) bool {
+	for _, f := range p.files {
+		for _, spec := range f.Imports {
+			if fits(strings.Trim(spec.Path.Value, `"`)) {
+				return true
+			}
+		}
+	}
+	return false
 }
 
 func isBelow(dir, top string) bool { return strings.HasPrefix(dir+"/", top+"/") }

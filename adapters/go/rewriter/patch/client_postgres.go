@@ -59,7 +59,7 @@ var pgxPatches = []Patch{{File: "postgres/patches/pgx/pgx.go",
 	Edits: []Edit{{"(*Conn).Query", `resultFormats(ByOID)? = arg\b`, "_ = arg"}}}}
 
 var pgconnPatches = []Patch{{File: "postgres/patches/pgconn/pgconn.go",
-	Replaces: `ConnectConfig defaultSettings (*PgConn).asyncClose (*PgConn).CleanupDone
+	Replaces: `ConnectConfig defaultSettings (*PgConn).asyncClose
 		(*PgConn).CancelRequest (*PgConn).CheckConn (*PgConn).enterPotentialWriteReadDeadlock
 		(*PgConn).exitPotentialWriteReadDeadlock`,
 	Edits: []Edit{
@@ -72,4 +72,5 @@ var poolPatches = []Patch{{File: "postgres/patches/pgxpool/pgxpool.go",
 		{Anywhere, `(maxAgeTime: +)maxAgeTime`, "${1}simEnd(config, maxAgeTime)"},
 		// The import of rand has to stay in use.
 		{Anywhere, `(jitterSecs :=) rand\.Float64\(\)`, "_ = rand.Float64; $1 simJitter(config)"},
+		{Anywhere, `conn\.PgConn\(\)\.CleanupDone\(\)`, "simCleanupDone()"},
 		{Anywhere, `NewTicker\(p\.healthCheckPeriod\)`, "NewTicker(p.simPeriod())"}}}}

@@ -18,7 +18,8 @@ RUNTIME = (ROOT, wire.__file__, "<")
 STANDARD_LIBRARY = os.path.dirname(os.__file__) + os.sep
 # The runtime adapts these packages. Loggers run only for traces, so nothing may depend on them.
 SERVICES = {"logging", "loguru", "structlog", "redis", "fakeredis", "kubernetes", "urllib3",
-            "requests", "httpx", "aiohttp", "werkzeug", "uvicorn", "filelock"}
+            "requests", "httpx", "aiohttp", "werkzeug", "uvicorn", "filelock", "psycopg",
+            "psycopg_pool"}
 
 
 @functools.cache

@@ -138,6 +138,19 @@ def from_wire(value: Any, age_ticks: int) -> Any:
     return round(seconds * UNITS[unit]) if kind == "int" else seconds * UNITS[unit]
 
 
+def with_older_past(value: Any, age_ticks: int, further_ticks: int, memory_ticks: int) -> Any:
+    """Copies a body, and makes each timestamp beyond the memory older still."""
+    if isinstance(value, list):
+        return [with_older_past(part, age_ticks, further_ticks, memory_ticks) for part in value]
+    if not isinstance(value, dict):
+        return value
+    if value.keys() != {"now", "form"}:
+        return {key: with_older_past(part, age_ticks, further_ticks, memory_ticks)
+                for key, part in value.items()}
+    is_old = age_ticks - value["now"] / Time.tick_s > memory_ticks + 0.001
+    return {**value, "now": value["now"] - is_old * further_ticks * Time.tick_s}
+
+
 def wide_gaps(timestamps: list[Timestamp], span_ticks: int) -> list[tuple[Timestamp, int]]:
     """Returns each timestamp beyond a gap of at least the span, with the ticks it must move."""
     found, younger, excess, is_behind = [], 0.0, 0, False

@@ -254,6 +254,8 @@ class Arguments:
             return self.redis_client(parameter)
         if store == "sql" and is_needed and (is_client or library.startswith("sqlite3")):
             return "sim.sql.AsyncConnection()" if self.is_async else "sim.sql.connect()"
+        if store == "postgres" and is_needed and (text := self.of_postgres(parameter, is_client)):
+            return text
         if store == "etcd" and is_needed and (is_client or re.match(clients.ETCD, library)
                                               or name == "etcd"):
             found = re.search(f"(?:import|from) {clients.ETCD}",
@@ -266,6 +268,23 @@ class Arguments:
                 "CoordinationV1Api")
             return f"{package}." + (library.rpartition(".")[2] or usual + "()")
         return ""
+
+    def of_postgres(self, parameter: Variable, is_client: bool) -> str:
+        """Returns a connection, a pool, or the text that says where the server is."""
+        kind = outside_name(parameter) + parameter.kind
+        dsn = quoted("postgresql://app@postgres/app")
+        if names.fits(parameter.name, r"\w*(dsn|conninfo|conn(ection)?_str\w*|url|uri)"):
+            return dsn
+        if "Pool" in kind or parameter.name.endswith("pool"):
+            self.sheet.libraries.add("psycopg_pool")
+            return f"psycopg_pool.{'Async' * self.is_async}ConnectionPool({dsn}, min_size=1)"
+        if not (is_client or re.match(clients.POSTGRES, kind)):
+            return ""
+        self.sheet.libraries.add("psycopg")
+        self.sheet.is_async |= self.is_async
+        opens = "await psycopg.AsyncConnection" if self.is_async else "psycopg"
+        commits = bool(self.candidate.reach.calls("commit"))
+        return f"{opens}.connect({dsn}{', autocommit=True' * (not commits)})"
 
     def callback(self, parameter: Variable, uses: list[ast.Call], is_needed: bool) -> str:
         name = parameter.name

@@ -14,9 +14,10 @@ BYTES_PER_SIGN = 5000
 SMALL = 20  # A larger class or module does other work besides its election.
 SIGNS = ("leader election elector elected coordinator is_master nx=true setnx _lease voted "
          "current_term currentterm .lock( lockerror acquire_lock redlock cache.add( "
-         "prevexist view_change").split()
+         "prevexist view_change advisory_lock").split()
 SHAPES = {"redis": "a client of Redis", "kubernetes": "a client of Kubernetes",
-          "etcd": "a client of etcd", "sql": "a client of SQL", "keys": "a client of another store"}
+          "etcd": "a client of etcd", "sql": "a client of SQL",
+          "postgres": "a client of PostgreSQL", "keys": "a client of another store"}
 
 
 def count_signs(text: str) -> int:
@@ -60,7 +61,7 @@ class Candidate:
         if self.has_peers and not {"redis", "kubernetes", "etcd"} & set(kinds):
             return ""
         usual = {"redis": clients.REDIS, "etcd": clients.ETCD, "sql": "sqlite3",
-                 "keys": clients.FOREIGN}
+                 "postgres": clients.POSTGRES, "keys": clients.FOREIGN}
         if not kinds and not self.reach.library_calls(clients.NETWORK):
             kinds = [kind for kind, one in usual.items() if self.reach.library_calls(one)]
         # Peers may ask Kubernetes for their addresses, but then they also listen.

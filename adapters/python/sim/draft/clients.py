@@ -24,8 +24,9 @@ PATHS = {"etcd": r"/v2/keys|/(kv/txn|lease/grant)",
          "kubernetes": r"/apis/coordination\.k8s\.io|/namespaces/\S*/leases"}
 # Code with one of these speaks to the API server by itself, but perhaps only to find its peers.
 IN_CLUSTER = r"/api/v1/namespaces/|KUBERNETES_SERVICE_HOST"
+POSTGRES = r"psycopg(_pool)?\b"
 # The runtime cannot play these stores, so a draft puts sim.keys in their place.
-FOREIGN = (r"(aetcd\w*|aioetcd3|consul|kazoo|psycopg\w*|asyncpg|aiopg|sqlalchemy|django\.db|"
+FOREIGN = (r"(aetcd\w*|aioetcd3|consul|kazoo|psycopg2\w*|asyncpg|aiopg|sqlalchemy|django\.db|"
            r"pymongo|motor|pymysql|aiomysql|mysql|boto3|aioboto3|nats|pymemcache|hazelcast|"
            r"aioredis|valkey|glide|aiosqlite|google\.cloud|azure)\b")
 NETWORK = (r"(requests|httpx|aiohttp|urllib3?|http\.client|xmlrpc|grpc|zmq|zerorpc|rpyc|websockets|"
@@ -38,6 +39,10 @@ SERVES = r"uvicorn\.|waitress\.|flask\.Flask\(\)\.run"
 APPLICATION = r"(flask\.Flask|fastapi\.FastAPI|starlette\.\S*Starlette|quart\.Quart)\(\)"
 WRITING_SCRIPT = r"(?i)redis\.p?call\(\s*.(p?set|hset)"
 STATEMENT = r"(?is)\s*(insert|update|replace|with)\b.*(lock|lease|leader)|.*(advisory|get)_lock"
+
+
+def has_psycopg(node: ast.AST) -> bool:
+    return bool(module_of(scope_of(node)).loaded(rf"(import|from) {POSTGRES}"))
 
 
 @functools.cache
@@ -74,6 +79,8 @@ def claimed_store(call: ast.Call) -> str:
     if re.fullmatch(r"execute|fetch\w*|text", name) and call.args:
         text = str(constant(call.args[0]) or ast.unparse(call.args[0]).lstrip("f'\"\\n"))
         if re.match(STATEMENT, text):
+            if re.match(POSTGRES, library) or not library and has_psycopg(call):
+                return "postgres"
             return "keys" if is_foreign or re.search(r"%s|\$1|%\(|_lock\(", text) else "sql"
     is_claim = re.search("(?i)lock|lease|elect|put|create$|transaction|update_|_update", name)
     return "keys" if is_foreign and is_claim else ""
@@ -151,8 +158,8 @@ def listens(reach: Reach) -> bool:
 
 def may_wait(function: Scope) -> bool:
     reach = Reach([function], is_direct=True)
-    libraries = "|".join([REDIS, ON_REDIS, ETCD, OTHER_KUBERNETES, "kubernetes|sqlite3", FOREIGN,
-                          NETWORK])
+    libraries = "|".join([REDIS, ON_REDIS, ETCD, OTHER_KUBERNETES, "kubernetes|sqlite3", POSTGRES,
+                          FOREIGN, NETWORK])
     return bool(reach.library_calls(libraries)) or any(
         isinstance(call.func, ast.Attribute) and re.search(
             "redis|client|conn|store|backend|api|db|^_?r$", last_name(call.func.value).lower())

@@ -42,7 +42,7 @@ class Runner:
         receivers = [one.func.value for one in clients.claims(reach)
                      if isinstance(one.func, ast.Attribute)]
         made = [one for one in trail(*receivers) if isinstance(one, ast.Call)
-                and re.match(f"{clients.REDIS}|{clients.ETCD}|kubernetes|sqlite3",
+                and re.match(f"{clients.REDIS}|{clients.ETCD}|{clients.POSTGRES}|kubernetes|sqlite3",
                              outside_name(one))
                 and (holder := holder_of(one)) and not holder.scope.is_function]
         for function in map(scope_of, made[:1]):
@@ -52,7 +52,8 @@ class Runner:
                       if kind is function.owner]
             held = [one for one in function.top.variables.values()
                     if class_of(one) is function.owner]
-            if owners or not re.search(r"\b(redis\S*|sim\.sql\.\w+)\(", "".join(self.sheet.start)):
+            if owners or not re.search(r"\b(redis\S*|psycopg\S*|sim\.sql\.\w+)\(",
+                                       "".join(self.sheet.start)):
                 owner = (self.subject + owners[0] if owners else
                          self.sheet.name_of(held[0] if held else function.owner))
                 self.sheet.run.append(self.call(function, owner))

@@ -1,6 +1,7 @@
 """Writes the store of a draft and its tick, from the keys and the times in the code."""
 import ast
 import math
+import os
 import re
 from collections.abc import Iterable, Iterator
 
@@ -78,7 +79,7 @@ def write_tick(sheet: Sheet, found: list[tuple[float | None, bool]], is_careful:
     rounds_up = is_careful or any(one is None for one, _ in found)
     # SQL may read whole seconds, and the Kubernetes client may wait for one before it retries.
     needs_seconds = (rounds_up or not leases or sheet.settings
-                     or sheet.store in ("sql", "kubernetes", "etcd"))
+                     or sheet.store in ("sql", "postgres", "kubernetes", "etcd"))
     tick = math.gcd(*leases, 1000 if needs_seconds else 0)
     for wait in waits:
         if math.gcd(tick, wait) * TICKS_MAX >= min(1000 * TICKS_MAX, *leases or [10_000]):
@@ -87,7 +88,8 @@ def write_tick(sheet: Sheet, found: list[tuple[float | None, bool]], is_careful:
             tick, rounds_up = math.gcd(tick, 1000), True
     comment = sheet.guess("time", "this divides the code's waits and its lease", True)
     # An expiry is never rounded, so all leases have to be known.
-    is_fixed = is_careful or sheet.settings or sheet.store == "sql" or (None, True) in found
+    is_fixed = (is_careful or sheet.settings or sheet.store in ("sql", "postgres")
+                or (None, True) in found)
     if not is_fixed and min(leases, default=0) > SIMULATED_MAX * tick and (
             coarse := coarse_tick(leases, waits)):
         comment = sheet.guess("time", "this suits a long lease, but exact waits need "
@@ -115,7 +117,8 @@ def key_of(candidate: Candidate) -> str | None:
     return None
 
 
-def sql_words(sheet: Sheet, candidate: Candidate) -> list[str]:
+def claimed_tables(sheet: Sheet, candidate: Candidate) -> Iterator[tuple[re.Match[str], str]]:
+    """Yields the CREATE TABLE of each table that takes a claim, and an expression for that SQL."""
     project = candidate.module.project
     claims = " ".join(str(constant(one) or ast.unparse(one)) for call in candidate.claims
                       for one in arguments(call)[:1]) or candidate.reach.text
@@ -127,17 +130,34 @@ def sql_words(sheet: Sheet, candidate: Candidate) -> list[str]:
     texts += [(one.read_text(errors="replace"), None) for one in project.others(r".*\.sql")]
     for text, node in texts:
         for table in re.finditer(r"(?is)create table (?:if not exists )?(\w+)\s*\(([^;]*)\)", text):
-            columns = re.findall(r"(?:^|,)\s*(\w+)", table[2])
-            holder = next((one for one in columns if names.fits(one, HOLDER)), "")
-            if holder and re.search(rf"\b{table[1]}\b", claims):
+            if re.search(rf"\b{table[1]}\b", claims):
                 target = getattr(getattr(node, "parent", None), "targets", [None])[0]
                 home = target and meaning(target)
                 schema = quoted(" ".join(re.sub("--.*", "", table[0]).split()))
                 if isinstance(home, Variable) and not home.scope.is_function:
                     schema = sheet.name_of(home)
-                return [schema, f"holder=\"select {holder} from {table[1]} where {holder} != ''\""]
+                yield table, schema
+
+
+def sql_words(sheet: Sheet, candidate: Candidate) -> list[str]:
+    for table, schema in claimed_tables(sheet, candidate):
+        columns = re.findall(r"(?:^|,)\s*(\w+)", table[2])
+        if holder := next((one for one in columns if names.fits(one, HOLDER)), ""):
+            return [schema, f"holder=\"select {holder} from {table[1]} where {holder} != ''\""]
     return [fill_in("the SQL that creates the tables"),
             "holder=" + fill_in("a query for the holder's row, with no row if the lease is free")]
+
+
+def postgres_words(sheet: Sheet, candidate: Candidate) -> list[str]:
+    """A file of SQL runs whole, since it may also have the lease's first row."""
+    for table, schema in claimed_tables(sheet, candidate):
+        for path in candidate.module.project.others(r".*\.sql"):
+            if table[0] in path.read_text(errors="replace"):
+                return [f"migrations={quoted(os.path.relpath(path, sheet.root))}"]
+        return [schema]
+    text = candidate.reach.text.lower()
+    needs_none = "create table" in text or re.search("advisory_(xact_)?lock", text)
+    return [] if needs_none else [fill_in("the SQL that creates the tables")]
 
 
 def write_store(sheet: Sheet, candidate: Candidate) -> None:
@@ -150,6 +170,8 @@ def write_store(sheet: Sheet, candidate: Candidate) -> None:
     elif candidate.store == "sql":
         words = sql_words(sheet, candidate) + ["stamps=True"] * bool(
             reach.library_calls(r"time\.time$|datetime.*now$"))
+    elif candidate.store == "postgres":
+        words = postgres_words(sheet, candidate)
     elif sheet.package == "sim.kubernetes" and re.search("renew_time|renewTime", reach.text):
         words = ["stamps=True"]
     sheet.main += [sheet.guess("store", "the lease lies here", True),
@@ -159,6 +181,7 @@ def write_store(sheet: Sheet, candidate: Candidate) -> None:
 def errors_of(sheet: Sheet, candidate: Candidate) -> str:
     """Returns the exceptions that a caller of the library has to expect."""
     usual = {"redis": ["redis.RedisError"], "sql": ["sqlite3.Error"], "keys": ["sim.CallFailed"],
+             "postgres": ["psycopg.Error"],
              "kubernetes": ["kubernetes.client.rest.ApiException", "urllib3.exceptions.HTTPError"]}
     if candidate.store == "etcd" or candidate.store == "kubernetes" and (
             clients.has_other_kubernetes(candidate.reach)):

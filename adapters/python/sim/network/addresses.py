@@ -124,7 +124,7 @@ def refuse_address(host: str, port: int) -> NoReturn:
     if host != LOOPBACK and (digits := re.fullmatch(r"(.*?)(\d+)(\D*)", host)):
         pattern = f"{digits[1]}{{{int(digits[2]) // 10 * 10 + 1} + number}}{digits[3]}:{port}"
     refuse_call(f"no node has the address {host}{f':{port}' if port else ''}",
-                f"the nodes are at {known}. A store needs sim.redis, sim.kubernetes or sim.sql. "
+                f"the nodes are at {known}. A store needs sim.redis, sim.postgres or the like. "
                 "Over HTTP, it may be sim.etcd or sim.apiserver. "
                 "For a peer, give the code host.peer_addresses, or give sim.main the code's own, "
                 f'as in addresses=lambda number: f"{pattern}"')

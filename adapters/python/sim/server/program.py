@@ -105,6 +105,11 @@ def main(name: str, start: Callable[[Host], Node], *, store: Store | None = None
     clock.configure(seconds_of(tick or "1s") if store else None, round_up)
     ours = {**TOKENS, **Time.clock.settings, **(store.settings if store else {}), **choice.SETTINGS,
             **versions.SETTINGS}
+    if store and store.hosted:
+        # Scrutineer needs the number, since the store has the same memory as the nodes.
+        numbers = [one["default"] for one in own.values() if type(one["default"]) in (int, float)]
+        ticks = min(Time.clock.memory_ticks({"memory": 0}, max(numbers, default=0)), 30)
+        ours["memory"] = {**ours["memory"], "default": ticks, "min": 1}
     for key in own.keys() & ours.keys():
         sys.exit(f"sim.main: the setting {key} exists already; give yours another name")
     ours.update((key, one) for key, one in settings_of_files().items() if key not in own)
@@ -112,9 +117,9 @@ def main(name: str, start: Callable[[Host], Node], *, store: Store | None = None
                    "assumes": list(assumes), "hides": list(hides), "usual": usual or {}}
     if store:
         # A late release of the lease needs a third grant to do harm.
-        bounds = {"servers": 2, "max_term": 3} if store.is_fenced else {"servers": 2}
+        bounds = {"servers": 2, **({"max_term": 3} if store.is_fenced or store.shows_terms else {})}
         hello.update(service="store", tick=tick or "1s", usual={**bounds, **(usual or {})},
-                     hides=[*hides, *store.hides, "form", "grant"])
+                     hides=[*hides, *store.hides, "form", "grant"], **store.hosted)
     Calls.store, Incarnation.may_exit = store, may_exit
     versions.forget_unused(store)
     coverage.end_imports()

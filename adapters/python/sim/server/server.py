@@ -136,7 +136,7 @@ class Server(wire.WireServer):
                               *Time.clock.assumptions(self.memory_text())]
         if store and store.read_types:
             answer["reads"] = store.read_types
-        if store and store.has_stamps:
+        if store and store.has_stamps and not store.hosted:
             answer["ages"] = self.memory
         return {**answer, **Time.clock.abilities}
 
@@ -180,7 +180,7 @@ class Server(wire.WireServer):
             if self.state is not None and is_ignored(request):
                 begin_step({}, is_replay=False)
                 return self.full_report()
-            if request["type"] != "start" and self.summary.has_old:
+            if request["type"] != "start" and (self.summary.has_old or self.may_get_old(request)):
                 answer = self.answer_with_old_timestamps(request)
             else:
                 self.take(request, is_replay=False)
@@ -235,6 +235,8 @@ class Server(wire.WireServer):
         answer = self.simulation.report()
         if Failure.answer:  # The view has caught its refusal.
             raise Stop
+        if Calls.failed_sql:
+            answer["failed_sql"] = Calls.failed_sql
         may_read = bool(Unread.tasks) and not self.simulation.ending
         return answer, may_read and self.simulation.has_new_unread_error()
 
@@ -281,7 +283,7 @@ class Server(wire.WireServer):
             members = {"state": self.state, **self.party.report()}
         more = {"faults": faults_of_step(), "tokens": Tokens.report(),
                 "ran": coverage.report(is_start), "abandons": Scheduler.abandons,
-                "replies": Scheduler.replies,
+                "replies": Scheduler.replies, "failed_sql": Calls.failed_sql,
                 "fixed": isinstance(self.party, NodeParty) and choice.report()}
         members.update((name, one) for name, one in more.items() if one)
         if Failure.answer:  # The view has caught its refusal.
@@ -354,7 +356,7 @@ class Server(wire.WireServer):
         self.set_logging(self.explains and not is_replay and not is_trial)
         if request["type"] == "tick":
             Time.ticks += 1
-        if request.get("age", 0) >= self.memory:
+        if request.get("age", 0) >= self.memory and not (Calls.store and Calls.store.hosted):
             remarks.omit_runs(f"a call that takes more than {self.memory_text()} counts as that "
                               "long for its time stamps; raise `memory` to go further")
         if self.narrator:
@@ -423,6 +425,12 @@ class Server(wire.WireServer):
             return output, Incarnation.exit, Scheduler.host.load()
         return output, self.party.report(), Scheduler.host.load(), self.dump(hides_past=True)[0]
 
+    def may_get_old(self, request: Json) -> bool:
+        """A store that Scrutineer plays leaves it to the node to try both ages of a timestamp."""
+        body, age = request.get("body"), request.get("age", 0)
+        return bool(Calls.store and Calls.store.hosted and body != timestamps.with_older_past(
+            body, age, 1, self.memory))
+
     def outcome_if_older(self, request: Json, ticks: int) -> Any:
         """Tries a step with even older timestamps, and returns to the state before the step."""
         history = list(self.history)
@@ -432,11 +440,14 @@ class Server(wire.WireServer):
             last = distance
             further = min(ticks * gaps, int(8 * ANCIENT_S / Time.stride_s))
             timestamps.Moved.move(value, excess - further)
+        Calls.further_ticks = ticks * self.may_get_old(request)
         try:
             self.run_step(request, is_replay=False, is_trial=True)
             outcome = self.outcome()
         except Stop:
             outcome = None
+        finally:
+            Calls.further_ticks = 0
         self.replay(history)
         return outcome
 
@@ -452,7 +463,7 @@ class Server(wire.WireServer):
             self.tried.add(step)
             return self.full_report()
         self.replay(history)
-        names = ", ".join(sorted({f"`{name}`" for (_, _, name), _ in self.dump()[1]}))
+        names = ", ".join(sorted({f"`{name}`" for (_, _, name), _ in self.dump()[1]})) or "a reply"
         enough, too_few = far, 0
         while enough - too_few > 1:
             middle = (enough + too_few) // 2
@@ -482,7 +493,7 @@ def begin_step(request: Json, is_replay: bool) -> None:
     Failure.answer, Scheduler.ran, Scheduler.created, Scheduler.served = None, [], [], None
     Time.readings = Scheduler.switches = PlainTokens.drawn_in_step = Writes.count = 0
     Scheduler.abandons = Scheduler.has_resumed = False
-    Scheduler.replies = []
+    Scheduler.replies, Calls.failed_sql = [], {}
     choice.Step.is_start, choice.Step.fixed = request.get("type") == "start", []
     choice.Step.may_preempt = WireStep.choice > 0
     Writes.failing = request["at"] if request.get("fail") == "write" else 0

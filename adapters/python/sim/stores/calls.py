@@ -29,6 +29,8 @@ class Calls:
     open: dict[int, Any] = {}  # Each open call has a strand or a future that waits for it.
     heard = 0  # This is the latest grant that a reply has shown to the node.
     kept: Json = {}  # A patched client keeps its data for the whole node here.
+    failed_sql: dict[str, str] = {}  # Each statement that fails in this step has the user's line.
+    further_ticks = 0  # A trial makes the old timestamps in a reply older by this many ticks.
 
 
 def need_store(kind: type[Store]) -> Any:
@@ -63,10 +65,10 @@ def pick_failure(usual: Sequence[str], errors: Sequence[str]) -> str:
     return pick(*names) if len(names) > 1 else names[0]
 
 
-def begin_call(body: Json, waiter: Any) -> int:
+def begin_call(body: Json, waiter: Any, number: int = 0) -> int:
     store = need_store(Store)
     need_thread()
-    number = lowest_free(Calls.open)
+    number = number or lowest_free(Calls.open)
     Calls.open[number] = waiter
     if not WireStep.is_replay:
         body = timestamps.to_wire(body, store.has_stamps, "a call")
@@ -85,6 +87,9 @@ def end_call(name: str, body: Json | None, age_ticks: int) -> None:
     waiter = Calls.open.get(int(name[1:]))
     if waiter is None:  # The caller has given up.
         return
+    if Calls.further_ticks:
+        body = timestamps.with_older_past(body, age_ticks, Calls.further_ticks,
+                                          Scheduler.host.settings["memory"])
     reply = timestamps.from_wire(body, age_ticks)
     if reply and "grant" in reply:  # A reply with a later grant may have come first.
         Calls.heard = max(reply.pop("grant"), 0 if Quirks.fences_by_last_reply else Calls.heard)

@@ -10,6 +10,7 @@ import (
 	"scrutineer/datastore"
 	"scrutineer/jsonbuf"
 	"scrutineer/node"
+	"scrutineer/program"
 	"scrutineer/sched"
 )
 
@@ -21,6 +22,7 @@ const lifetimeTicksMax = 30
 
 func init() {
 	var options datastore.Options
+	program.PoolPaths = []string{"rewritten/database/sql", "github.com/jackc/"}
 	datastore.Offer(datastore.Client{Name: Name, TakesSQL: true,
 		NewBackend: func() datastore.Backend { return absentServer{} },
 		Prepare:    func(chosen datastore.Options) { options = chosen },

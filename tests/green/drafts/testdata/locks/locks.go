@@ -84,7 +84,7 @@ func RunElection(ctx context.Context, c Config) {
 	}
 }
 
-// A Row talks SQL, and reports through a channel.
+// A Row talks to MySQL, and reports through a channel.
 type Row struct {
 	db      *sql.DB
 	ttl     time.Duration
@@ -96,7 +96,7 @@ func NewRow(db *sql.DB) *Row { return &Row{db, DefaultTTL, make(chan bool)} }
 func (r *Row) Changes() <-chan bool { return r.changes }
 
 func (r *Row) tryAcquire(ctx context.Context) (has bool) {
-	r.db.QueryRowContext(ctx, "SELECT take_lease($1)", r.ttl).Scan(&has)
+	r.db.QueryRowContext(ctx, "SELECT take_lease(?)", r.ttl).Scan(&has)
 	return has
 }
 

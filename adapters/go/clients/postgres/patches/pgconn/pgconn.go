@@ -65,14 +65,6 @@ func (pgConn *PgConn) asyncClose() {
 	_ = pgConn.conn.Close() // Our socket always closes.
 }
 
-func (pgConn *PgConn) CleanupDone() chan struct{} {
-	done := make(chan struct{})
-	if pgConn.IsClosed() {
-		sched.Close(done)
-	}
-	return done
-}
-
 func (pgConn *PgConn) CancelRequest(context.Context) error {
 	pgConn.socket().Cancel()
 	return nil

@@ -45,6 +45,13 @@ func simJitter(config *Config) float64 {
 	return 0
 }
 
+// Our socket closes at once.
+func simCleanupDone() <-chan struct{} {
+	done := make(chan struct{})
+	close(done)
+	return done
+}
+
 // A check of health only ends old connections, and opens new ones, which takes no time.
 func (p *Pool) checksHealth() bool {
 	return link.Lifetime(p.maxConnLifetime) > 0 || link.Lifetime(p.maxConnIdleTime) > 0

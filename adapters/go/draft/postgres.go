@@ -1,0 +1,167 @@
+// This file recognises an election in PostgreSQL, and finds the SQL that creates its tables.
+
+package draft
+
+import (
+	"fmt"
+	"go/ast"
+	"go/types"
+	"os"
+	"path/filepath"
+	"regexp"
+	"strings"
+
+	"scrutineer/lists"
+	"scrutineer/rewriter/patch"
+	"scrutineer/rewriter/query"
+	"scrutineer/rewriter/try"
+)
+
+const (
+	postgresDrivers = patch.LibPQ + "|" + patch.PGX + "(/.*)?|gorm.io/driver/postgres"
+	sqlLibraries    = postgresDrivers + "|" + patch.SQL + "|github.com/jmoiron/sqlx|gorm.io/gorm"
+	leaseStatements = `(?s:.*advisory_(xact_)?lock.*|` +
+		`.*\b(insert\s+into|update)\s+\S*(lease|lock|leader|elect).*)`
+	dsnNames = ".*(dsn|data_?source(name)?|conn(ection)?_?(str(ing)?|info))|" +
+		"(.*[-_.])?(database|db|pg|postgres(ql)?)[-_]?ur[li]"
+	usualDSN = "postgres://app@postgres/app"
+)
+
+var (
+	writtenTable = regexp.MustCompile(`(?i)\b(?:insert\s+into|^\s*update|\n\s*update)\s+(?:\w+\.)?"?(\w+)`)
+	ownDDL       = regexp.MustCompile(`(?i)\bcreate\s+(unlogged\s+)?table\b`)
+)
+
+func isPostgres(c *patch.Client) bool { return c != nil && c.Name == "Postgres" }
+
+// speaksPostgres tells PostgreSQL from the other servers behind database/sql. A library may leave
+// the driver to its callers, and then only its statements show the dialect.
+func (o *outline) speaksPostgres() bool {
+	if o.project.ImportsAny(func(path string) bool { return matches(postgresDrivers, path) }) {
+		return true
+	}
+	hasDialect := false
+	eachNode(o, func(e *ast.BasicLit) {
+		hasDialect = hasDialect || matches(`(?s:.*(select|insert|update)\s.*(\$1|pg_\w+\().*)`, e.Value)
+	})
+	return hasDialect &&
+		!o.project.ImportsAny(func(path string) bool { return matches(".*(sqlite|pgx).*", path) })
+}
+
+func (o *outline) callsPostgres(f types.Object) bool {
+	return query.Contains(o.bodies[f], func(call *ast.CallExpr) bool {
+		return isPostgres(o.clientOf(o.objectOf(call.Fun)))
+	})
+}
+
+// textsIn returns the constant texts of this code, sorted.
+func (o *outline) textsIn(code reach) []string {
+	all := map[string]bool{}
+	see := func(e ast.Expr) {
+		if text, ok := o.textOf(e); ok {
+			all[text] = true
+		}
+	}
+	for x := range code {
+		if o.bodies[x] != nil {
+			eachBelow(o.bodies[x], see)
+		}
+	}
+	eachNode(o, func(s *ast.ValueSpec) {
+		if v, ok := o.Info.Defs[s.Names[0]].(*types.Var); ok && code[v] {
+			eachBelow(s, see)
+		}
+	})
+	return lists.SortedKeys(all)
+}
+
+func (o *outline) leaseStatementsIn(code reach) (all []string) {
+	for _, text := range o.textsIn(code) {
+		if matches(leaseStatements, text) {
+			all = append(all, text)
+		}
+	}
+	return all
+}
+
+func (d *drafter) postgresText(name string) string {
+	switch {
+	case !isPostgres(d.client):
+	case matches(dsnNames+"|ur[li]", name):
+		return fmt.Sprintf("%q", usualDSN)
+	case !matches("(db|sql)?_?driver_?(name)?", name):
+	case d.library(patch.PGX+"/stdlib") != nil && d.library(patch.LibPQ) == nil:
+		return `"pgx"`
+	default:
+		return `"postgres"`
+	}
+	return ""
+}
+
+// schemaOptions returns the fields of sim.StoreOptions that create the election's tables.
+func (d *drafter) schemaOptions() (options []string) {
+	all := strings.Join(d.textsIn(d.code), "\n")
+	statements := strings.Join(d.leaseStatementsIn(d.code), "\n")
+	if statements == "" {
+		statements = all
+	}
+	tables := map[string]bool{}
+	for _, match := range writtenTable.FindAllStringSubmatch(statements, -1) {
+		tables[match[1]] = true
+	}
+	names := strings.Join(lists.SortedKeys(tables), "|")
+	if names == "" {
+		return nil
+	} else if path := d.migrationsOf(names); path != "" {
+		return []string{fmt.Sprintf("Migrations: %q", path)}
+	} else if sql := d.definitionsOf(names); sql != "" {
+		return []string{fmt.Sprintf("Schema: %q", sql)}
+	} else if ownDDL.MatchString(all) {
+		return nil
+	}
+	return []string{"Schema: " + d.fillIn(types.Typ[types.String],
+		"the SQL that creates "+strings.ReplaceAll(names, "|", " and "))}
+}
+
+func definitionPattern(verbs, tables string) string {
+	return `(?is)\b(?:` + verbs + `)\s+(?:unlogged\s+)?table\s+(?:if\s+not\s+exists\s+)?` +
+		`(?:only\s+)?(?:\w+\.)?"?(` + tables + `)\b"?\s*`
+}
+
+// migrationsOf prefers one file to its folder, since each further table slows each step.
+func (d *drafter) migrationsOf(tables string) string {
+	changes := regexp.MustCompile(definitionPattern("create|alter", tables))
+	var found []string
+	for _, name := range d.project.FilesWith(".sql") {
+		text, _ := os.ReadFile(name) // An unreadable file defines nothing.
+		if changes.Match(text) && !strings.HasSuffix(name, "down.sql") &&
+			(found == nil || filepath.Dir(name) == filepath.Dir(found[0])) {
+			found = append(found, name)
+		}
+	}
+	if found == nil {
+		return ""
+	} else if len(found) > 1 {
+		found[0] = filepath.Dir(found[0])
+	}
+	return try.Must(filepath.Rel(d.Root.Dir, found[0]))
+}
+
+// definitionsOf finds CREATE TABLE in the project's code, in its tests or in its documents.
+func (d *drafter) definitionsOf(tables string) string {
+	const columns = `\((?:[^()%{]|\((?:[^()]|\([^()]*\))*\))*\)`
+	creates := regexp.MustCompile(definitionPattern("create", tables) + columns)
+	comment := regexp.MustCompile(`--.*`)
+	var all []string
+	isDefined := map[string]bool{}
+	for _, name := range append(d.project.FilesWith(".go"), d.project.FilesWith(".md")...) {
+		text, _ := os.ReadFile(name)
+		for _, match := range creates.FindAllStringSubmatch(string(text), -1) {
+			if table := strings.ToLower(match[1]); !isDefined[table] {
+				isDefined[table] = true
+				all = append(all, strings.Join(strings.Fields(comment.ReplaceAllString(match[0], "")), " "))
+			}
+		}
+	}
+	return strings.Join(all, "; ")
+}

@@ -1,0 +1,1 @@
+"""Puts the store beneath psycopg, in the place of libpq."""

@@ -1,0 +1,13 @@
+// The short names of calls and replies in a trace. The notes of the store's step have the rest.
+#pragma once
+
+#include <string>
+
+#include <nlohmann/json_fwd.hpp>
+
+namespace scrutineer::postgres {
+
+/// Returns a text such as "UPDATE lease SET...", "('n1', 7)", "UPDATE 0" or "error 23505".
+[[nodiscard]] std::string label_of(const nlohmann::json& body);
+
+}  // namespace scrutineer::postgres
