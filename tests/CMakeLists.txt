@@ -281,7 +281,7 @@ foreach(folder green clients)
       $<TARGET_FILE:scrutineer_program> ${artefacts}/go-cache ${name})
   endforeach()
 endforeach()
-foreach(name redis kubernetes python)
+foreach(name redis kubernetes postgres python)
   add_entry(newest/${name} ${here}/newest/run.sh
     $<TARGET_FILE:scrutineer_program> ${artefacts}/go-cache ${name})
 endforeach()

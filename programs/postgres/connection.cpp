@@ -178,12 +178,12 @@ std::optional<std::vector<Result>> Connection::receive(std::chrono::microseconds
     }
     if (raw == nullptr) return std::exchange(received_, {});
     const int status = pq().result_status(raw);
-    received_.push_back(result_of(raw));
+    const bool is_copy = status == copy_in || status == copy_out;
+    received_.push_back(is_copy ? Result{.tag = "COPY"} : result_of(raw));
     pq().clear(raw);
-    if (status != copy_in && status != copy_out) continue;
+    if (!is_copy) continue;
     // The caller refuses a COPY by its tag, and a new connection is the shortest way out of it.
     pq().finish(std::exchange(handle_, open_quietly(parameters_)));
-    received_.back().tag = "COPY";
     return std::exchange(received_, {});
   }
 }

@@ -27,6 +27,8 @@ std::string plain_label_of(const nlohmann::json& body) {
   if (type == "Error") return "error " + body.at("error").at("code").get<std::string>();
   const Reply reply{{{{}, body.value("rows", std::vector<Row>()), body.value("tag", "")}}};
   const std::string text = node::beginning_of(reply.shown(), 2 * label_size_max);
+  if ((text == "('t')" || text == "('f')") && body.at("columns").at(0).at(1) == types::boolean)
+    return text == "('t')" ? "true" : "false";
   return text.empty() ? "the reply" : text;
 }
 

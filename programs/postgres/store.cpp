@@ -235,8 +235,8 @@ void StoreStep::limit_journal() {
   const Contents& contents = state.contents;
   const std::size_t most = timing_.present ? journal_max : ended_entries_in_search;
   if (contents.ended_entries <= most && contents.journal.size() <= journal_max) return;
-  answer["bound"] = fmt::format(
-      "a transaction overlaps with at most {} statements that it may depend on", most);
+  answer["bound"] =
+      fmt::format("a transaction overlaps with at most {} statements that it may depend on", most);
 }
 
 // ---- time

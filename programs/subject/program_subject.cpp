@@ -174,6 +174,8 @@ CheckOutcome ProgramSubject::search(const Values& values, const CheckOptions& op
     CheckOptions left = options.left_since(begin);
     const std::string growth = fit_options(values, left);
     outcome = once(left);
+    if (outcome.tables && program_->environment().has_connections)
+      outcome.tables->obstacle = "each row would be a call of the database";
     if (growth.empty() || !outcome.tables) return;
     outcome.tables->obstacle = "the local states seem to have no end";
     outcome.tables->endless = growth;
@@ -394,6 +396,9 @@ void ProgramSubject::check_vacuity(const Check& check, const CheckOptions& optio
   outcome.basis = basis_of(*rules, tests);
   outcome.coverage = coverage_of(rules->program());
   KitSubject::check_vacuity(check, options, outcome);
+  // Code whose connections hold nothing never needs the step that closes one.
+  if (program_->environment().has_connections)
+    std::erase_if(outcome.remarks, [](const Remark& one) { return one.subject == "Close"; });
   add_remarks(program_->rules(check.settings), check, options, tests, outcome);
 } catch (const WorkStopped& stopped) {
   std::erase_if(outcome.properties, [&](const CheckedProperty& one) {

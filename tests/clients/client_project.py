@@ -13,22 +13,24 @@ CACHE = pathlib.Path(os.environ["XDG_CACHE_HOME"]).resolve()
 class Project:
     """All tests of a client use one folder, so equal sources are built only once."""
 
-    def __init__(self, name, example=None):
+    def __init__(self, name, example=None, has_own_pins=RUNS_ALL):
+        """The cases' pins may need a further Go, so by default only `test --all` takes them."""
+        self.has_own_pins = has_own_pins
         self.folder, self.cases = CACHE / name, ROOT / "tests/clients" / name
         self.example = ROOT / "examples/go" / (example or name)
 
     def take(self, sources):
-        """Only `test --all` takes the cases' pins over the example's, as they need a further Go."""
-        folders = (self.cases, self.example) if RUNS_ALL else (self.example, self.cases)
+        folders = (self.cases, self.example) if self.has_own_pins else (self.example, self.cases)
         pinned = next(one for one in folders if (one / "go.mod").exists())
         shutil.rmtree(self.folder, ignore_errors=True)
         shutil.copytree(sources, self.folder)
         for name in "go.mod", "go.sum":
             shutil.copy(pinned / name, self.folder)
 
-    def go(self, *words):
+    def go(self, *words, given=None):
         return subprocess.run(["go", *words], cwd=self.folder, stdout=subprocess.PIPE, text=True,
-                              env={**os.environ, "CGO_ENABLED": "0"}, check=True).stdout
+                              env={**os.environ, "CGO_ENABLED": "0"}, input=given,
+                              check=True).stdout
 
     def program(self, *words):
         """Builds the cases, whose adapter names its program among its assumptions."""

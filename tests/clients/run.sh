@@ -16,6 +16,8 @@ case $3 in
     [ ! -x "$server" ] || PATH=$(dirname "$server"):$PATH
     ;;
   etcd*) need_tools etcd ;;
+  postgres_python) need_package postgresql && need_python psycopg psycopg-pool ;;
+  postgres*) need_package postgresql ;;
   kubernetes*) need_python kubernetes ;;
 esac
 
@@ -24,7 +26,10 @@ esac
 pinned=$here/${3%%_*}
 [ -f "$pinned/go.mod" ] && [ -n "${SCRUTINEER_TEST_ALL:-}" ] ||
   pinned=$here/../../examples/go/${3%%_*}
-[ "$3" != raft ] || pinned=$here/../../examples/go/kv
+case $3 in
+  raft) pinned=$here/../../examples/go/kv ;;
+  postgres*) pinned=$here/postgres ;;
+esac
 minor=$(sed -n 's/^go 1\.\([0-9]*\).*/\1/p' "$pinned/go.mod")
 if ! go=$("$here/../go/toolchain.sh" "$minor" "$2/toolchains"); then
   echo "SKIPPED: Go 1.$minor cannot be had" | tee -a "${SCRUTINEER_SKIPPED_LIST:-/dev/null}"

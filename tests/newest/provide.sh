@@ -6,13 +6,14 @@
 #   provide.sh FOLDER python3.MINOR    that version of Python, with the same packages
 #   provide.sh FOLDER redis-server     Redis 8
 #   provide.sh FOLDER kube-apiserver   Kubernetes' API server, with etcd in the same folder
+#   provide.sh FOLDER initdb           PostgreSQL 18
 #
 # What Debian lacks needs micromamba. Without it the script says SKIPPED and exits with 77, except
 # in CI. An installation that fails is always an error.
 set -eu
 
 usage() {
-  echo "usage: provide.sh FOLDER python|python3.MINOR|redis-server|kube-apiserver" >&2
+  echo "usage: provide.sh FOLDER python|python3.MINOR|redis-server|kube-apiserver|initdb" >&2
   exit 64
 }
 
@@ -26,6 +27,7 @@ case $program in
   python3.[0-9]*) pins=$(grep -v '^#' "$here/requirements.txt") ;;
   redis-server) pins=redis-server=8.8 ;;
   kube-apiserver) pins='kubernetes-server=1.34 etcd' ;;
+  initdb) pins=postgresql=18 ;;
   *) usage ;;
 esac
 folder=${SCRUTINEER_TEST_TOOLS:-$1}

@@ -2,7 +2,7 @@
 # Tests one store of Python with the newest client and server, or the runtime with the newest
 # Python. nodes/sim has Debian's.
 #
-#   run.sh PROGRAM CACHE redis|kubernetes|python
+#   run.sh PROGRAM CACHE redis|kubernetes|postgres|python
 set -eu
 
 here=$(CDPATH='' cd -- "$(dirname -- "$0")" && pwd)
@@ -32,6 +32,12 @@ case $3 in
       done
     fi
     ;;
+  postgres)
+    if [ -n "${SCRUTINEER_TEST_ALL:-}" ] && use_server initdb; then
+      export SCRUTINEER_POSTGRES="${server%/*}"
+    fi
+    "$PYTHON" -B "$here/../clients/postgres_python_test.py"
+    ;;
   python)
     cd "$here/../nodes/sim" # tests/green has files of the same names
     for minor in 15 ${SCRUTINEER_TEST_ALL:+14 13 12}; do
@@ -45,5 +51,5 @@ case $3 in
           generated_test files_test globals_test
     done
     ;;
-  *) echo "usage: run.sh PROGRAM CACHE redis|kubernetes|python" >&2 && exit 64 ;;
+  *) echo "usage: run.sh PROGRAM CACHE redis|kubernetes|postgres|python" >&2 && exit 64 ;;
 esac

@@ -128,7 +128,13 @@ func (c *Connection) Cancel() {
 // it calls Cancel and goes on waiting. The connection is closed after each error, which is io.EOF,
 // ErrReset or the context's. The reply may then still have the server's last words.
 func (c *Connection) Run(ctx context.Context, statement Statement, cancels bool) (Reply, error) {
-	if c.isClosed {
+	// A failure frees the session's locks. A choice after it would be a step in which the node still
+	// leads, so a session chooses beforehand.
+	hasChoice, resets := datastore.HasServerErrors(), false
+	if hasChoice && c.session != "" {
+		hasChoice, resets = false, sim.Pick("may_close", "may_reset") == "may_reset"
+	}
+	if c.isClosed { // Another goroutine may close the connection during that choice.
 		return Reply{}, io.EOF
 	}
 	c.takeName()
@@ -139,7 +145,7 @@ func (c *Connection) Run(ctx context.Context, statement Statement, cancels bool)
 		return Reply{}, err
 	} else if err != nil {
 		c.isClosed = true
-		if c.dropName(); datastore.HasServerErrors() && sim.Pick("closed", "reset") == "reset" {
+		if c.dropName(); resets || hasChoice && sim.Pick("closed", "reset") == "reset" {
 			return Reply{}, ErrReset
 		}
 		return Reply{}, io.EOF

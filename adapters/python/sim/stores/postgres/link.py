@@ -1,6 +1,6 @@
 """One connection to the store. It has the methods of libpq's PGconn that psycopg calls."""
 import asyncio
-import re
+import sys
 from collections.abc import Sequence
 from typing import Any, NoReturn
 
@@ -10,7 +10,7 @@ from psycopg import pq
 from wire import Json, WireStep
 
 from ...base.failures import refuse
-from ...base.places import here
+from ...base.places import line_of
 from ...base.replacing import refuse_call
 from ...sched.exits import Incarnation
 from ...sched.scheduler import Scheduler, block, lowest_free
@@ -140,11 +140,11 @@ class Link:
         statement, self.statement, reply = self.statement or {}, None, reply or {"type": "Lost"}
         if "unsupported" in reply:
             what, _, advice = reply["unsupported"].partition(": ")
-            refuse(f"the statement {what}", advice, reply.get("asks"), "search_only" in reply)
+            refuse(f"the statement `{what}` is sent", advice, reply.get("asks"), "search_only" in reply)
         if reply["type"] == "Lost":
             self.status = pq.ConnStatus.BAD
         elif "error" in reply:
-            Calls.failed_sql[statement["sql"]] = re.sub("^ at ", "", here())
+            Calls.failed_sql[statement["sql"]] = line_of(sys._getframe())
         self.session, self.results = reply.get("session", ""), results_of(reply)
         if not self.session:
             self.drop_number()

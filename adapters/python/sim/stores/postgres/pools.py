@@ -54,6 +54,11 @@ def patch_pools(package: Any) -> None:
                                (of_async.AsyncScheduler, without_long_delays_async)):
         patching.wrap(scheduler, "enter", wrapper)
         patching.replace(scheduler, "EMPTY_QUEUE_TIMEOUT", None)
+    if hasattr(package.ConnectionPool, "_WORKER_TIMEOUT"):  # An idle worker of 3.1 polls.
+        patching.replace(package.ConnectionPool, "_WORKER_TIMEOUT", None)
+        jitter = base._jitter
+        patching.replace(base, "_jitter", staticmethod(
+            lambda value, *limits: value and jitter(value, *limits)))
     PARTS[base] = lambda pool: {
         name: one for name, one in vars(pool).items() if name not in STATISTICS}
     for module in package.pool, package.pool_async:

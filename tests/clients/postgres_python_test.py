@@ -1,0 +1,173 @@
+"""psycopg: the comparison with a plain server, elections, drafts, and the life of the server."""
+import json
+import os
+import pathlib
+import shutil
+import subprocess
+import sys
+import tempfile
+import time
+import unittest
+
+import postgres_scripts as scripts
+from running import ROOT, RUNS_ALL, expect, folder_of, only_with_all, python, run, sets
+
+CASES = ROOT / "tests/clients/postgres_python"
+ELECTIONS = python(CASES / "elections.py")
+
+
+def ask(command, case, *words, **settings):
+    return run(command, *ELECTIONS, "--threads", 1, *words,
+               *sets(case=case, **{"max_delay": 0, "max_failures": 0, **settings}))
+
+
+class Drivers(unittest.TestCase):
+    def test_scripts_give_the_same_rows_and_errors(self):
+        steps, file = scripts.scripts(30 if RUNS_ALL else 4), folder_of(self) / "expected.json"
+        real = subprocess.run([sys.executable, "-B", CASES / "probe.py",
+                               scripts.plain_server(self.addCleanup)], input=json.dumps(steps),
+                              stdout=subprocess.PIPE, text=True, check=True).stdout
+        self.assertIn("InFailedSqlTransaction", real)
+        file.write_text(json.dumps(
+            {"schema": scripts.SCHEMA, "scripts": steps, "results": json.loads(real)}))
+        option, command = python(CASES / "compared.py")
+        # The node leads once all scripts have agreed.
+        expect(run("simulate", option, f"{command} '{file}'", "--servers", 1, "--walks", 1,
+                   "--seed", 1, *sets(max_delay=0, max_failures=0, max_pause=0)),
+               2, "1 run, 1 election", "met no violation")
+
+
+class Elections(unittest.TestCase):
+    def test_sound_leases_hold(self):
+        for case in "own_clock", "pool", *("own_table", "row_lock") * RUNS_ALL:
+            with self.subTest(case):
+                expect(ask("check", case), 0)
+
+    def test_a_read_without_a_row_lock_gives_two_leaders(self):
+        expect(ask("check", "read_then_write"), 1, "VIOLATED: single_leader", "in lease, (")
+
+    def test_a_dropped_error_is_named_with_its_line(self):
+        expect(ask("check", "misspelt"), 3, "the statement at elections.py:56 fails each time",
+               'relation "leaes" does not exist')
+
+    def test_a_refusal_has_the_users_line(self):
+        expect(ask("check", "listening"), 65, "LISTEN leases", "elections.py:85")
+
+    def test_a_broken_connection_needs_its_margin(self):
+        trace = folder_of(self) / "trace.json"
+        expect(ask("check", "advisory", "--trace", trace, max_breaks=1, linger=1), 1,
+               "VIOLATED: single_leader", "no longer holds the lock 7")
+        expect(run("replay", trace, *ELECTIONS), 0, "single_leader is violated")
+        expect(ask("check", "advisory", max_breaks=1, linger=2, max_crashes=1), 0)
+
+    def test_a_growing_sequence_leaves_simulation_working(self):
+        expect(ask("simulate", "counting", "--walks", 3, "--seed", 1, max_failures="any"),
+               2, "3 runs", "met no violation")
+
+    @only_with_all
+    def test_a_simulation_breaks_connections(self):
+        expect(ask("simulate", "advisory", "--walks", 200, "--seed", 1, max_breaks=1), 1,
+               "VIOLATED: single_leader", "breaks")
+
+    @only_with_all
+    def test_a_leader_follows_a_crashed_holder_of_the_lock(self):
+        expect(ask("check", "advisory", "--property", "recovers", "--situations", 30,
+                   max_crashes=1, linger=2), 0, "recovers")
+
+
+SERVICE = '''import socket
+import time
+
+import psycopg
+
+
+class Elector:
+    def __init__(self, dsn):
+        self.dsn, self.is_leader = dsn, False
+
+    def run(self):
+        while True:
+            try:
+                with psycopg.connect(self.dsn, autocommit=True) as db:
+                    self.is_leader = db.execute(
+                        "UPDATE leader_lease SET holder = %(me)s, ends = now() + '4 s' "
+                        "WHERE holder = %(me)s OR ends < now()", {"me": socket.gethostname()}
+                    ).rowcount == 1
+            except psycopg.Error:
+                self.is_leader = False
+            time.sleep(1)
+'''
+
+
+class Draft(unittest.TestCase):
+    def test_the_draft_finds_the_schema_and_elects_a_leader(self):
+        folder = folder_of(self)
+        (folder / "elector.py").write_text(SERVICE)
+        (folder / "schema.sql").write_text("CREATE TABLE leader_lease (holder text, ends timestamptz);"
+                                           "INSERT INTO leader_lease VALUES ('', 'epoch')")
+        expect(run("init", "python", folder), 0, "a client of PostgreSQL", " leads a")
+
+
+def processes_in(folder):
+    """Returns the processes that work in the folder or name it."""
+    found = []
+    for one in pathlib.Path("/proc").glob("[0-9]*"):
+        try:
+            if str(folder) in os.readlink(one / "cwd") + (one / "cmdline").read_text():
+                found.append(one.name)
+        except OSError:
+            pass  # The process has ended, or belongs to another user.
+    return found
+
+
+def wait_until(condition):
+    end = time.monotonic() + 120
+    while not condition():
+        assert time.monotonic() < end, "two minutes have passed"
+        time.sleep(0.02)
+
+
+class Server(unittest.TestCase):
+    def setUp(self):
+        self.temporary = pathlib.Path(tempfile.mkdtemp(dir="/tmp"))
+        self.addCleanup(shutil.rmtree, self.temporary)
+        self.temporary.chmod(0o1777)
+
+    def test_two_servers_are_private_and_end_after_sigkill(self):
+        words = [os.environ["SCRUTINEER"], "check", *ELECTIONS, *sets(case="counting")]
+        checks = [subprocess.Popen(words, env={**os.environ, "TMPDIR": str(self.temporary)},
+                                   stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
+                  for _ in range(2)]
+        for one in checks:
+            self.addCleanup(one.kill)
+        wait_until(lambda: len(list(self.temporary.glob("*/own/.s.PGSQL.5432"))) == 2)
+        for folder in self.temporary.glob("scrutineer-postgres-*"):
+            self.assertEqual(folder.stat().st_mode & 0o067, 0)
+        self.assertGreater(len(processes_in(self.temporary)), 3)
+        for one in checks:
+            self.assertIsNone(one.poll())
+            one.kill()
+            one.wait()
+        wait_until(lambda: not processes_in(self.temporary)
+                   and not list(self.temporary.glob("scrutineer-postgres-*")))
+
+    def test_an_ordinary_user_with_variables_of_another_server(self):
+        for one in os.environ["SCRUTINEER"], CASES / "elections.py":
+            shutil.copy(one, self.temporary)
+        done = subprocess.run(
+            ["./scrutineer", "check", "--python", "elections.py", *sets(max_delay=0)],
+            cwd=self.temporary, user="nobody" if os.geteuid() == 0 else None, text=True,
+            stdout=subprocess.PIPE, stderr=subprocess.STDOUT, check=False,
+            env={"PATH": "/usr/bin:/bin", "HOME": self.temporary, "TMPDIR": self.temporary,
+                 "PGHOST": self.temporary / "none", "PGPORT": "1", "PGUSER": "x", "PGTZ": "Japan",
+                 "PGOPTIONS": "-c default_transaction_read_only=on", "PGSERVICE": "none"})
+        expect(done, 0, "HOLDS")
+        self.assertEqual(list(self.temporary.glob("scrutineer-postgres-*")), [])
+
+    def test_without_a_server_the_refusal_says_how_to_install_one(self):
+        expect(run("check", *ELECTIONS, SCRUTINEER_POSTGRES=str(self.temporary)), 65,
+               "apt-get install postgresql")
+
+
+if __name__ == "__main__":
+    unittest.main()
