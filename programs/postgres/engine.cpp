@@ -90,14 +90,13 @@ class Engine::Question {
     place_old_arguments(asked_, 0);
   }
 
-  // `is_steady` says that the statement has given equal results before.
-  Effect answer(bool is_steady) {
+  // With `is_for_once`, the answer serves only this moment of a simulation, and needs no second
+  // run.
+  Effect answer(bool is_for_once) {
     Outcome outcome = database_.play(asked_, {present_}, &may_shorten);
     if (Effect refused = obstacle_in(outcome); !refused.obstacle.empty()) return refused;
     usual_ = effect_in(outcome);
-    // The answer will hardly be needed again once a sequence has advanced, so a simulation saves
-    // the second run.
-    if (timing_.present && is_steady && outcome.contents.sequences != asked_.sequences) {
+    if (is_for_once) {
       depends_on_present = true;
     } else if (Effect refused = doubt(); !refused.obstacle.empty()) {
       return refused;
@@ -261,14 +260,17 @@ std::shared_ptr<const Effect> Engine::effect_of(const Contents& contents, const 
   }
   Question question(database(), contents, entry, timing);
   const auto begin = Clock::now();
-  auto effect =
-      std::make_shared<const Effect>(question.answer(steady_sql_.contains(entry.statement.sql)));
+  // Where a table or a sequence grows, no question comes twice.
+  const bool is_for_once = timing.present && steady_sql_.contains(entry.statement.sql) &&
+                           asked_once_.insert(std::hash<std::string>()(key)).second;
+  auto effect = std::make_shared<const Effect>(question.answer(is_for_once));
   costs_.work += Clock::now() - begin;
   ++costs_.effects;
   if (effect->obstacle.empty()) steady_sql_.insert(entry.statement.sql);
   // A simulation may meet new contents for as long as it runs.
   if ((bytes_ += key.size()) > remembered_bytes_max) {
     effects_.clear();
+    asked_once_.clear();
     bytes_ = 0;
   }
   return effects_[question.depends_on_present ? dated_key : key] = std::move(effect);

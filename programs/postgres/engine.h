@@ -70,6 +70,7 @@ class Engine {
   std::unordered_map<std::string, std::shared_ptr<const Effect>> effects_;
   std::size_t bytes_ = 0;
   std::set<std::string> steady_sql_;  // These statements have given equal results twice.
+  std::set<std::size_t> asked_once_;  // These are the hashes of keys of `effects_`.
   Costs costs_;
 };
 

@@ -183,7 +183,7 @@ class Measurer {
             cluster.now * requests_of_watch / cluster.requests / result_.election;
         span_ = std::clamp(static_cast<int>(affordable),
                            setup_.is_lease ? watched_span_of_lease_min : watched_span_min,
-                           watched_span);
+                           has_server_ ? watched_span_min : watched_span);
       });
     }
     // A panic before any election is a finding, which the runs have to meet and report.
@@ -226,7 +226,7 @@ class Measurer {
     bool keeps_losing = true;
     for (int k = 0; k < long_runs && keeps_losing; ++k) {
       with_cluster([&](Driver& driver) {
-        const Tenure one = watch_leaders(driver, long_span);
+        const Tenure one = watch_leaders(driver, has_server_ ? span_ : long_span);
         keeps_losing = one.losses >= losses_min && 2 * one.last_loss > driver.cluster.now;
         sum.losses += one.losses;
         sum.time_in_office += one.time_in_office;
@@ -238,6 +238,8 @@ class Measurer {
   const Setup& setup_;
   const Deadline& deadline_;
   const std::function<void(Driver&)>& begin_;
+  // Each step of a real server takes milliseconds once its tables grow, so its runs are shorter.
+  const bool has_server_ = setup_.program.environment().has_connections;
   // The baseline has its own seeds, so that a replay measures the same one.
   std::uint64_t seed_ = 0;
   int span_ = watched_span;

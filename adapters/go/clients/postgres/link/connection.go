@@ -29,6 +29,8 @@ type Connection struct {
 	name     string
 	session  string // The server has last described the session like this.
 	isClosed bool
+	// If the open call fails, it does so with ErrReset.
+	wouldReset bool
 }
 
 // A Statement has several commands only if its Args are nil.
@@ -130,9 +132,9 @@ func (c *Connection) Cancel() {
 func (c *Connection) Run(ctx context.Context, statement Statement, cancels bool) (Reply, error) {
 	// A failure frees the session's locks. A choice after it would be a step in which the node still
 	// leads, so a session chooses beforehand.
-	hasChoice, resets := datastore.HasServerErrors(), false
-	if hasChoice && c.session != "" {
-		hasChoice, resets = false, sim.Pick("may_close", "may_reset") == "may_reset"
+	if c.session != "" && datastore.HasServerErrors() {
+		c.wouldReset = sim.Pick("may_close", "may_reset") == "may_reset"
+		defer func() { c.wouldReset = false }()
 	}
 	if c.isClosed { // Another goroutine may close the connection during that choice.
 		return Reply{}, io.EOF
@@ -144,8 +146,9 @@ func (c *Connection) Run(ctx context.Context, statement Statement, cancels bool)
 		c.Close()
 		return Reply{}, err
 	} else if err != nil {
+		hasChoice := c.session == "" && datastore.HasServerErrors()
 		c.isClosed = true
-		if c.dropName(); resets || hasChoice && sim.Pick("closed", "reset") == "reset" {
+		if c.dropName(); c.wouldReset || hasChoice && sim.Pick("closed", "reset") == "reset" {
 			return Reply{}, ErrReset
 		}
 		return Reply{}, io.EOF
