@@ -14,8 +14,9 @@ namespace {
 
 using Clock = std::chrono::steady_clock;
 
-// The present of a search is a whole second in 2137. The other one differs in every unit.
-constexpr Milliseconds usual_present = 5'276'469'617'000;
+// The present of a search is the start of 2137. The other one differs in every unit, so a statement
+// that rounds the time gives two different results.
+constexpr Milliseconds usual_present = 5'270'054'400'000;
 constexpr Milliseconds present_offset = 400 * one_day + 13 * 3'600'000 + 29 * 60'000 + 31'537;
 constexpr Milliseconds long_ago = 300 * one_day;
 constexpr int memory_max = 128;
@@ -49,6 +50,11 @@ void for_each_time(Effect& effect, TimeVisitor visit) {
   for (auto& [connection, reply] : effect.replies) {
     for (Reply::Part& part : reply.parts) for_each_time(part.rows, visit);
   }
+}
+
+bool has_old_time(Contents contents, const Entry& entry, const Timing& timing) {
+  contents.journal.push_back(entry);
+  return !old_times([&](TimeVisitor visit) { for_each_time(contents, visit); }, timing).empty();
 }
 
 void limit_stacks(const Contents& before, Effect& effect) {
@@ -110,7 +116,6 @@ class Engine::Question {
     effect.contents = shortened(outcome, database_, present_);
     if (!timing_.present) limit_stacks(asked_, effect);
     if (effect.contents.journal.empty()) effect.contents.base = effect.contents.latest;
-    forget_old_ages(effect.contents, timing_);
     return effect;
   }
 
@@ -250,9 +255,12 @@ Contents Engine::create(const std::vector<Script>& scripts, const Timing& timing
 
 std::shared_ptr<const Effect> Engine::effect_of(const Contents& contents, const Entry& entry,
                                                 const Timing& timing) {
-  const std::string key =
-      nlohmann::json::array({contents, entry, timing.tick, timing.present ? -1 : timing.memory})
-          .dump(-1, ' ', false, nlohmann::json::error_handler_t::replace);
+  // A sweep may raise the memory, which changes no answer to a question without old times.
+  const int memory = timing.present                          ? -1
+                     : has_old_time(contents, entry, timing) ? timing.memory
+                                                             : -2;
+  const std::string key = nlohmann::json::array({contents, entry, timing.tick, memory})
+                              .dump(-1, ' ', false, nlohmann::json::error_handler_t::replace);
   const std::string dated_key = fmt::format("{} {}", key, timing.present.value_or(0));
   const std::lock_guard lock(mutex_);
   for (const std::string* one : {&key, &dated_key}) {

@@ -95,6 +95,7 @@ void StoreStep::apply(const Entry& entry) {
   if (!effect->obstacle.empty()) throw Refused{*effect};
   note_effect(entry, *effect);
   state.contents = effect->contents;
+  forget_old_ages(state.contents, timing_);
   if (!effect->bound.empty()) answer["bound"] = effect->bound;
   for (const auto& [connection, reply] : effect->replies) {
     StoreState::Link& link = state.links[connection];

@@ -34,7 +34,8 @@ class LingerSearch {
   // A violation without a broken connection says nothing about this margin.
   bool decides(int ticks) try {
     sweep::BoundsResult result{bounds_};
-    const sweep::Seconds time_max = lease_.scheduler.left_until(end_);
+    // A lease row does not depend on its connection, and a long search would show only that.
+    const sweep::Seconds time_max = lease_.scheduler.left_until(end_) / (ticks == 0 ? 4 : 1);
     if (time_max <= sweep::Seconds()) return false;
     auto attempt = lease_.scheduler.search(
         lease_.table, result,

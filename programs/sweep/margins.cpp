@@ -8,6 +8,7 @@
 #include "programs/sweep/condition_margins.h"
 #include "programs/sweep/lease_searches.h"
 #include "programs/sweep/linger_margin.h"
+#include "programs/sweep/time_axes.h"
 
 namespace scrutineer::node {
 namespace {
@@ -33,6 +34,7 @@ class MarginSearch {
   void run() {
     const Bounds asked = users_bounds();
     lease_.base = asked;
+    if (lease_.environment.has_connections && !lease_.has_users_bounds()) look_without_failures();
     if (searches_.search(asked, lease_budget::base_proof) == Result::violated) {
       lease_.report(lease_.finding_at(asked));
       lease_.base = lease_.lowest;
@@ -64,6 +66,23 @@ class MarginSearch {
       bounds = bounds.with(*axis, static_cast<std::size_t>(value - axis->values.begin()));
     }
     return bounds;
+  }
+
+  // A pool repeats a failed call, which multiplies the states and the work of the server. So a slow
+  // call is first tried without any failure.
+  void look_without_failures() try {
+    const Axis* const delay = lease_.table.plan.axis_of(time_faults::slow_call);
+    if (delay == nullptr || lease_.violations.first() != nullptr) return;
+    BoundsResult result{lease_.base_with(*delay)};
+    auto attempt = lease_.scheduler.search(lease_.table, result,
+                                           {{{"max_failures", "0"}},
+                                            Method::check,
+                                            lease_.time_left() * lease_budget::early_condition});
+    if (!attempt || attempt->violated() == nullptr) return;
+    if (!lease_.scheduler.looks_further()) lease_.scheduler.options.on_violation(*attempt);
+    lease_.violations.add(result.bounds, *std::move(attempt));
+  } catch (const kit::RuleFault&) {
+    // The regular search of these bounds reports the fault.
   }
 
   // The conditions come first, because longer times can no longer change the verdict.

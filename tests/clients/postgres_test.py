@@ -1,0 +1,87 @@
+"""PostgreSQL in Go: the example, known mistakes and their mended twins, drafts, and refusals."""
+import unittest
+
+from client_project import Project
+from running import RUNS_ALL, expect, only_with_all, run, sample, sets
+
+PROJECT = Project("postgres", has_own_pins=True)
+FAULTS = PROJECT.cases.with_name("postgres_faults")
+NO_TIME = sets(max_delay=0, max_pause=0, max_drift=0)
+
+
+def change(name, old, new):
+    file = PROJECT.folder / name
+    assert old in file.read_text()
+    file.write_text(file.read_text().replace(old, new))
+
+
+class Example(unittest.TestCase):
+    def setUp(self):
+        PROJECT.take(PROJECT.example)
+
+    def test_the_suite(self):
+        expect(run("suite", PROJECT.folder / "suite.toml"), 0, "2 passed")
+
+    def test_a_sweep_names_the_broken_statement_and_is_not_green(self):
+        expect(run("sweep", "--go", PROJECT.folder, "--no-recovery", *NO_TIME,
+                   *sets(max_failures=0, servers=2), calls="20k"),
+               3, "the statement at fencing.go:14 fails each time: operator does not exist")
+
+    def test_an_old_leader_writes_once_the_statement_is_mended(self):
+        change("fencing.go", "NOW() + 30", "NOW() + interval '30 s'")
+        command = "sweep" if RUNS_ALL else "check"
+        expect(run(command, "--go", PROJECT.folder, *sets(max_failures=0)), 1, "VIOLATED: fencing",
+               "fencing_tokens gains ('n", "in ledger, (2) becomes (1)")
+
+    def test_the_draft_finds_the_schema_and_elects_a_leader(self):
+        expect(PROJECT.draft(), 0, "a client of PostgreSQL", " leads a")
+        self.assertIn('Migrations: "schema.sql"', (PROJECT.folder / "scrutineer.go").read_text())
+
+    def test_mistakes_in_the_adapter_are_not_green(self):
+        for old, new, status, part in sample(2, [
+                ("schema.sql", "shema.sql", 65, "has no such file of SQL"),
+                ('Migrations: "schema.sql", ', "", 3, 'relation "lease" does not exist'),
+                ("AS write_term FROM", "AS write_term FORM", 65, "syntax error"),
+                ("UsePostgres", "UseStore", 65, "sim.UsePostgres")]):
+            with self.subTest(new):
+                PROJECT.take(PROJECT.example)
+                change("scrutineer.go", old, new)
+                expect(run("check", "--go", PROJECT.folder, *sets(fixed="true", max_failures=0)),
+                       status, part)
+
+    @only_with_all
+    def test_listening_is_refused(self):
+        change("elector.go", '_ "github.com/lib/pq"', '"github.com/lib/pq"')
+        change("elector.go", "Run() {", 'Run() {\n_ = pq.NewListener("", 0, 0, nil)')
+        expect(run("check", "--go", PROJECT.folder), 65, "elector.go:", "never sends a notification")
+
+
+class Mistakes(unittest.TestCase):
+    def ask(self, command, name, *words, **settings):
+        return run(command, "--go", FAULTS / name, *words, *sets(**settings))
+
+    def test_a_token_that_is_tested_apart_from_the_write(self):
+        failures = "any" if RUNS_ALL else 0
+        expect(self.ask("check", "fencing", max_failures=failures), 1,
+               "VIOLATED: fencing in 15 steps")
+        expect(self.ask("check", "fencing", max_failures=failures, fixed="true"), 0, "HOLDS")
+
+    def test_a_pool_hides_that_the_lock_is_gone(self):
+        bounds = {"max_breaks": 1, "linger": 3, "max_delay": 0, "max_failures": 1}
+        expect(self.ask("check", "lock-on-pool", **bounds), 1, "VIOLATED: single_leader")
+        expect(self.ask("check", "lock-on-pool", **bounds, fixed="true"), 0, "HOLDS")
+
+    def test_a_sweep_says_for_how_long_a_node_leads_without_its_lock(self):
+        expect(self.ask("sweep", "lock-on-pool", "--no-recovery", fixed="true"), 1,
+               "a node leads for up to 2 s without its lock", "--set linger=3",
+               "holds with a crash", "holds with an error of the server", "needs a broken connection")
+
+    @only_with_all
+    def test_now_is_the_time_of_begin(self):
+        expect(self.ask("sweep", "frozen-now"), 1, "at 1 s, single_leader is violated in 16 steps")
+        expect(self.ask("check", "frozen-now", fixed="true", max_delay=1, max_failures=0, memory=6),
+               0, "HOLDS")
+
+
+if __name__ == "__main__":
+    unittest.main()
