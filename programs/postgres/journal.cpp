@@ -58,43 +58,79 @@ bool may_drop_last_entry(const Outcome& outcome) {
          (activity->isolation.empty() || std::ranges::count_if(contents.journal, is_same) > 1);
 }
 
-Contents without_ended_entries(const Outcome& outcome) {
-  Contents contents = outcome.contents;
-  contents.base = contents.latest;
-  contents.journal.clear();
-  contents.ended_entries = 0;
-  for (std::size_t k = 0; k < outcome.is_open.size(); ++k) {
-    if (outcome.is_open[k]) contents.journal.push_back(outcome.contents.journal[k]);
+// The positions of the entries that a shorter journal keeps, in its order.
+using Selection = std::vector<std::size_t>;
+
+// The transactions may then stand one after the other, however their statements have alternated.
+// Of two statements that wait, the order decides which one goes on first.
+bool may_sort(const Outcome& outcome) {
+  const auto& all = outcome.contents.activities;
+  return std::ranges::all_of(all, [](const auto& one) { return one.second.isolation.empty(); }) &&
+         std::ranges::count_if(all, [](const auto& one) { return one.second.waits(); }) <= 1;
+}
+
+Selection sorted(Selection kept, const Contents& contents) {
+  std::ranges::stable_sort(kept, {}, [&](std::size_t k) {
+    const std::string& connection = contents.journal[k].connection;
+    return std::pair(contents.activities.at(connection).waits(), connection);
+  });
+  return kept;
+}
+
+// Returns the journals that are worth a try, the best first.
+std::vector<Selection> selections_for(const Outcome& outcome) {
+  const Contents& contents = outcome.contents;
+  if (contents.activities.empty() || !outcome.has_rows) return {};
+  Selection whole, open;
+  for (std::size_t k = 0; k < contents.journal.size(); ++k) {
+    whole.push_back(k);
+    if (outcome.is_open[k]) open.push_back(k);
   }
+  std::vector<Selection> all;
+  const auto add = [&](const Selection& one) {
+    if (one != whole && std::ranges::count(all, one) == 0) all.push_back(one);
+  };
+  const bool drops_last = may_drop_last_entry(outcome);
+  if (open == whole || may_drop_ended_entries(outcome)) {
+    for (const bool drops : {drops_last, false}) {
+      const Selection kept(open.begin(), open.end() - (drops ? 1 : 0));
+      if (may_sort(outcome)) add(sorted(kept, contents));
+      add(kept);
+    }
+  }
+  if (drops_last) add({whole.begin(), whole.end() - 1});
+  return all;
+}
+
+Contents contents_with(const Outcome& outcome, const Selection& kept) {
+  Contents contents = outcome.contents;
+  if (std::ranges::all_of(kept, [&](std::size_t k) { return outcome.is_open[k]; })) {
+    contents.base = contents.latest;
+    contents.ended_entries = 0;
+  }
+  contents.journal.clear();
+  for (const std::size_t k : kept) contents.journal.push_back(outcome.contents.journal[k]);
   return contents;
 }
 
 }  // namespace
 
-bool may_shorten(const Outcome& outcome) {
-  const Contents& contents = outcome.contents;
-  return !contents.activities.empty() && outcome.has_rows &&
-         ((contents.ended_entries > 0 && may_drop_ended_entries(outcome)) ||
-          may_drop_last_entry(outcome));
-}
+bool may_shorten(const Outcome& outcome) { return !selections_for(outcome).empty(); }
 
 Contents shortened(const Outcome& outcome, Database& database, Milliseconds present) {
-  if (outcome.contents.activities.empty()) return without_ended_entries(outcome);
-  if (!may_shorten(outcome)) return outcome.contents;
-  Contents best = outcome.contents;
-  const auto try_out = [&](Contents shorter) {
+  if (outcome.contents.activities.empty()) return contents_with(outcome, {});
+  for (const Selection& kept : selections_for(outcome)) {
+    Contents shorter = contents_with(outcome, kept);
     const Outcome other = database.play(shorter, {present}, [](const Outcome&) { return true; });
-    if (other.footprint == outcome.footprint && other.contents.latest.tables == best.latest.tables)
-      best = std::move(shorter);
-  };
-  if (best.ended_entries > 0 && may_drop_ended_entries(outcome))
-    try_out(without_ended_entries(outcome));
-  if (may_drop_last_entry(outcome)) {
-    Contents shorter = best;
-    shorter.journal.pop_back();
-    try_out(std::move(shorter));
+    // A footprint does not say who has locked which row, but the replies do.
+    const auto reply_at = [&](std::size_t k) { return outcome.replies_so_far[k]; };
+    if (other.footprint == outcome.footprint &&
+        other.contents.latest.tables == outcome.contents.latest.tables &&
+        (std::ranges::is_sorted(kept) ||
+         std::ranges::equal(kept, other.replies_so_far, {}, reply_at)))
+      return shorter;
   }
-  return best;
+  return outcome.contents;
 }
 
 }  // namespace scrutineer::postgres

@@ -1,8 +1,8 @@
 // Keeps the journal short, so that states repeat although transactions overlap for ever.
 //
 // We try to begin at the rows that are committed now, and to keep only the entries of the open
-// transactions. The server decides whether that is the same state: we run the shorter journal, and
-// compare the locks and the rows that each open transaction sees.
+// transactions, sorted by their connections. The server decides whether that is the same state: we
+// run the new journal, and compare the locks and the rows that each open transaction sees.
 #pragma once
 
 #include "programs/postgres/database.h"

@@ -34,6 +34,8 @@ class Example(unittest.TestCase):
                "fencing_tokens gains ('n", "in ledger, (2) becomes (1)")
 
     def test_the_draft_finds_the_schema_and_elects_a_leader(self):
+        change("elector.go", ", growingTokens bool", "")
+        change("elector.go", "if growingTokens", "if true")
         expect(PROJECT.draft(), 0, "a client of PostgreSQL", " leads a")
         self.assertIn('Migrations: "schema.sql"', (PROJECT.folder / "scrutineer.go").read_text())
 

@@ -212,6 +212,8 @@ func (d *drafter) basicValue(name string, t types.Type, who string) string {
 		return d.converted(t, who+"+1")
 	case d.shares && isNumber && matches(ttlNames+"|.*(interval|period|deadline|timeout).*", name):
 		return fmt.Sprint(int64(d.usualLength(name) / unitOf(name)))
+	case isPostgres(d.client) && isNumber && matches(sharedNames+"|id", name):
+		return "1"
 	case d.shares && matches(".*(password|user(name)?|db)", name):
 		return d.zero(t)
 	case d.shares:

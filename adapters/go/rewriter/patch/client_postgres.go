@@ -41,7 +41,7 @@ func postgresClient() *Client {
 			PGX + "/pgconn":               pgconnPatches,
 			PGX + "/pgxpool":              poolPatches,
 			PGX + "/internal/stmtcache":   {{File: "postgres/patches/stmtcache/stmtcache.go"}},
-			puddle:                        {{File: "postgres/patches/puddle/puddle.go", Replaces: "nanotime"}},
+			puddle:                        puddlePatches,
 			"github.com/jackc/pgpassfile": {{File: "postgres/patches/pgpassfile/pgpassfile.go", Replaces: "ReadPassfile"}},
 		}}
 }
@@ -65,6 +65,10 @@ var pgconnPatches = []Patch{{File: "postgres/patches/pgconn/pgconn.go",
 	Edits: []Edit{
 		{Anywhere, `\.contextWatcher\.(Watch|Unwatch)\(`, ".sim$1("},
 		{Anywhere, `case <-ctx\.Done\(\):`, "case <-simDone(ctx):"}}}}
+
+// Old versions link nanotime to the runtime, so there is no body to replace.
+var puddlePatches = []Patch{{File: "postgres/patches/puddle/puddle.go",
+	Edits: []Edit{{Anywhere, `([(,:=]\s*)nanotime\(\)`, "${1}simNanotime()"}}}}
 
 var poolPatches = []Patch{{File: "postgres/patches/pgxpool/pgxpool.go",
 	Replaces: "(*Pool).isExpired (*Pool).triggerHealthCheck",

@@ -6,4 +6,4 @@ package puddle
 
 import "time"
 
-func nanotime() int64 { return time.Now().UnixNano() }
+func simNanotime() int64 { return time.Now().UnixNano() }
