@@ -189,6 +189,8 @@ func (*ticks) MoveOnDisk(disk string, _ Mover) string { return disk }
 func (c *ticks) lengthOf(t *Timer, wanted time.Duration) (time.Duration, error) {
 	if wanted > LongestTimer {
 		step.Bound(t.neverFires())
+	} else if wanted == time.Nanosecond && (t.purpose == SendsOnce || t.purpose == StartsFunction) {
+		return 0, nil // Code writes this for "at once".
 	} else if wanted > 0 && wanted%c.options.Tick != 0 {
 		return wanted, node.SearchError(c.options.Misfit("a timer lasts", wanted))
 	}

@@ -115,6 +115,11 @@ func TestATickMakesATimerDueButDoesNotFireIt(t *testing.T) {
 	talk(t, code, begin+tick+tick+wake, `"is_set":true`)
 }
 
+func TestATimerOfANanosecondFiresAtOnce(t *testing.T) {
+	code := func(shown *any) { sched.AfterFunc(time.Nanosecond, func() { *shown = true }) }
+	talk(t, code, begin, `"is_set":true`)
+}
+
 func TestCodeThatNeedsAForgottenAgeAsksForMoreMemory(t *testing.T) {
 	withLimit := func(limit time.Duration) func(*any) {
 		return func(shown *any) {
