@@ -29,7 +29,11 @@ list(APPEND only_with_all nodes/hashicorp)
 # These do not fit into CI's 65 minutes. Each tries a further library, package or example on code
 # that the long tier tests too.
 list(APPEND only_with_all go/hashicorp nodes/etcd nodes/pysyncobj green/mutants
-  portable_build packages fetched_package)
+  portable_build packages fetched_package installed_package clients/redis_old nodes/c-raft
+  nodes/into nodes/kubernetes scripts/go_modules_slow scripts/go_services_slow)
+# Neither do these. They need a debugger, a terminal, a browser, empty caches or a second Go.
+list(APPEND only_with_all green/debug green/terminal traces/formats/browser_slow go/loops go/reuse
+  scripts/contributing)
 
 # The thread sanitizer runs the engine, and all else that has threads: node programs, the cover, the
 # sweep and suites.

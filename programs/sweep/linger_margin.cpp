@@ -11,6 +11,8 @@
 namespace scrutineer::node {
 namespace {
 
+constexpr int ticks_max = 64;
+
 class LingerSearch {
  public:
   LingerSearch(LeaseSweep& lease, sweep::Bounds bounds)
@@ -18,7 +20,6 @@ class LingerSearch {
 
   // The ticks double until the properties hold, and a bisection follows.
   std::optional<Margin> run() {
-    constexpr int ticks_max = 64;
     for (int ticks = 0; ticks <= ticks_max && !held_ && decides(ticks);)
       ticks = std::max(1, 2 * ticks);
     if (!violated_) return std::nullopt;
@@ -61,8 +62,8 @@ class LingerSearch {
     const auto time = [&](int ticks) { return lease_.environment.time_text(at(ticks)); };
     if (!held_) {
       return fmt::format(
-          "after a broken connection, {} is violated even if the server keeps the lock for {}",
-          property_, time(*violated_));
+          "after a broken connection, {} is violated even if the server keeps the lock for {}{}",
+          property_, time(*violated_), *violated_ < ticks_max ? "; longer times are undecided" : "");
     }
     const std::string limit = *held_ == 1 ? "less than " + time(1) : "up to " + time(*held_ - 1);
     const std::string harm = property_ == without_terms

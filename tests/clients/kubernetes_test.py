@@ -33,6 +33,7 @@ class Example(unittest.TestCase):
     def test_the_suite(self):
         PROJECT.expect_suite({"shutdown": 2, "release-after-failures": 1})
 
+    @only_with_all
     def test_the_draft_finds_an_early_release(self):
         expect(PROJECT.draft("--dry-run"), 0, "a client of Kubernetes")
         main = PROJECT.folder / "main.go"

@@ -56,7 +56,7 @@ class Newest(unittest.TestCase):
                                 max_failures=0), 2, "1 run, 1 election", "met no violation")
 
     def test_a_search_agrees_too(self):
-        for driver in sample(2, DRIVERS):
+        for driver in sample(3, DRIVERS[::-1]):
             with self.subTest(driver):
                 self.reaches([(name, scripts.LENGTH) for name in SEARCHED], driver=driver,
                              max_failures=0)

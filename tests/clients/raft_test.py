@@ -86,6 +86,7 @@ class Example(unittest.TestCase):
 
 
 class Mistakes(unittest.TestCase):
+    @only_with_all
     def test_a_blocked_channel_of_notices_hangs_its_node(self):
         PROJECT.take(PROJECT.cases / "notify-blocks")
         expect(simulate(200, "--property", "recovers"), 1, "VIOLATED: recovers",

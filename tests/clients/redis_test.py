@@ -55,6 +55,7 @@ class Example(unittest.TestCase):
         expect(PROJECT.check_with_adapter("UseRedis", "UseStore"),
                65, "locks.go:", "dials a real Redis; call sim.UseRedis")
 
+    @only_with_all
     def test_a_sweep_tries_a_signal_with_a_third_server(self):
         PROJECT.take(PROJECT.cases.with_name("redis_shutdown"))
         done = run("sweep", "--go", PROJECT.folder, "--no-recovery",
@@ -75,6 +76,7 @@ class Example(unittest.TestCase):
             for old, new in moves:
                 file.write_text(file.read_text().replace(old, new))
 
+    @only_with_all
     def test_a_newer_major_version_needs_a_setting(self):
         PROJECT.take(PROJECT.cases)
         (PROJECT.folder / "probe/rounds.json").write_text("[]")
@@ -88,6 +90,7 @@ class Example(unittest.TestCase):
         expect(run(*words, *sets(untested_versions="true", case="redsync")), 0, *texts)
         expect(run(*words, *sets(untested_versions="true", case="get_then_set")), 1, "VIOLATED")
 
+    @only_with_all
     def test_a_missing_miniredis_is_named(self):
         adapter = (PROJECT.folder / "scrutineer.go").rename(PROJECT.folder / "adapter")
         PROJECT.go("mod", "vendor")

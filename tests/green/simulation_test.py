@@ -75,6 +75,7 @@ class Findings(Case):
             ("two leaders", "election_safety", "a bug: it erases the vote that it has just given")])
         self.assertEqual({one[0] for one in found[2:]}, {"broken rule"})
 
+    @only_with_all
     def test_two_leaders_come_before_a_hang(self):
         found = self.causes(self.program("mild-finding-hides-two-leaders"))
         self.assertEqual([one[0] for one in found[:2]], ["two leaders", "no leader"])
@@ -88,6 +89,7 @@ class Findings(Case):
         mended = self.causes(self.mended(LEASE), calls="40k")
         self.assertEqual([one[0] for one in mended], ["an overlap"])
 
+    @only_with_all
     def test_the_first_runs_of_a_lease_have_faults_that_outlast_it(self):
         long = ("ex=3", "ex=8"), ('"boss", 3)', '"boss", 8)')
         gives_up = "self.leads = False", "self.leads = False; time.sleep(10**6)"
@@ -96,6 +98,7 @@ class Findings(Case):
             expect(self.simulate(self.program(LEASE, *changes), "--property", "recovers",
                                  *sets(max_pause=16), runs=4), 1, symptom)
 
+    @only_with_all
     def test_two_leaders_after_a_failed_call_do_not_hide_two_without_one(self):
         stays = "                self.leads = False", "                pass"
         frees = "    return sim.Node(", (
@@ -115,6 +118,7 @@ class Findings(Case):
         expect(self.call("check", *target, *sets(max_delay=3)), 1,
                "n1 still waited for the answer to GET")
 
+    @only_with_all
     def test_one_line_that_panics_for_two_callers_is_two_causes(self):
         # Both calls are equal, so a shorter run always has the first one fail.
         target = self.program(LEASE, ("    def run(self):\n        while True:\n", """\
@@ -129,6 +133,7 @@ class Findings(Case):
                f"no_panic at {LEASE}:12, called from {LEASE}:14",
                f"no_panic at {LEASE}:12, called from {LEASE}:16")
 
+    @only_with_all
     def test_equal_messages_are_not_shown_as_duplicates(self):
         target = self.mended(BEATLESS, ('{"role"', '{"beats": min(node.beats, 3), "role"'),
                              ("class Node:", "class Node:\n    beats = 0"),
@@ -138,6 +143,7 @@ class Findings(Case):
         self.assertEqual(len(set(re.findall(r"gets Beat t1 from n. \(step (\d+)\)(?! again)",
                                             done.stdout))), 3, done.stdout)
 
+    @only_with_all
     def test_a_later_message_of_a_voter_is_not_called_its_vote(self):
         target = self.mended(BEATLESS, ("self.votes.add(src)", "self.votes.add(len(self.votes))"),
                              ('== "Yes" and', 'in ("Yes", "Alive") and'),
@@ -176,6 +182,7 @@ class Findings(Case):
         self.program("no-term")
         expect(self.call("suite", "gate.toml"), 3, "recovers")
 
+    @only_with_all
     def test_a_lasting_cut_is_named_replayed_and_kept(self):
         target = self.program(DEAF)
         expect(self.call("sweep", *target, "--trace", "t.json", "--add-to-suite", "gate.toml"), 1,
@@ -240,6 +247,7 @@ class Warnings(Case):
         expect(done, 2, "cut off resigns after", "a lost leader is replaced after")
         self.assertNotIn("warning", done.stdout)
 
+    @only_with_all
     def test_a_finding_does_not_hide_a_holder_that_is_cut_off(self):
         target = self.mended(LEASE, ("                self.leads = False", "                pass"))
         expect(self.call("sweep", *target, calls="10k"), 1, "cut off does not resign")
@@ -251,6 +259,7 @@ class Warnings(Case):
         self.assertTrue(0.25 <= times["failover"]["median"] <= 0.66, times)
         self.assertTrue(0.3 <= times["resignation"]["worst"] <= 1.3, times)
 
+    @only_with_all
     def test_nodes_that_wait_for_each_other(self):
         expect(self.call("sweep", *self.program("wait-for-each-other"), calls="60k"), 0,
                "wait for each other until a deadline", "waits for the lock")
@@ -301,6 +310,7 @@ class Gates(Case):
         self.program(BEATLESS)
         expect(self.call(*simulated), 3, "no longer stay in office")
 
+    @only_with_all
     def test_a_gate_fails_if_a_leader_no_longer_resigns_even_after_a_new_sweep(self):
         lines = 'name = "sweep/servers=3/simulated"\nruns = 10\nkeeps = ["cut_off_leader_resigns"]'
         expect(self.gate(self.mended(CUT_OFF), lines), 0, "sampled", "10 simulated runs")
@@ -316,6 +326,7 @@ class Gates(Case):
         self.mended(CUT_OFF, ("if 1+len(n.yes)", "if len(n.yes)"))
         expect(self.call(*with_baseline), 3, "NEW", "is elected, and resigns at")
 
+    @only_with_all
     def test_a_sweep_without_a_proof_says_what_it_tried_and_drops_no_proof(self):
         proof = f'[[run]]\nname = "proof"  # by hand\ngo = "{CUT_OFF}"\nallow = ["max_term"]\n'
         gate = self.folder / "gate.toml"

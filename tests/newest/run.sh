@@ -36,7 +36,8 @@ case $3 in
     if [ -n "${SCRUTINEER_TEST_ALL:-}" ] && use_server initdb; then
       export SCRUTINEER_POSTGRES="${server%/*}"
     fi
-    "$PYTHON" -B "$here/../clients/postgres_python_test.py"
+    "$PYTHON" -B "$here/../clients/postgres_python_test.py" Drivers \
+      Elections.test_sound_leases_hold ${SCRUTINEER_TEST_ALL:+Elections}
     ;;
   python)
     cd "$here/../nodes/sim" # tests/green has files of the same names
