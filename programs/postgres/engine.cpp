@@ -57,6 +57,26 @@ bool has_old_time(Contents contents, const Entry& entry, const Timing& timing) {
   return !old_times([&](TimeVisitor visit) { for_each_time(contents, visit); }, timing).empty();
 }
 
+bool has_whole_ticks(EachTime each_time, const Timing& timing) {
+  bool are_whole = true;
+  each_time([&](Milliseconds& one) { are_whole &= one % timing.tick == 0; });
+  return are_whole;
+}
+
+// A reply may say how much time is left. Such a number differs within a tick, but decides nothing.
+Effect without_amounts(Effect effect) {
+  for (auto& [connection, reply] : effect.replies) {
+    for (Reply::Part& part : reply.parts) {
+      for (Row& row : part.rows) {
+        for (std::size_t k = 0; k < row.size(); ++k) {
+          if (types::is_amount(part.columns.value()[k].second)) row[k] = {};
+        }
+      }
+    }
+  }
+  return effect;
+}
+
 void limit_stacks(const Contents& before, Effect& effect) {
   for (auto& [connection, session] : effect.contents.latest.sessions) {
     const auto earlier = before.latest.sessions.find(connection);
@@ -180,6 +200,29 @@ class Engine::Question {
     return effect_in(database_.play(contents, circumstances, [](const Outcome&) { return false; }));
   }
 
+  // A search runs each statement at the start of a tick. This runs it at the tick's last moment.
+  [[nodiscard]] Effect effect_late_in_tick(Contents contents, Circumstances circumstances) {
+    const Milliseconds lateness = timing_.tick - 1;
+    for_each_time(contents, [&](Milliseconds& one) { one -= lateness; });
+    contents.journal.back().from_now = 0;
+    Outcome outcome = database_.play(contents, circumstances, [](const Outcome&) { return false; });
+    Effect moved{std::move(outcome.contents), std::move(outcome.replies)};
+    for_each_time(moved, [&](Milliseconds& one) {
+      if ((one + lateness) % timing_.tick == 0) one += lateness;
+    });
+    return effect_in({.contents = std::move(moved.contents),
+                      .replies = std::move(moved.replies),
+                      .obstacle = outcome.obstacle});
+  }
+
+  [[nodiscard]] Effect tick_obstacle() const {
+    return {.obstacle = fmt::format(
+                "this statement has a time that is not a whole number of ticks of {:g} s, so a "
+                "search would miss the moment; give the adapter a tick that divides it",
+                static_cast<double>(timing_.tick) / 1000),
+            .stops_only_search = true};
+  }
+
   [[nodiscard]] Contents aged_by(Milliseconds more, Milliseconds gap) const {
     Contents aged = asked_;
     space_old_times([&](TimeVisitor visit) { for_each_time(aged, visit); }, timing_,
@@ -190,8 +233,14 @@ class Engine::Question {
   // Returns an obstacle if the effect depends on anything that the contents leave out.
   [[nodiscard]] Effect doubt() {
     const Circumstances other{present_ + present_offset, true};
-    const Effect ancient = effect_under(aged_by(long_ago, one_day), other);
-    if (ancient == usual_) return doubt_about_order();
+    const Contents aged = aged_by(long_ago, one_day);
+    const Effect late = timing_.present ? Effect() : effect_late_in_tick(aged, other);
+    if (!timing_.present && late == usual_) return doubt_about_times();
+    const Effect ancient = effect_under(aged, other);
+    if (ancient == usual_ && timing_.present) return {};
+    if (ancient == usual_)
+      return without_amounts(late) == without_amounts(usual_) ? doubt_about_times()
+                                                              : tick_obstacle();
     if (effect_under(asked_, {present_, true}) != usual_) {
       return {.obstacle =
                   "this statement gives different results for the same rows; does it store or "
@@ -216,7 +265,12 @@ class Engine::Question {
     return age_obstacle(timing_.memory + least);
   }
 
-  [[nodiscard]] Effect doubt_about_order() {
+  [[nodiscard]] Effect doubt_about_times() {
+    const auto each_time = [&](TimeVisitor visit) {
+      for_each_time(asked_, visit);
+      for_each_time(usual_, visit);
+    };
+    if (!has_whole_ticks(each_time, timing_)) return tick_obstacle();
     const std::size_t places = old_arguments_.empty() ? 0 : 2 * old_stored_.size();
     for (std::size_t place = 1; place <= places; ++place) {
       Contents placed = asked_;

@@ -132,11 +132,9 @@ class Host::Setup {
       const bool has_writes = view_sql_.find("write_term") != std::string::npos;
       return {{"view", has_writes ? json{{"term", 0}, {"write_term", 0}} : json::object()}};
     }
-    if (reply.error.empty() && reply.parts.back().columns && reply.parts.back().rows.size() <= 1)
-      return {{"view", view_in(reply.parts.back())}};
-    return {{"unsupported", fmt::format("the adapter's view of the store returns {}; accepted: a "
-                                        "SELECT with at most one row",
-                                        reply.shown())}};
+    if (const std::string mistake = mistake_in_view(view_sql_, reply); !mistake.empty())
+      return {{"unsupported", "the adapter's view of the store " + mistake}};
+    return {{"view", view_in(reply.parts.back())}};
   }
 
   Shared& shared_;

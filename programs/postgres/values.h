@@ -20,7 +20,15 @@ inline constexpr Milliseconds one_day = 86'400'000;
 
 namespace types {
 inline constexpr Oid boolean = 16, bytea = 17, int8 = 20, int2 = 21, int4 = 23, timestamp = 1114,
-                     timestamptz = 1184, numeric = 1700;
+                     timestamptz = 1184, float4 = 700, float8 = 701, interval = 1186,
+                     numeric = 1700;
+
+[[nodiscard]] constexpr bool is_number(Oid type) {
+  return type == int2 || type == int4 || type == int8 || type == numeric;
+}
+[[nodiscard]] constexpr bool is_amount(Oid type) {
+  return is_number(type) || type == float4 || type == float8 || type == interval;
+}
 }  // namespace types
 
 struct Value {

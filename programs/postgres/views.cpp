@@ -6,6 +6,7 @@
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
+#include <re2/re2.h>
 #include <nlohmann/json.hpp>
 
 #include "programs/wire/wire.h"
@@ -51,6 +52,15 @@ nlohmann::json without_times(const std::vector<Row>& rows) {
   return all.size() == 1 ? all[0] : all.empty() ? nlohmann::json() : all;
 }
 
+// The greatest token never falls, whatever the order of the writes.
+bool takes_greatest_write(std::string sql) {
+  static const RE2 from_name(R"((?is)\bas\s+write_term\b.*)"), earlier_columns(R"((?is).*\bas\b)"),
+      greatest(R"((?i)\b(max|greatest)\s*\()");
+  if (!RE2::Replace(&sql, from_name, "")) return false;
+  RE2::Replace(&sql, earlier_columns, "");
+  return RE2::PartialMatch(sql, greatest);
+}
+
 }  // namespace
 
 std::string connection_text(const std::string& connection) {
@@ -91,17 +101,42 @@ nlohmann::json usual_view(const Contents& contents, const Contents& first) {
   return view;
 }
 
+std::string mistake_in_view(const std::string& sql, const Reply& reply) {
+  if (!reply.error.empty() || !reply.parts.back().columns || reply.parts.back().rows.size() > 1)
+    return fmt::format("returns {}; accepted: a SELECT with at most one row", reply.shown());
+  const nlohmann::json view = view_in(reply.parts.back());
+  std::set<std::string> names;
+  for (const auto& [name, type] : reply.parts.back().columns.value()) {
+    if (!names.insert(name).second)
+      return fmt::format("has two columns named {}; give each its own name with AS", name);
+    if ((name == "term" || name == "write_term") && !types::is_number(type))
+      return fmt::format("has a {} that is not an integer; cast it, as in token::int", name);
+    if (name.find("writ") != name.npos && !view.contains("write_term"))
+      return fmt::format("has {} and no write_term, so fencing would be off; rename it", name);
+  }
+  if (!view.contains("write_term")) return "";
+  if (!view.contains("term")) return "has write_term and no term; add the latest holder's token";
+  if (takes_greatest_write(sql)) {
+    return "takes the greatest token as write_term, which can never fall; take the token of the "
+           "last write, as with ORDER BY id DESC LIMIT 1";
+  }
+  if (!view["term"].is_number() || view["write_term"] <= view["term"]) return "";
+  return fmt::format(
+      "has write_term {} above term {}; either these two are swapped, or the lease has gone back "
+      "to a lower token",
+      view["write_term"].dump(), view["term"].dump());
+}
+
 nlohmann::json view_in(const Reply::Part& reply) {
   nlohmann::json view = nlohmann::json::object();
   for (std::size_t k = 0; const auto& [name, type] : reply.columns.value()) {
     const Value value = reply.rows.empty() ? Value() : reply.rows[0][k++];
-    const bool is_number =
-        type == types::int2 || type == types::int4 || type == types::int8 || type == types::numeric;
     nlohmann::json& member = view[name] = value;
     if (value.is_time()) member = nlohmann::json(member["now"]);
     if (value.kind != Value::Kind::text) continue;
     if (type == types::boolean) member = value.text == "t";
-    if (is_number && nlohmann::json::accept(value.text)) member = nlohmann::json::parse(value.text);
+    if (types::is_number(type) && nlohmann::json::accept(value.text))
+      member = nlohmann::json::parse(value.text);
   }
   return view;
 }

@@ -63,7 +63,8 @@ class LingerSearch {
     if (!held_) {
       return fmt::format(
           "after a broken connection, {} is violated even if the server keeps the lock for {}{}",
-          property_, time(*violated_), *violated_ < ticks_max ? "; longer times are undecided" : "");
+          property_, time(*violated_),
+          *violated_ < ticks_max ? "; longer times are undecided" : "");
     }
     const std::string limit = *held_ == 1 ? "less than " + time(1) : "up to " + time(*held_ - 1);
     const std::string harm = property_ == without_terms

@@ -26,12 +26,15 @@ class PlayedDatabase {
  public:
   enum class Mode : std::uint8_t { search, simulation };
 
-  explicit PlayedDatabase(const std::string& schema, Mode mode = Mode::search, int memory = 0)
+  explicit PlayedDatabase(const std::string& schema, Mode mode = Mode::search, int memory = 0,
+                          const std::string& view = "")
       : hello_(
             json{{"type", "hello"}, {"settings", {{"memory", memory}, {"case", ++count}}}}.dump()),
-        party_(
-            shared_host(), hello_,
-            json{{"service", "store"}, {"tick", "1s"}, {"postgres", {{"schema", schema}}}}.dump()) {
+        party_(shared_host(), hello_,
+               json{{"service", "store"},
+                    {"tick", "1s"},
+                    {"postgres", {{"schema", schema}, {"view", view}}}}
+                   .dump()) {
     ask(mode == Mode::search ? R"({"type":"start","node":"store"})"
                              : R"({"type":"start","node":"store","seed":1})");
   }
@@ -230,10 +233,40 @@ TEST_CASE("what a state cannot hold is refused") {
       {"DECLARE c CURSOR WITH HOLD FOR SELECT 1", "a cursor ends with its transaction"},
       {"SELECT random() < 0.5", "a search cannot try each value of random()"},
       {"SELECT extract(epoch FROM now())", "turns it into a number or a text"},
+      {"SELECT date_trunc('second', now())", "rounds the time"},
       {"SELECT date_trunc('minute', now())", "rounds the time"}};
   for (const auto& [sql, why] : refusals) {
     const std::string got = PlayedDatabase(two_rows).run("n1", sql);
     CHECK_MESSAGE(has_part(got, why), got);
+  }
+}
+
+TEST_CASE("a search refuses a time between two ticks") {
+  if (lacks_postgres()) return;
+  const std::string why = "not a whole number of ticks of 1 s";
+  PlayedDatabase db(two_rows, PlayedDatabase::Mode::search, 4);
+  CHECK(has_part(db.run("n1", "UPDATE t SET seen = now() + '1500 ms'"), why));
+  CHECK(has_part(db.run("n1", "SELECT $1 < now()", {{{"now", 1.5}, {"form", "aware"}}}), why));
+  db.run("n1", "UPDATE t SET seen = now()");
+  db.tick();
+  CHECK(has_part(db.run("n1", "DELETE FROM t WHERE seen < now() - interval '1500 ms'"), why));
+  CHECK(db.run("n1", "SELECT now() - seen FROM t WHERE k = 1") == R"([["00:00:01.000001"]])");
+}
+
+TEST_CASE("a view that would switch fencing off, or make it empty, is refused") {
+  if (lacks_postgres()) return;
+  const std::map<std::string, std::string> mistakes = {
+      {"SELECT 1 AS term, 1 AS term", "two columns named term"},
+      {"SELECT 1 AS term, 1 AS writeTerm", "has writeterm and no write_term"},
+      {"SELECT 1 AS write_term", "no term"},
+      {"SELECT 1 AS term, '1'::text AS write_term", "not an integer"},
+      {"SELECT 1 AS term, coalesce(max(v), 0) AS write_term FROM t", "can never fall"},
+      {"SELECT 0 AS term, 1 AS write_term", "swapped"},
+      {"SELECT k AS term FROM t", "at most one row"},
+      {"SELECT max(k) AS term, 0 AS write_term FROM t", "is accepted"}};
+  for (const auto& [view, why] : mistakes) {
+    const PlayedDatabase db(two_rows, PlayedDatabase::Mode::search, 0, view);
+    CHECK_MESSAGE(has_part(db.last.value("unsupported", "is accepted"), why), view);
   }
 }
 

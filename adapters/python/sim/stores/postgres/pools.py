@@ -1,6 +1,7 @@
 """The pools of psycopg_pool run as they are. This module keeps their statistics and their long
 timers out of a search."""
 import math
+import queue
 from collections.abc import Callable
 from typing import Any
 
@@ -45,6 +46,17 @@ def with_first_number(real: Callable[..., None], base: Any) -> Callable[..., Non
     return make_pool
 
 
+def stop_polling(package: Any) -> None:
+    """An idle worker wakes now and then, and only waits again."""
+    if hasattr(package.ConnectionPool, "_WORKER_TIMEOUT"):
+        patching.replace(package.ConnectionPool, "_WORKER_TIMEOUT", None)
+        jitter = package.base.BasePool._jitter
+        patching.replace(package.base.BasePool, "_jitter", staticmethod(
+            lambda value, *limits: value and jitter(value, *limits)))
+    else:
+        patching.replace(package._acompat.Queue, "get", queue.Queue.get)
+
+
 def patch_pools(package: Any) -> None:
     base = package.base.BasePool
     patching.wrap(base, "__init__", with_first_number, base)
@@ -54,11 +66,7 @@ def patch_pools(package: Any) -> None:
                                (of_async.AsyncScheduler, without_long_delays_async)):
         patching.wrap(scheduler, "enter", wrapper)
         patching.replace(scheduler, "EMPTY_QUEUE_TIMEOUT", None)
-    if hasattr(package.ConnectionPool, "_WORKER_TIMEOUT"):  # An idle worker of 3.1 polls.
-        patching.replace(package.ConnectionPool, "_WORKER_TIMEOUT", None)
-        jitter = base._jitter
-        patching.replace(base, "_jitter", staticmethod(
-            lambda value, *limits: value and jitter(value, *limits)))
+    stop_polling(package)
     PARTS[base] = lambda pool: {
         name: one for name, one in vars(pool).items() if name not in STATISTICS}
     for module in package.pool, package.pool_async:
