@@ -36,9 +36,10 @@ def main() -> None:
     assert found, report
     start, work = float(found[2]), float(found[3])
     share = (start + work) / seconds
-    print("| states | questions to the server | the proof | the server's start | its work | share |")
+    print("| states | questions | the proof | the server's start | its work | share |")
     print("|---" * 6 + "|")
-    print(f"| {found[1]} | {found[4]} | {seconds:.1f} s | {start:.1f} s | {work:.1f} s | {share:.2f} |")
+    print(f"| {found[1]} | {found[4]} | {seconds:.1f} s | {start:.1f} s | "
+          f"{work:.1f} s | {share:.2f} |")
     sys.exit(0 if start <= START_TARGET_S and share < SHARE_TARGET else 1)
 
 

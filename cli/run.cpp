@@ -27,6 +27,7 @@
 #include "explorer/deadline.h"
 #include "model/kit/condition.h"
 #include "model/user_text.h"
+#include "programs/postgres/surroundings.h"
 #include "programs/wire/plain_text.h"
 
 namespace scrutineer::cli {
@@ -133,6 +134,19 @@ int run_on_ranks(const std::vector<std::string>& words, const Streams& streams) 
   return static_cast<unsigned char>(ends.front().front());
 }
 
+void tell_postgres() {
+  const auto variable = [](const char* name) {
+    const char* const value = std::getenv(name);
+    return std::string(value == nullptr ? "" : value);
+  };
+  postgres::surroundings = {variable(postgres::Surroundings::programs_variable), variable("PATH"),
+                            variable("TMPDIR")};
+  if (variable("SCRUTINEER_POSTGRES_COSTS").empty()) return;  // bench/postgres.py sets it.
+  postgres::surroundings.on_costs = [](const std::string& text) {
+    std::cerr << "postgres: " << text << '\n';
+  };
+}
+
 int run_launched(const std::vector<std::string>& words, Streams streams, const Launch& launched) {
   // mpirun gives a rank a terminal, wherever its own output goes.
   streams.out_terminal = file_beside(streams.out_terminal);
@@ -201,6 +215,7 @@ int run(int argc, char** argv) {
                           &std::cin,
                           isatty(STDIN_FILENO) != 0,
                           describe_terminal(STDOUT_FILENO)};
+    tell_postgres();
     const std::optional<Launch> launched = launch();
     return launched ? run_launched(words, streams, *launched) : run(words, streams);
   } catch (const std::bad_alloc&) {

@@ -1,8 +1,8 @@
 # The target decides how much a file is optimised: see "the library" in ../CMakeLists.txt.
 
 target_sources(scrutineer_nodes PRIVATE
-  cache/answers.cpp cache/batches.cpp cache/coverage.cpp cache/itineraries.cpp cache/program.cpp
-  cache/refusals.cpp cache/tokens.cpp cache/transitions.cpp
+  cache/answers.cpp cache/batches.cpp cache/coverage.cpp cache/itineraries.cpp
+  cache/process_pool.cpp cache/program.cpp cache/refusals.cpp cache/tokens.cpp cache/transitions.cpp
   checked_program.cpp
   clients/history.cpp clients/waiting_clients.cpp
   directed/directed_hunt.cpp directed/director.cpp directed/script.cpp
@@ -15,7 +15,7 @@ target_sources(scrutineer_nodes PRIVATE
   traces/blame.cpp traces/client_story.cpp traces/lease_story.cpp traces/recording.cpp
   traces/separate_clusters.cpp traces/story.cpp
   wire/child.cpp wire/json_text.cpp wire/members.cpp wire/overtime.cpp wire/plain_text.cpp
-  wire/process_pool.cpp wire/replies.cpp wire/request.cpp wire/sites.cpp wire/sorted_text.cpp
+  wire/replies.cpp wire/request.cpp wire/sites.cpp wire/sorted_text.cpp
   wire/spawn.cpp wire/wire.cpp)
 
 target_sources(scrutineer_postgres PRIVATE

@@ -37,9 +37,9 @@
 #include "model/kit/protocol.h"
 #include "programs/cache/answers.h"
 #include "programs/cache/itineraries.h"
+#include "programs/cache/process_pool.h"
 #include "programs/cache/tokens.h"
 #include "programs/cache/transitions.h"
-#include "programs/wire/process_pool.h"
 #include "programs/wire/wire.h"
 #include "traces/site.h"
 

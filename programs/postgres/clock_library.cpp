@@ -2,7 +2,6 @@
 // It gives `now()`, `CURRENT_TIMESTAMP` and `clock_timestamp()` their values, and no SQL is
 // translated. The build embeds the library in the program.
 #include <cstdint>
-#include <cstdlib>
 
 #include <fcntl.h>
 #include <sys/mman.h>
@@ -11,14 +10,15 @@
 
 namespace {
 
-const volatile std::int64_t* microseconds = nullptr;
+const std::int64_t without_file = 0;  // Scrutineer notices such a clock, and gives up.
+const volatile std::int64_t* microseconds = &without_file;
 
+// The server starts in a folder beside the clock's file.
 [[gnu::constructor]] void map_clock() {
-  const char* const path = std::getenv("SCRUTINEER_CLOCK");  // NOLINT(concurrency-mt-unsafe)
-  const int file = path == nullptr ? -1 : open(path, O_RDONLY | O_CLOEXEC);
+  const int file = open("../clock", O_RDONLY | O_CLOEXEC);
+  if (file < 0) return;
   void* const memory = mmap(nullptr, sizeof(std::int64_t), PROT_READ, MAP_SHARED, file, 0);
-  if (memory == MAP_FAILED) _exit(1);
-  microseconds = static_cast<std::int64_t*>(memory);
+  if (memory != MAP_FAILED) microseconds = static_cast<std::int64_t*>(memory);
   close(file);
 }
 

@@ -1,7 +1,6 @@
 #include "programs/postgres/party.h"
 
 #include <cmath>
-#include <cstdlib>
 #include <shared_mutex>
 #include <unordered_map>
 
@@ -9,6 +8,7 @@
 
 #include "programs/postgres/failures.h"
 #include "programs/postgres/store.h"
+#include "programs/postgres/surroundings.h"
 #include "programs/postgres/views.h"
 #include "programs/wire/reading.h"
 
@@ -151,10 +151,11 @@ class Host::Setup {
 
 Host::Host(std::filesystem::path folder) : shared_(new Shared{std::move(folder)}) {}
 
-// bench/postgres reads this line.
 Host::~Host() {
-  if (std::getenv("SCRUTINEER_POSTGRES_COSTS") != nullptr)  // NOLINT(concurrency-mt-unsafe)
-    fmt::print(stderr, "postgres: {}\n", costs_text());
+  if (!surroundings.on_costs) return;
+  const Engine::Costs costs = shared_->engine.costs();
+  surroundings.on_costs(fmt::format("start {:.2f} s, work {:.2f} s, {} effects",
+                                    costs.start.count(), costs.work.count(), costs.effects));
 }
 
 std::vector<std::string> Host::failing_statements(const std::string& hello) {
@@ -168,12 +169,6 @@ std::vector<std::string> Host::assumptions() {
       "of the statements that wait for a lock, the one that has waited longest goes on first",
       "the server cancels a waiting statement whose connection has broken",
       "timestamps of the same tick are equal, and rows without an ORDER BY are sorted"};
-}
-
-std::string Host::costs_text() {
-  const Engine::Costs costs = shared_->engine.costs();
-  return fmt::format("start {:.2f} s, work {:.2f} s, {} effects", costs.start.count(),
-                     costs.work.count(), costs.effects);
 }
 
 // ---- one process

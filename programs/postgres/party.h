@@ -29,8 +29,6 @@ class Host {
   [[nodiscard]] std::vector<std::string> failing_statements(const std::string& hello);
   /// Returns what a report says about the store.
   [[nodiscard]] static std::vector<std::string> assumptions();
-  /// Returns a text such as "start 1.02 s, work 0.40 s, 312 effects".
-  [[nodiscard]] std::string costs_text();
 
  private:
   friend class Party;

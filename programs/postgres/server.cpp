@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <array>
 #include <cerrno>
-#include <cstdlib>
 #include <fstream>
 #include <sstream>
 #include <system_error>
@@ -19,6 +18,7 @@
 
 #include "model/kit/condition.h"
 #include "model/user_text.h"
+#include "programs/postgres/surroundings.h"
 #include "programs/wire/child.h"
 #include "programs/wire/spawn.h"
 
@@ -30,7 +30,7 @@ namespace fs = std::filesystem;
 // Only from this version on may a role without a superuser's rights switch off triggers.
 constexpr int least_version = 15;
 constexpr uid_t nobody = 65534;
-constexpr const char* folder_variable = "SCRUTINEER_POSTGRES";
+constexpr const char* folder_variable = Surroundings::programs_variable;
 
 // The arguments are the folder, the folder of the programs, and the words that drop root's rights.
 constexpr const char* keeper_script = R"sh(
@@ -41,7 +41,7 @@ exec 3<&0 </dev/null
 cd "$folder/own" &&
   "$@" "$programs/initdb" -D data -U scrutineer -A trust -E UTF8 --locale=C --wal-segsize=1 \
     --no-sync >/dev/null && {
-  "$@" env LD_PRELOAD="$folder/clock.so" SCRUTINEER_CLOCK="$folder/clock" "$programs/postgres" \
+  "$@" env LD_PRELOAD="$folder/clock.so" "$programs/postgres" \
     -D data -k "$folder/own" -p 5432 -h '' -F -B 32MB -N 300 -c timezone=UTC -c jit=off \
     -c autovacuum=off -c full_page_writes=off -c synchronous_commit=off -c wal_level=minimal \
     -c max_wal_senders=0 -c max_wal_size=32MB -c checkpoint_completion_target=0 \
@@ -130,11 +130,6 @@ SELECT extract(epoch FROM now())::int8
 // Until the first statement, the clock stands at this Unix time.
 constexpr std::int64_t first_second = 1'000'000'000;
 
-std::string variable(const char* name) {
-  const char* const value = std::getenv(name);  // NOLINT(concurrency-mt-unsafe)
-  return value == nullptr ? "" : value;
-}
-
 // Returns the major version of the server in this folder, or 0 if there is none.
 int version_in(const fs::path& folder) {
   if (access((folder / "initdb").c_str(), X_OK) != 0) return 0;
@@ -148,7 +143,7 @@ int version_in(const fs::path& folder) {
 // Distributions keep the server's programs off the PATH, in a folder for each version.
 std::vector<fs::path> usual_folders() {
   std::vector<fs::path> all;
-  std::istringstream path(variable("PATH"));
+  std::istringstream path(surroundings.path);
   for (std::string one; std::getline(path, one, ':');) all.emplace_back(one);
   for (int version = 40; version >= 10; --version) {
     all.emplace_back(fmt::format("/usr/lib/postgresql/{}/bin", version));
@@ -159,7 +154,7 @@ std::vector<fs::path> usual_folders() {
 }
 
 fs::path find_programs() {
-  const std::string chosen = variable(folder_variable);
+  const std::string& chosen = surroundings.programs;
   std::string found = "it is not installed";
   if (!chosen.empty())
     found = fmt::format("{} is {}, which has no initdb and postgres", folder_variable, chosen);
@@ -217,7 +212,7 @@ Server::~Server() { stop(); }
 // PostgreSQL does not run as root. Other processes may run as nobody too, so it is the group that
 // opens the folder.
 void Server::make_folder() {
-  const fs::path wished = variable("TMPDIR");
+  const fs::path wished = surroundings.temporary_folder;
   std::string name = (suits_server(wished) ? wished : "/tmp") / "scrutineer-postgres-XXXXXX";
   require_success(mkdtemp(name.data()) != nullptr, name);
   folder_ = name;
@@ -244,7 +239,7 @@ void Server::make_folder() {
 
 void Server::spawn_keeper(const fs::path& programs) {
   // The user's variables, such as PGOPTIONS or the locale, must not change the server.
-  node::Command command{{"env", "-i", "PATH=/usr/sbin:/usr/bin:/sbin:/bin:" + variable("PATH"),
+  node::Command command{{"env", "-i", "PATH=/usr/sbin:/usr/bin:/sbin:/bin:" + surroundings.path,
                          "/bin/sh", "-c", keeper_script, "keeper", folder_, programs}};
   if (group_ != 0) {
     command.words.insert(command.words.end(),

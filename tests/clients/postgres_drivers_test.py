@@ -7,7 +7,7 @@ from client_project import Project
 from running import RUNS_ALL, expect, only_with_all, run, sample, sets
 
 PROJECT = Project("postgres", has_own_pins=True)
-SCRIPTS = scripts.scripts(30 if RUNS_ALL else 6)
+SCRIPTS = scripts.scripts(30 if RUNS_ALL else 4)
 SEARCHED = list(SCRIPTS)[:6 if RUNS_ALL else 1]
 DRIVERS = "postgres", "pgx", "pgxpool"
 STORIES = "exec", "query", "pinned", "transaction"

@@ -103,8 +103,9 @@ class Draft(unittest.TestCase):
     def test_the_draft_finds_the_schema_and_elects_a_leader(self):
         folder = folder_of(self)
         (folder / "elector.py").write_text(SERVICE)
-        (folder / "schema.sql").write_text("CREATE TABLE leader_lease (holder text, ends timestamptz);"
-                                           "INSERT INTO leader_lease VALUES ('', 'epoch')")
+        (folder / "schema.sql").write_text(
+            "CREATE TABLE leader_lease (holder text, ends timestamptz);"
+            "INSERT INTO leader_lease VALUES ('', 'epoch')")
         expect(run("init", "python", folder), 0, "a client of PostgreSQL", " leads a")
 
 

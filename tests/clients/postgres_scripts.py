@@ -17,6 +17,7 @@ CREATE TABLE leases (id serial, name text PRIMARY KEY, holder text, term bigint 
                      ends timestamptz, data bytea)"""
 LENGTH = 44
 FIRST_ROW = "INSERT INTO leases (name, term) VALUES ('a', 0)"
+RAISE_TERM = "UPDATE leases SET term = term + 1"
 RESET = "TRUNCATE leases RESTART IDENTITY; DROP TABLE IF EXISTS extra"
 
 NAME, HOLDER, TERM, KEY = ["a", "b"], ["x", "it's", None], [1, 2, 9], [7, -8]
@@ -25,9 +26,9 @@ TIME, DATA = [{"hours": 1}, {"hours": 3}], [["a\\b"], ["plain"]]
 FORMS = [
     (4, True, "INSERT INTO leases (name, holder, term, ends) VALUES ($1, $2, $3, $4)",
      NAME, HOLDER, TERM, TIME),
-    (4, True, "INSERT INTO leases AS old (name, term, ends, data) VALUES ($1, 0, now() + '2 h', $2) "
-     "ON CONFLICT (name) DO UPDATE SET term = old.term + 1 RETURNING id, term, ends, data",
-     NAME, DATA),
+    (4, True, "INSERT INTO leases AS old (name, term, ends, data) "
+     "VALUES ($1, 0, now() + '2 h', $2) ON CONFLICT (name) DO UPDATE SET term = old.term + 1 "
+     "RETURNING id, term, ends, data", NAME, DATA),
     (7, True, "UPDATE leases SET holder = $1, term = term + 1 WHERE name = $2 RETURNING holder",
      HOLDER, NAME),
     (1, True, "DELETE FROM leases WHERE name = $1", NAME),
@@ -43,8 +44,8 @@ FORMS = [
     (2, False, "SELECT pg_advisory_unlock($1)", KEY),
     (4, False, "SELECT * FROM leases ORDER BY name"),
     (1, False, "SELECT count(*) FROM leases WHERE ends > $1", [{"hours": 0}, {"hours": 5}]),
-    (1, False, "SELECT 1.5::float8, true, 2::int2, 'c'::varchar, '2001-02-03 04:05:06.7'::timestamp, "
-     "'2001-02-03'::date, '{\"a\": 1}'::jsonb, '{1,2}'::int[], NULL::text"),
+    (1, False, "SELECT 1.5::float8, true, 2::int2, 'c'::varchar, '2001-02-03'::date, "
+     "'2001-02-03 04:05:06.7'::timestamp, '{\"a\": 1}'::jsonb, '{1,2}'::int[], NULL::text"),
     (1, False, "SELECT now() + 30"),
     (1, False, "SELECT set_config('app.tenant', $1, false)", NAME),
     (1, False, "SELECT coalesce(current_setting('app.tenant', true), '')")]
@@ -68,7 +69,12 @@ def script(seed):
     chance = random.Random(seed)
     first, last = ({"session": 0, "verb": "exec", "sql": one} for one in (FIRST_ROW, RESET))
     closes = [{"session": one % 3, "verb": "close"} for one in range(5)]
-    return [first, *(step_of(chance) for _ in range(LENGTH - 8)), *closes, last, closes[0]]
+    # Chance alone seldom lets one transaction wait for another, and then fail.
+    conflict = [{"session": 1, "verb": "begin", "sql": ISOLATIONS[seed % 3]},
+                {"session": 2, "verb": "begin", "sql": ""},
+                *({"session": one, "verb": "exec", "sql": RAISE_TERM} for one in (2, 1))]
+    return [first, *conflict, *(step_of(chance) for _ in range(LENGTH - 12)), *closes, last,
+            closes[0]]
 
 
 def scripts(count):

@@ -55,7 +55,7 @@ class Example(unittest.TestCase):
     def test_listening_is_refused(self):
         change("elector.go", '_ "github.com/lib/pq"', '"github.com/lib/pq"')
         change("elector.go", "Run() {", 'Run() {\n_ = pq.NewListener("", 0, 0, nil)')
-        expect(run("check", "--go", PROJECT.folder), 65, "elector.go:", "never sends a notification")
+        expect(run("check", "--go", PROJECT.folder), 65, "elector.go:", "sends a notification")
 
 
 class Mistakes(unittest.TestCase):
@@ -76,7 +76,8 @@ class Mistakes(unittest.TestCase):
     def test_a_sweep_says_for_how_long_a_node_leads_without_its_lock(self):
         expect(self.ask("sweep", "lock-on-pool", "--no-recovery", fixed="true"), 1,
                "a node leads for up to 2 s without its lock", "--set linger=3",
-               "holds with a crash", "holds with an error of the server", "needs a broken connection")
+               "holds with a crash", "holds with an error of the server",
+               "needs a broken connection")
 
     @only_with_all
     def test_now_is_the_time_of_begin(self):

@@ -28,7 +28,7 @@ const (
 )
 
 var (
-	writtenTable = regexp.MustCompile(`(?i)\b(?:insert\s+into|^\s*update|\n\s*update)\s+(?:\w+\.)?"?(\w+)`)
+	writtenTable = regexp.MustCompile(`(?im)(?:\binsert\s+into|^\s*update)\s+(?:\w+\.)?"?(\w+)`)
 	ownDDL       = regexp.MustCompile(`(?i)\bcreate\s+(unlogged\s+)?table\b`)
 )
 

@@ -19,7 +19,8 @@ var expectedLines string
 
 // expected decodes one line at a time, since each start of a node would decode the whole file.
 func expected[T any](key ...any) (value T) {
-	if _, rest, ok := strings.Cut(expectedLines, "\n"+strings.TrimSpace(fmt.Sprintln(key...))+"="); ok {
+	name := strings.TrimSpace(fmt.Sprintln(key...))
+	if _, rest, ok := strings.Cut(expectedLines, "\n"+name+"="); ok {
 		line, _, _ := strings.Cut(rest, "\n")
 		if err := json.Unmarshal([]byte(line), &value); err != nil {
 			panic(err)

@@ -1,4 +1,4 @@
-"""Plays the scripts of the file that is its argument, and leads if all results are the real ones."""
+"""Plays the scripts in the file that is its argument, and leads if all results are right."""
 import asyncio
 import json
 import pathlib

@@ -42,7 +42,7 @@ func postgresClient() *Client {
 			PGX + "/pgxpool":              poolPatches,
 			PGX + "/internal/stmtcache":   {{File: "postgres/patches/stmtcache/stmtcache.go"}},
 			puddle:                        puddlePatches,
-			"github.com/jackc/pgpassfile": {{File: "postgres/patches/pgpassfile/pgpassfile.go", Replaces: "ReadPassfile"}},
+			"github.com/jackc/pgpassfile": passfilePatches,
 		}}
 }
 
@@ -65,6 +65,9 @@ var pgconnPatches = []Patch{{File: "postgres/patches/pgconn/pgconn.go",
 	Edits: []Edit{
 		{Anywhere, `\.contextWatcher\.(Watch|Unwatch)\(`, ".sim$1("},
 		{Anywhere, `case <-ctx\.Done\(\):`, "case <-simDone(ctx):"}}}}
+
+var passfilePatches = []Patch{{File: "postgres/patches/pgpassfile/pgpassfile.go",
+	Replaces: "ReadPassfile"}}
 
 // Old versions link nanotime to the runtime, so there is no body to replace.
 var puddlePatches = []Patch{{File: "postgres/patches/puddle/puddle.go",

@@ -42,8 +42,8 @@ class Runner:
         receivers = [one.func.value for one in clients.claims(reach)
                      if isinstance(one.func, ast.Attribute)]
         made = [one for one in trail(*receivers) if isinstance(one, ast.Call)
-                and re.match(f"{clients.REDIS}|{clients.ETCD}|{clients.POSTGRES}|kubernetes|sqlite3",
-                             outside_name(one))
+                and re.match(f"{clients.REDIS}|{clients.ETCD}|{clients.POSTGRES}|"
+                             "kubernetes|sqlite3", outside_name(one))
                 and (holder := holder_of(one)) and not holder.scope.is_function]
         for function in map(scope_of, made[:1]):
             if function in done or not function.is_function or function.name == "__init__":

@@ -35,7 +35,7 @@ func init() {
 				"30 ticks",
 			"the code compares no two timestamps from different replies once both are older than " +
 				"the memory"},
-		ServerErrors: "a failed call may also be a reset connection, which database/sql does not repeat",
+		ServerErrors: "a failed call may also be a reset connection, which is not repeated",
 		ErrorTexts:   []string{"bad connection", "unexpected EOF", "conn closed", "connection reset"}})
 }
 

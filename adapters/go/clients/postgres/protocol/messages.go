@@ -65,7 +65,8 @@ func (c *Conn) start(body reader) {
 	for name := body.text(); name != ""; name = body.text() {
 		parameters[name] = body.text()
 	}
-	c.link, c.prepared, c.statements = link.Open(parameters), map[string]int{}, map[string]*statement{}
+	c.link = link.Open(parameters)
+	c.prepared, c.statements = map[string]int{}, map[string]*statement{}
 	c.send(reply{kind: 'R', types: []uint32{0}})
 	for _, pair := range [][]string{{"server_version", "15.0"}, {"client_encoding", "UTF8"},
 		{"standard_conforming_strings", "on"}, {"TimeZone", "UTC"}, {"integer_datetimes", "on"}} {

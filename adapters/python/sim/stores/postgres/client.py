@@ -24,6 +24,7 @@ Steps = Generator[Any, Any, Any]
 # These members never change, or the link shows them.
 NO_STATE = {"_adapters", "_notice_handlers", "_notify_handlers", "_notifies_backlog", "_prepared",
             "_begin_statement", "cursor_factory", "server_cursor_factory", "row_factory", "_pool"}
+CURSOR_STATE = ("_conn", "_results", "_pos", "_iresult", "_closed")
 
 
 def connecting(store_class: type[store.Store]) -> Callable[..., Any]:
@@ -71,8 +72,9 @@ def patch_connections(store_class: type[store.Store]) -> None:
     async def cancel_async(connection: Any, **_: object) -> None:
         connection.pgconn.cancel()
 
-    for kind, connects, waits in ((psycopg.Connection, connect, wait),
-                                  (psycopg.AsyncConnection, connect_async, wait_async)):
+    both: list[tuple[Any, Any, Any]] = [(psycopg.Connection, connect, wait),
+                                        (psycopg.AsyncConnection, connect_async, wait_async)]
+    for kind, connects, waits in both:
         patching.replace(kind, "connect", classmethod(connects))
         patching.replace(kind, "wait", waits)
         patching.replace(kind, "cancel", lambda connection: connection.pgconn.cancel())
@@ -129,7 +131,7 @@ def describe_state() -> None:
     PARTS[psycopg.BaseConnection] = lambda connection: {
         name: one for name, one in vars(connection).items() if name not in NO_STATE and one}
     PARTS[psycopg.Cursor.__mro__[1]] = lambda cursor: {
-        name: getattr(cursor, name) for name in ("_conn", "_results", "_pos", "_iresult", "_closed")}
+        name: getattr(cursor, name) for name in CURSOR_STATE}
     for name in list(sys.modules):
         if name.startswith("psycopg."):
             ClientFrames.variables[name] = ()

@@ -117,7 +117,8 @@ class Link:
 
     def tell(self, kind: str) -> None:
         if not WireStep.is_replay:
-            WireStep.sent.append({"dest": "store", "call": f"c{self.number}", "body": {"type": kind}})
+            WireStep.sent.append(
+                {"dest": "store", "call": f"c{self.number}", "body": {"type": kind}})
 
     def drop_number(self) -> None:
         self.numbers.discard(self.number)
@@ -140,7 +141,8 @@ class Link:
         statement, self.statement, reply = self.statement or {}, None, reply or {"type": "Lost"}
         if "unsupported" in reply:
             what, _, advice = reply["unsupported"].partition(": ")
-            refuse(f"the statement `{what}` is sent", advice, reply.get("asks"), "search_only" in reply)
+            refuse(f"the statement `{what}` is sent", advice, reply.get("asks"),
+                   "search_only" in reply)
         if reply["type"] == "Lost":
             self.status = pq.ConnStatus.BAD
         elif "error" in reply:

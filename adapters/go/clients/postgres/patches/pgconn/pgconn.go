@@ -30,7 +30,8 @@ func defaultSettings() map[string]string {
 
 func ConnectConfig(ctx context.Context, given *Config) (*PgConn, error) {
 	config := given.Copy()
-	config.TLSConfig, config.Fallbacks, config.ValidateConnect, config.ConnectTimeout = nil, nil, nil, 0
+	config.TLSConfig, config.Fallbacks = nil, nil
+	config.ValidateConnect, config.ConnectTimeout = nil, 0
 	config.LookupFunc = func(context.Context, string) ([]string, error) {
 		return []string{"127.0.0.1"}, nil
 	}

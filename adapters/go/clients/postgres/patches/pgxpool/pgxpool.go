@@ -1,7 +1,7 @@
 //go:build scrutineer
 
-// pgxpool is rewritten with the user's code. This patch keeps its statistics and its long timers out
-// of a search.
+// pgxpool is rewritten with the user's code. This patch keeps its statistics and its long timers
+// out of a search.
 
 package pgxpool
 
@@ -19,7 +19,8 @@ import (
 func init() {
 	state.KeepOnly[connResource]("conn", "maxAgeTime", "readyTime")
 	state.KeepOnly[Config]()
-	state.KeepOnly[puddle.Resource[*connResource]]("value", "lastUsedNano", "poolResetCount", "status")
+	state.KeepOnly[puddle.Resource[*connResource]]("value", "lastUsedNano", "poolResetCount",
+		"status")
 	state.KeepOnly[puddle.Pool[*connResource]]("mux", "acquireSem", "destructWG", "allResources",
 		"idleResources", "resetCount", "baseAcquireCtx", "closed")
 	for _, counter := range []string{"newConnsCount", "lifetimeDestroyCount", "idleDestroyCount"} {

@@ -1,7 +1,7 @@
 //go:build scrutineer
 
-// This patch joins a copy of database/sql, which is rewritten with the user's code. So its pool, its
-// retries and its transactions run as they are.
+// This patch joins a copy of database/sql, which is rewritten with the user's code. So its pool,
+// its retries and its transactions run as they are.
 
 package sql
 

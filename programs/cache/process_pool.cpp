@@ -1,4 +1,4 @@
-#include "programs/wire/process_pool.h"
+#include "programs/cache/process_pool.h"
 
 #include <algorithm>
 #include <array>
