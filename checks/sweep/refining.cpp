@@ -7,6 +7,7 @@
 
 #include <fmt/format.h>
 
+#include "checks/subject/recovery.h"
 #include "checks/sweep/offer.h"
 #include "checks/sweep/time_budget.h"
 #include "model/contract.h"

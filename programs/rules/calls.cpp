@@ -7,6 +7,8 @@
 #include <nlohmann/json.hpp>
 
 #include "model/contract.h"
+#include "model/kit/bounds.h"
+#include "model/kit/condition.h"
 #include "programs/rules/view_fields.h"
 
 namespace scrutineer::node {

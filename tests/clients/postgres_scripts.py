@@ -17,7 +17,7 @@ CREATE TABLE leases (id serial, name text PRIMARY KEY, holder text, term bigint 
                      ends timestamptz, data bytea)"""
 LENGTH = 44
 FIRST_ROW = "INSERT INTO leases (name, term) VALUES ('a', 0)"
-RAISE_TERM = "UPDATE leases SET term = term + 1"
+RAISE_TERM = "UPDATE leases SET term = term + 1, ends = now() + '2 h' RETURNING ends"
 RESET = "TRUNCATE leases RESTART IDENTITY; DROP TABLE IF EXISTS extra"
 
 NAME, HOLDER, TERM, KEY = ["a", "b"], ["x", "it's", None], [1, 2, 9], [7, -8]
@@ -72,8 +72,9 @@ def script(seed):
     # Chance alone seldom lets one transaction wait for another, and then fail.
     conflict = [{"session": 1, "verb": "begin", "sql": ISOLATIONS[seed % 3]},
                 {"session": 2, "verb": "begin", "sql": ""},
-                *({"session": one, "verb": "exec", "sql": RAISE_TERM} for one in (2, 1))]
-    return [first, *conflict, *(step_of(chance) for _ in range(LENGTH - 12)), *closes, last,
+                *({"session": one, "verb": "query", "sql": RAISE_TERM} for one in (2, 1)),
+                {"session": 2, "verb": "commit"}]
+    return [first, *conflict, *(step_of(chance) for _ in range(LENGTH - 13)), *closes, last,
             closes[0]]
 
 

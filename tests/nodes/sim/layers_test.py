@@ -26,7 +26,7 @@ LAYERS = [
     ["stores", "network"],
     ["server", "web"],
     ["glue"],
-    ["__init__", "keys", "redis", "sql", "kubernetes", "etcd", "apiserver"],
+    ["__init__", "keys", "redis", "sql", "postgres", "kubernetes", "etcd", "apiserver"],
 ]
 LEVELS = {part: level for level, parts in enumerate(LAYERS) for part in parts}
 # Only their own part may import these, so no other part can depend on the kind of clock.
