@@ -169,16 +169,19 @@ fs::path find_programs() {
       least_version, printable(found), folder_variable));
 }
 
-// The path of a socket has at most 107 bytes, and LD_PRELOAD cannot have a blank or a colon.
-bool suits_server(const fs::path& folder) {
-  const std::string& text = folder.native();
-  if (!folder.is_absolute() || text.size() > 56 || text.find_first_of(" :,'\\") != text.npos)
-    return false;
+bool may_server_enter(const fs::path& folder) {
   fs::path walked;
   return geteuid() != 0 || std::ranges::all_of(folder, [&](const fs::path& part) {
            return (fs::status(walked /= part).permissions() & fs::perms::others_exec) !=
                   fs::perms::none;
          });
+}
+
+// The path of a socket has at most 107 bytes, and LD_PRELOAD cannot have a blank or a colon.
+bool suits_server(const fs::path& folder) {
+  const std::string& text = folder.native();
+  return folder.is_absolute() && text.size() <= 56 && text.find_first_of(" :,'\\") == text.npos &&
+         may_server_enter(folder);
 }
 
 gid_t unused_group() {
@@ -195,6 +198,12 @@ void require_success(bool has_worked, const std::string& what) {
 
 Server::Server() {
   const fs::path programs = find_programs();
+  if (!may_server_enter(programs)) {
+    throw kit::Refusal(fmt::format(
+        "under root, PostgreSQL runs as the user nobody, who may not enter {}; install it "
+        "elsewhere, or run Scrutineer as an ordinary user",
+        printable(programs.string())));
+  }
   load_libpq(programs.parent_path() / "lib");
   try {
     make_folder();

@@ -59,7 +59,7 @@ class Newest(unittest.TestCase):
         for driver in sample(3, DRIVERS[::-1]):
             with self.subTest(driver):
                 self.reaches([(name, scripts.LENGTH) for name in SEARCHED], driver=driver,
-                             max_failures=0)
+                             max_failures=0, memory=scripts.LENGTH)
 
     def test_a_broken_connection_gives_the_same_errors_and_retries(self):
         for driver in DRIVERS:
@@ -72,7 +72,7 @@ class Newest(unittest.TestCase):
 
 @only_with_all
 class Oldest(Newest):
-    modules = "github.com/lib/pq@v1.10.9", "github.com/jackc/pgx/v5@v5.4.3"
+    modules = "github.com/lib/pq@v1.10.9", "github.com/jackc/pgx/v5@v5.5.0"
 
 
 if __name__ == "__main__":

@@ -82,8 +82,9 @@ class Mistakes(unittest.TestCase):
     @only_with_all
     def test_now_is_the_time_of_begin(self):
         expect(self.ask("sweep", "frozen-now"), 1, "at 1 s, single_leader is violated in 16 steps")
-        expect(self.ask("check", "frozen-now", fixed="true", max_delay=1, max_failures=0, memory=6),
-               0, "HOLDS")
+        for fixed, status in ("false", 1), ("true", 2):
+            expect(self.ask("hunt", "frozen-now", fixed=fixed, max_delay=1, max_failures=0,
+                            memory=6, directed_runs=300), status)
 
 
 if __name__ == "__main__":

@@ -33,6 +33,8 @@ case $3 in
     fi
     ;;
   postgres)
+    # Under root the server runs as nobody, who cannot read root's cache.
+    [ "$(id -u)" -ne 0 ] || export SCRUTINEER_TEST_TOOLS=/var/cache/scrutineer-tests
     if [ -n "${SCRUTINEER_TEST_ALL:-}" ] && use_server initdb; then
       export SCRUTINEER_POSTGRES="${server%/*}"
     fi

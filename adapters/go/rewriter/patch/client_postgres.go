@@ -20,7 +20,7 @@ func postgresClient() *Client {
 		connects = "only its older way to connect is played; let the adapter connect with "
 	)
 	return &Client{Name: "Postgres", Entries: []string{SQL, PGX},
-		Tested:    []testedRange{{PGX, "5.4", "5"}, {LibPQ, "1.10", "1"}},
+		Tested:    []testedRange{{PGX, "5.5", "5"}, {LibPQ, "1.10", "1"}},
 		Rewritten: []string{CopyOfSQL, PGX, PGX + "/pgxpool", PGX + "/stdlib", puddle},
 		NotRewritten: []string{LibPQ + "/...", PGX + "/pgconn/...", PGX + "/pgtype/...",
 			PGX + "/internal/...", "github.com/prometheus/..."},
@@ -40,7 +40,7 @@ func postgresClient() *Client {
 			PGX:                           pgxPatches,
 			PGX + "/pgconn":               pgconnPatches,
 			PGX + "/pgxpool":              poolPatches,
-			PGX + "/internal/stmtcache":   {{File: "postgres/patches/stmtcache/stmtcache.go"}},
+			PGX + "/internal/stmtcache":   cachePatches,
 			puddle:                        puddlePatches,
 			"github.com/jackc/pgpassfile": passfilePatches,
 		}}
@@ -66,12 +66,18 @@ var pgconnPatches = []Patch{{File: "postgres/patches/pgconn/pgconn.go",
 		{Anywhere, `\.contextWatcher\.(Watch|Unwatch)\(`, ".sim$1("},
 		{Anywhere, `case <-ctx\.Done\(\):`, "case <-simDone(ctx):"}}}}
 
+var cachePatches = []Patch{{File: "postgres/patches/stmtcache/stmtcache.go",
+	Replaces: "StatementName"}}
+
 var passfilePatches = []Patch{{File: "postgres/patches/pgpassfile/pgpassfile.go",
 	Replaces: "ReadPassfile"}}
 
 // Old versions link nanotime to the runtime, so there is no body to replace.
 var puddlePatches = []Patch{{File: "postgres/patches/puddle/puddle.go",
-	Edits: []Edit{{Anywhere, `([(,:=]\s*)nanotime\(\)`, "${1}simNanotime()"}}}}
+	Edits: []Edit{{Anywhere, `([(,:=]\s*)nanotime\(\)`, "${1}simNanotime()"}}},
+	// Nothing reads this timestamp any more, and its age would multiply the states.
+	{AppliesIf: declares("globalStart"),
+		Edits: []Edit{{Anywhere, `(globalStart = )time\.Now\(\)`, "${1}time.Time{}"}}}}
 
 var poolPatches = []Patch{{File: "postgres/patches/pgxpool/pgxpool.go",
 	Replaces: "(*Pool).isExpired (*Pool).triggerHealthCheck",

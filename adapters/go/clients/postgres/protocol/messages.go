@@ -16,7 +16,7 @@ import (
 // A request is a message of the client.
 type request struct {
 	kind       byte
-	name       string `state:"-"` // Old versions of pgx number their statements for ever.
+	name       string `state:"-"` // The statement says all that matters.
 	isOfPortal bool
 	statement  link.Statement
 }
