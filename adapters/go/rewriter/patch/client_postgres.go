@@ -76,7 +76,7 @@ var passfilePatches = []Patch{{File: "postgres/patches/pgpassfile/pgpassfile.go"
 var puddlePatches = []Patch{{File: "postgres/patches/puddle/puddle.go",
 	Edits: []Edit{{Anywhere, `([(,:=]\s*)nanotime\(\)`, "${1}simNanotime()"}}},
 	// Nothing reads this timestamp any more, and its age would multiply the states.
-	{AppliesIf: declares("globalStart"),
+	{AppliesIf: declares("nanotime"),
 		Edits: []Edit{{Anywhere, `(globalStart = )time\.Now\(\)`, "${1}time.Time{}"}}}}
 
 var poolPatches = []Patch{{File: "postgres/patches/pgxpool/pgxpool.go",
