@@ -48,12 +48,15 @@ func (c *Conn) Watch(ctx context.Context) { c.ctx = ctx }
 // Cancel asks the server to end a statement that waits for a lock.
 func (c *Conn) Cancel() { c.link.Cancel() }
 
-// Close ends the session.
+// Close ends the session. After an error, the real pgx closes its socket only later, so a further
+// read gets the same error.
 func (c *Conn) Close() error {
 	if c.link != nil {
 		c.link.Close()
 	}
-	*c = Conn{link: c.link, err: net.ErrClosed}
+	if *c = (Conn{link: c.link, err: c.err}); c.err == nil {
+		c.err = net.ErrClosed
+	}
 	return nil
 }
 
