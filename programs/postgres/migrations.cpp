@@ -52,6 +52,10 @@ std::string way_forward_in(const std::string& path) {
   std::ostringstream whole;
   whole << file.rdbuf();
   std::string sql = whole.str();
+  if (sql.find('\0') != sql.npos)
+    throw kit::Refusal(fmt::format("the migration {} is not a text in UTF-8", printable(path)));
+  if (constexpr std::string_view mark = "\xef\xbb\xbf"; sql.starts_with(mark))
+    sql.erase(0, mark.size());
   RE2::Replace(&sql, way_back, "");
   return sql;
 }

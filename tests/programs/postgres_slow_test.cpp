@@ -324,7 +324,7 @@ TEST_CASE("migrations run in the order of their numbers, and only forward") {
   folder.write("10_c.up.sql", "c");
   folder.write("10_c.down.sql", "back");
   folder.write("9_b.sql", "-- +goose Up\nb\n-- +goose Down\nback");
-  folder.write("1_a.sql", "a");
+  folder.write("1_a.sql", "\ufeffa");
   folder.write("notes.txt", "none");
   std::string all;
   for (const auto& one : postgres::migrations_in(folder.path(), ".")) all += one.sql + '|';

@@ -10,6 +10,7 @@ import (
 	"net"
 	"os"
 	"regexp"
+	"strings"
 	"time"
 
 	"scrutineer/clients/postgres/link"
@@ -111,7 +112,14 @@ func (c *Conn) send(all ...reply) { c.replies = append(c.replies, all...) }
 func (c *Conn) handle(r request) {
 	switch r.kind {
 	case 'Q':
-		c.run(link.Statement{SQL: r.statement.SQL}, true)
+		// The server never has our prepared statements, but pgx 5.5.0 closes them with SQL.
+		name := strings.Trim(strings.TrimPrefix(r.statement.SQL, "deallocate "), `"`)
+		if name != r.statement.SQL && c.statements[name] != nil && c.link.Status() != 'E' {
+			c.forget(name)
+			c.send(completion("DEALLOCATE"))
+		} else {
+			c.run(link.Statement{SQL: r.statement.SQL}, true)
+		}
 		c.sync()
 	case 'P':
 		c.parse(r)
@@ -123,15 +131,20 @@ func (c *Conn) handle(r request) {
 	case 'E':
 		c.execute()
 	case 'C':
-		if closed := c.statements[r.name]; closed != nil && !r.isOfPortal {
-			if delete(c.statements, r.name); c.prepared[closed.sql] > 0 {
-				c.prepared[closed.sql]--
-			}
+		if !r.isOfPortal {
+			c.forget(r.name)
 		}
 		c.send(reply{kind: '3'})
 	case 'S':
 		c.sync()
 	}
+}
+
+func (c *Conn) forget(name string) {
+	if closed := c.statements[name]; closed != nil && c.prepared[closed.sql] > 0 {
+		c.prepared[closed.sql]--
+	}
+	delete(c.statements, name)
 }
 
 // call returns nil after an error, which it passes on to the client.
