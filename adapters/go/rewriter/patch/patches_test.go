@@ -78,6 +78,9 @@ func TestEveryFileInAFolderOfPatchesIsListed(t *testing.T) {
 	for _, c := range Clients {
 		for _, patches := range c.Patches {
 			for _, one := range patches {
+				if one.File == "" { // This patch has only edits.
+					continue
+				}
 				file := filepath.Join("../../clients", one.File)
 				listed[file] = true
 				for _, sibling := range try.Must(filepath.Glob(filepath.Dir(file) + "/*.go")) {
