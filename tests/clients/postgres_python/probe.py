@@ -19,8 +19,7 @@ def argument_of(given):
 
 def text_of(value):
     if isinstance(value, datetime.datetime) and value.year > 2010:
-        now = datetime.datetime.now(datetime.UTC)
-        return next(f"now+{k}h" for k in range(9) if value <= now + datetime.timedelta(hours=k))
+        return f"now+{round((value - datetime.datetime.now(datetime.UTC)).total_seconds() / 3600)}h"
     return value.isoformat() if isinstance(value, datetime.date) else repr(value)
 
 
