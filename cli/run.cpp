@@ -22,6 +22,7 @@
 #include "cli/system/errors.h"
 #include "cli/system/signals.h"
 #include "cli/system/streams.h"
+#include "cli/system/variables.h"
 #include "cli/terminal/pulse.h"
 #include "explorer/checkpoint/checkpoint.h"
 #include "explorer/deadline.h"
@@ -135,13 +136,10 @@ int run_on_ranks(const std::vector<std::string>& words, const Streams& streams) 
 }
 
 void tell_postgres() {
-  const auto variable = [](const char* name) {
-    const char* const value = std::getenv(name);
-    return std::string(value == nullptr ? "" : value);
-  };
-  postgres::surroundings = {variable(postgres::Surroundings::programs_variable), variable("PATH"),
-                            variable("TMPDIR")};
-  if (variable("SCRUTINEER_POSTGRES_COSTS").empty()) return;  // bench/postgres.py sets it.
+  postgres::surroundings = {environment_variable(postgres::Surroundings::programs_variable),
+                            environment_variable("PATH"), environment_variable("TMPDIR")};
+  // bench/postgres.py sets this variable.
+  if (environment_variable("SCRUTINEER_POSTGRES_COSTS").empty()) return;
   postgres::surroundings.on_costs = [](const std::string& text) {
     std::cerr << "postgres: " << text << '\n';
   };

@@ -1,6 +1,5 @@
 #include "cli/files/result_cache.h"
 
-#include <cstdlib>
 #include <filesystem>
 #include <ostream>
 #include <system_error>
@@ -11,6 +10,7 @@
 #include "cli/files/output.h"
 #include "cli/system/errors.h"
 #include "cli/system/running_program.h"
+#include "cli/system/variables.h"
 #include "explorer/base/durable_file.h"
 #include "model/user_text.h"
 
@@ -67,14 +67,10 @@ void ResultCache::keep(const SuiteRun& run, const ReductionPlan& plan,
 }
 
 std::string default_cache_folder() {
-  const auto variable = [](const char* name) {
-    const char* const value = std::getenv(name);
-    return value == nullptr ? std::string() : std::string(value);
-  };
   // The XDG specification: a relative path is to be ignored.
-  const std::string cache = variable("XDG_CACHE_HOME");
+  const std::string cache = environment_variable("XDG_CACHE_HOME");
   if (cache.starts_with('/')) return cache + "/scrutineer";
-  const std::string home = variable("HOME");
+  const std::string home = environment_variable("HOME");
   return home.starts_with('/') ? home + "/.cache/scrutineer" : "";
 }
 
