@@ -20,21 +20,14 @@ namespace {
 constexpr int usual_servers = 3;
 
 struct Uses : served::Uses {
-  bool broken_connection;
   bool pause = false;
-
-  Uses(const served::Settings& settings, const Path<served::Model>& path)
-      : served::Uses(served::uses_of(settings, path)),
-        broken_connection(std::ranges::any_of(path.steps, [&](const auto& step) {
-          return settings.machine->spends(step.first.kind, kit::break_budget);
-        })) {}
 
   [[nodiscard]] bool has(const Fault& fault) const {
     const auto is_taken = [&](kit::StepVariant one) {
       return fault.event == kit::step_variant_bounds[one] && step_variant[one] > 0;
     };
     if (&fault == &faults::crash || &fault == &faults::power_loss) return crash > 0;
-    if (&fault == &faults::broken_connection) return broken_connection;
+    if (&fault == &faults::broken_connection) return broken_connection > 0;
     return &fault == &faults::signal ? signal > 0
                                      : std::ranges::any_of(kit::step_variants, is_taken);
   }
@@ -55,9 +48,7 @@ std::pair<served::Settings, Path<served::Model>> violating_run(const Attempt& at
 
 Uses uses_of(const Attempt& attempt) {
   const auto [here, path] = violating_run(attempt);
-  Uses uses(here, path);
-  uses.pause = offer_of(attempt.check).needs_pause(here, path);
-  return uses;
+  return {served::uses_of(here, path), offer_of(attempt.check).needs_pause(here, path)};
 }
 
 class Refiner {
@@ -250,7 +241,7 @@ const Fault* state_erasing_fault(const Attempt& violation) {
 LeastBounds least_bounds_of(const Check& check, const served::Settings& settings,
                             const Path<served::Model>& path) {
   LeastBounds least = offer_of(check).own_least_bounds(settings, path);
-  const Uses uses(settings, path);
+  const Uses uses{served::uses_of(settings, path)};
   for (const Fault* one : offer_of(check).faults()) {
     const bool is_known =
         one == &faults::crash || one == &faults::power_loss || one->event != nullptr;

@@ -396,9 +396,6 @@ void ProgramSubject::check_vacuity(const Check& check, const CheckOptions& optio
   outcome.basis = basis_of(*rules, tests);
   outcome.coverage = coverage_of(rules->program());
   KitSubject::check_vacuity(check, options, outcome);
-  // Code whose connections hold nothing never needs the step that closes one.
-  if (program_->environment().has_connections)
-    std::erase_if(outcome.remarks, [](const Remark& one) { return one.subject == "Close"; });
   add_remarks(program_->rules(check.settings), check, options, tests, outcome);
 } catch (const WorkStopped& stopped) {
   std::erase_if(outcome.properties, [&](const CheckedProperty& one) {

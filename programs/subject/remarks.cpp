@@ -227,8 +227,10 @@ std::vector<Remark> remarks_on_sql(const Program& program, const Check& check) {
 void add_remarks(const std::shared_ptr<const Rules>& rules, const Check& check,
                  const CheckOptions& options, const SpotCheckCounts& tests, CheckOutcome& outcome) {
   // An unused `resume_2` only means that few threads were preempted at once, which needs no remark.
-  std::erase_if(outcome.remarks, [](const Remark& one) {
-    return is_resume(one.subject) && one.subject.find('_') != std::string::npos;
+  // And code whose connections hold nothing never needs the step that closes one.
+  std::erase_if(outcome.remarks, [&](const Remark& one) {
+    return (is_resume(one.subject) && one.subject.find('_') != std::string::npos) ||
+           (rules->environment().has_connections && one.subject == "Close");
   });
   // A broken statement is often the cause of the other remarks, so it comes first.
   const std::vector<Remark> on_sql = remarks_on_sql(rules->program(), check);

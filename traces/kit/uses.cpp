@@ -55,6 +55,7 @@ Uses uses_of(const Settings& settings, const Path<Model>& path) {
     const kit::Action& action = path.steps[k].first;
     if (machine.kinds().is_crash[action.kind]) note(&Uses::crash);
     if (machine.spends(action.kind, kit::signal_budget)) note(&Uses::signal);
+    if (machine.spends(action.kind, kit::break_budget)) note(&Uses::broken_connection);
     if (machine.kinds().is_step_variant(action.kind)) {
       std::size_t& first = uses.step_variant[machine.kinds().step_variant[action.kind]];
       if (first == 0) first = k + 1;

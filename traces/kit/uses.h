@@ -12,6 +12,7 @@ struct Uses {
   std::size_t crash = 0;
   kit::ByStepVariant<std::size_t> step_variant;
   std::size_t signal = 0;
+  std::size_t broken_connection = 0;
   std::size_t going_down = 0;  // by a crash, or as a process ends
   std::size_t duplicate = 0;
   std::size_t reordering = 0;
