@@ -9,8 +9,8 @@ target_sources(scrutineer_nodes PRIVATE
   properties/client_properties.cpp properties/lease_properties.cpp properties/logs.cpp
   properties/view_properties.cpp
   rules/ballots.cpp rules/calls.cpp rules/client_rules.cpp rules/first_walks.cpp
-  rules/handler_calls.cpp rules/rules.cpp rules/service.cpp rules/view_fields.cpp
-  rules/vocabulary.cpp
+  rules/handler_calls.cpp rules/outcomes.cpp rules/rules.cpp rules/service.cpp
+  rules/view_fields.cpp rules/vocabulary.cpp
   spot_checks/spot_checks.cpp spot_checks/spot_plan.cpp spot_checks/transition_graph.cpp
   traces/blame.cpp traces/client_story.cpp traces/lease_story.cpp traces/recording.cpp
   traces/separate_clusters.cpp traces/story.cpp

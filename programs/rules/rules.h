@@ -237,6 +237,7 @@ class Rules final : public kit::Protocol,
   [[nodiscard]] Request first_request(ServerId party) const;
   [[nodiscard]] bool is_beyond_terms(const Answer& answer) const;
   [[nodiscard]] bool is_beyond_entries(const Answer& answer) const;
+  [[nodiscard]] static kit::Outcome impossible();
   [[nodiscard]] kit::Outcome outcome_of(const Transition& transition, kit::Value node,
                                         Pending pending) const;
   void add_decided(const Answer& answer, kit::Value node, kit::Outcome& outcome) const;
