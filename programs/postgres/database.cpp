@@ -34,8 +34,6 @@ bool has_timestamp(const std::vector<Row>& rows) {
 
 }  // namespace
 
-Database::Database() = default;
-
 void Database::reset() {
   usual_pool_.reset();
   other_pool_.reset();
@@ -110,9 +108,11 @@ void Database::restore(const Contents& contents, Milliseconds present) {
   std::string sql;
   if (++restores_ % restores_between_truncations == 0 && !schema_->tables.empty()) {
     inserts_.clear();
-    for (const auto& [name, columns] : schema_->tables) inserts_[name];
     sql = "TRUNCATE ";
-    for (const auto& [name, columns] : schema_->tables) sql += name + ',';
+    for (const auto& [name, columns] : schema_->tables) {
+      inserts_[name] = "";
+      sql += name + ',';
+    }
     sql.back() = ' ';
     sql += "CASCADE;";
   }

@@ -22,8 +22,6 @@ struct Circumstances {
 /// Not thread-safe. The functions throw kit::Refusal.
 class Database {
  public:
-  Database();
-
   /// Returns an empty database after these scripts.
   [[nodiscard]] Contents create(const std::vector<Script>& scripts, Milliseconds present);
 

@@ -52,9 +52,24 @@ void for_each_time(Effect& effect, TimeVisitor visit) {
   }
 }
 
+template <class Holder>
+auto times_in(Holder& holder) {
+  return [&holder](TimeVisitor visit) { for_each_time(holder, visit); };
+}
+
+// Leaves out the times of the journal's last entry.
+auto stored_times_in(Contents& contents) {
+  return [&contents](TimeVisitor visit) {
+    Entry last = std::move(contents.journal.back());
+    contents.journal.pop_back();
+    for_each_time(contents, visit);
+    contents.journal.push_back(std::move(last));
+  };
+}
+
 bool has_old_time(Contents contents, const Entry& entry, const Timing& timing) {
   contents.journal.push_back(entry);
-  return !old_times([&](TimeVisitor visit) { for_each_time(contents, visit); }, timing).empty();
+  return !old_times(times_in(contents), timing).empty();
 }
 
 bool has_whole_ticks(EachTime each_time, const Timing& timing) {
@@ -99,8 +114,7 @@ bool is_old(Milliseconds from_now, const Timing& timing) {
 }
 
 void forget_old_ages(Contents& contents, const Timing& timing) {
-  space_old_times([&](TimeVisitor visit) { for_each_time(contents, visit); }, timing, timing.tick,
-                  timing.tick);
+  space_old_times(times_in(contents), timing, timing.tick, timing.tick);
 }
 
 // Asks the server for the effect of one entry.
@@ -109,10 +123,8 @@ class Engine::Question {
   Question(Database& database, Contents contents, const Entry& entry, const Timing& timing)
       : database_(database), timing_(timing), asked_(std::move(contents)) {
     asked_.journal.push_back(entry);
-    old_stored_ =
-        old_times([&](TimeVisitor visit) { for_each_stored_time(asked_, visit); }, timing);
-    old_arguments_ =
-        old_times([&](TimeVisitor visit) { for_each_time(asked_.journal.back(), visit); }, timing);
+    old_stored_ = old_times(stored_times_in(asked_), timing);
+    old_arguments_ = old_times(times_in(asked_.journal.back()), timing);
     place_old_arguments(asked_, 0);
   }
 
@@ -142,23 +154,15 @@ class Engine::Question {
   bool depends_on_present = false;
 
  private:
-  static void for_each_stored_time(Contents& contents, TimeVisitor visit) {
-    Entry last = std::move(contents.journal.back());
-    contents.journal.pop_back();
-    for_each_time(contents, visit);
-    contents.journal.push_back(std::move(last));
-  }
-
   // An old argument and an old stored timestamp have both lost their ages, so nobody knows their
   // order. Place 0 is after all stored ones, 1 is equal to the youngest, and so on.
   void place_old_arguments(Contents& contents, std::size_t place) const {
     if (old_arguments_.empty() || old_stored_.empty()) return;
     const Milliseconds tick = timing_.tick;
     const auto count = static_cast<Milliseconds>(old_arguments_.size());
-    space_old_times([&](TimeVisitor visit) { for_each_stored_time(contents, visit); }, timing_,
-                    (count + 1) * tick, 2 * count * tick);
-    space_old_times([&](TimeVisitor visit) { for_each_time(contents.journal.back(), visit); },
-                    timing_, tick + static_cast<Milliseconds>(place) * count * tick, tick);
+    space_old_times(stored_times_in(contents), timing_, (count + 1) * tick, 2 * count * tick);
+    space_old_times(times_in(contents.journal.back()), timing_,
+                    tick + static_cast<Milliseconds>(place) * count * tick, tick);
   }
 
   [[nodiscard]] Effect obstacle_in(const Outcome& outcome) const {
@@ -188,8 +192,7 @@ class Engine::Question {
   [[nodiscard]] Effect effect_in(const Outcome& outcome) const {
     Effect effect{outcome.contents, outcome.replies, {}, outcome.obstacle};
     const Milliseconds gap = old_arguments_.empty() ? timing_.tick : 0;
-    space_old_times([&](TimeVisitor visit) { for_each_time(effect, visit); }, timing_, timing_.tick,
-                    gap);
+    space_old_times(times_in(effect), timing_, timing_.tick, gap);
     for (Snapshot* one : {&effect.contents.base, &effect.contents.latest}) {
       for (auto& [name, rows] : one->tables) std::ranges::sort(rows);
     }
@@ -225,8 +228,7 @@ class Engine::Question {
 
   [[nodiscard]] Contents aged_by(Milliseconds more, Milliseconds gap) const {
     Contents aged = asked_;
-    space_old_times([&](TimeVisitor visit) { for_each_time(aged, visit); }, timing_,
-                    timing_.tick + more, gap);
+    space_old_times(times_in(aged), timing_, timing_.tick + more, gap);
     return aged;
   }
 

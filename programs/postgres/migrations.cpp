@@ -46,6 +46,7 @@ std::string sorting_key_of(const std::string& path) {
 std::string way_forward_in(const std::string& path) {
   static const RE2 way_back(
       R"((?is)(?m:^)\s*--+\s*(?:\+goose down|\+migrate down|migrate:down|create above / drop below).*)");
+  // TextDecoder would change the line ends inside the SQL's strings.
   std::ifstream file(path);
   if (!file || fs::is_directory(path))
     throw kit::Refusal(fmt::format("the migration {} cannot be read", printable(path)));

@@ -243,7 +243,7 @@ void Observation::read_settings(const Replay::Player& player, Session& session) 
   for (const std::string& one : session.prepared) {
     if (RE2::PartialMatch(one, several)) outcome.obstacle = "PREPARE needs a call of its own";
   }
-  if (!results[2].rows.empty()) outcome.obstacle = Reply{{{{}, {}, "LISTEN"}}}.obstacle({});
+  if (!results[2].rows.empty()) outcome.obstacle = no_notifications;
 }
 
 void Observation::refuse_unplayed_timeouts(const Settings& settings) {

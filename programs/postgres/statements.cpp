@@ -18,10 +18,6 @@ struct Obstacle {
   std::string_view sign, why;
 };
 
-constexpr std::string_view no_notifications =
-    "the server never sends a notification; let the adapter replace the function that listens, so "
-    "that the code polls";
-
 constexpr auto refused_tags = std::to_array<Obstacle>({
     {"LISTEN", no_notifications},
     {"COPY", "COPY is not played; use INSERT or SELECT"},

@@ -35,6 +35,10 @@ void to_json(nlohmann::json& json, const Statement& statement);
 
 using Error = std::map<std::string, std::string>;
 
+inline constexpr std::string_view no_notifications =
+    "the server never sends a notification; let the adapter replace the function that listens, so "
+    "that the code polls";
+
 struct Reply {
   struct Part {
     std::optional<std::vector<std::pair<std::string, Oid>>> columns;

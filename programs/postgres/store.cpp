@@ -190,7 +190,7 @@ void StoreStep::abandon(const std::string& connection, int linger) {
   if (linger == 0 || !state.contents.holds_locks(connection)) return close(connection);
   std::string name;
   for (int k = 1; name.empty() || state.contents.knows(name); ++k)
-    name = fmt::format("{} broken{}", connection.substr(0, connection.find(' ')), k);
+    name = fmt::format("{} broken{}", node_of(connection), k);
   state.contents.rename(connection, name);
   state.links[name] = {.waited = state.links[connection].waited, .linger = linger};
   state.links.erase(connection);
@@ -215,8 +215,7 @@ void StoreStep::hear_endings(const std::string& node, const json& body) {
 
 void StoreStep::break_connection(const std::string& connection, int linger) {
   const bool has_waited = waits_in(state.contents, connection);
-  if (!has_waited)
-    notes.push_back(connection.substr(0, connection.find(' ')) + " does not know that yet");
+  if (!has_waited) notes.push_back(node_of(connection) + " does not know that yet");
   const StoreState::Link link = state.links[connection];
   abandon(connection, linger);
   if (has_waited || link.is_due)

@@ -35,10 +35,6 @@ std::set<std::string> tables_in(const Contents& one, const Contents& other) {
   return names;
 }
 
-std::string node_of(const std::string& connection) {
-  return connection.substr(0, connection.find(' '));
-}
-
 // A timestamp would change the view at each tick, and hide the changes that matter.
 nlohmann::json without_times(const std::vector<Row>& rows) {
   nlohmann::json all = nlohmann::json::array();
@@ -62,6 +58,10 @@ bool takes_greatest_write(std::string sql) {
 }
 
 }  // namespace
+
+std::string node_of(const std::string& connection) {
+  return connection.substr(0, connection.find(' '));
+}
 
 std::string connection_text(const std::string& connection) {
   const std::string name = connection.substr(connection.find(' ') + 1);

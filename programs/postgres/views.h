@@ -10,6 +10,8 @@
 
 namespace scrutineer::postgres {
 
+/// Returns "n1" for "n1 c2".
+[[nodiscard]] std::string node_of(const std::string& connection);
 /// Returns a text such as "n1's connection c2".
 [[nodiscard]] std::string connection_text(const std::string& connection);
 
