@@ -75,8 +75,8 @@ func (o *outline) textsIn(code reach) []string {
 	return lists.SortedKeys(all)
 }
 
-func (o *outline) leaseStatementsIn(code reach) (all []string) {
-	for _, text := range o.textsIn(code) {
+func leaseStatementsIn(texts []string) (all []string) {
+	for _, text := range texts {
 		if matches(leaseStatements, text) {
 			all = append(all, text)
 		}
@@ -100,8 +100,8 @@ func (d *drafter) postgresText(name string) string {
 
 // schemaOptions returns the fields of sim.StoreOptions that create the election's tables.
 func (d *drafter) schemaOptions() (options []string) {
-	all := strings.Join(d.textsIn(d.code), "\n")
-	statements := strings.Join(d.leaseStatementsIn(d.code), "\n")
+	texts := d.textsIn(d.code)
+	all, statements := strings.Join(texts, "\n"), strings.Join(leaseStatementsIn(texts), "\n")
 	if statements == "" {
 		statements = all
 	}

@@ -68,7 +68,8 @@ func (o *outline) storeOf(code reach) (client *patch.Client, shares bool) {
 		}
 	}
 	// Most services keep their data in PostgreSQL, wherever they elect.
-	if c := firstOf(patch.Clients, isPostgres); points[c] > 0 && o.leaseStatementsIn(code) != nil {
+	c := firstOf(patch.Clients, isPostgres)
+	if points[c] > 0 && leaseStatementsIn(o.textsIn(code)) != nil {
 		points[c] += 50
 	} else if len(points) > 1 || hasOther || !hasLease && !shares {
 		points[c] = 0

@@ -57,16 +57,16 @@ type Reply struct {
 }
 
 type reply struct {
-	Type       string `json:"type"`
-	Result     `json:"-"`
-	Earlier    []Result          `json:"earlier,omitempty"`
-	Parameters []uint32          `json:"parameters,omitempty"`
-	Error      map[string]string `json:"error,omitempty"`
-	Session    string            `json:"session,omitempty"`
+	Type string
+	Result
+	Earlier    []Result
+	Parameters []uint32
+	Error      map[string]string
+	Session    string
 
-	Unsupported string         `json:"unsupported,omitempty"`
-	SearchOnly  bool           `json:"search_only,omitempty"`
-	Asks        map[string]any `json:"asks,omitempty"`
+	Unsupported string
+	SearchOnly  bool `json:"search_only"`
+	Asks        map[string]any
 }
 
 // ErrReset is the error of a call on a connection that the other side has reset.
@@ -179,7 +179,6 @@ func (c *Connection) callFor(statement Statement) map[string]any {
 func (c *Connection) read(statement Statement, body []byte, age time.Duration) (Reply, error) {
 	var got reply
 	sched.RefuseIf(json.Unmarshal(body, &got))
-	sched.RefuseIf(json.Unmarshal(body, &got.Result))
 	if got.Unsupported != "" {
 		sched.RefuseWith(&node.Refusal{Text: got.Unsupported, IsSearchOnly: got.SearchOnly,
 			Asks: got.Asks})

@@ -50,10 +50,13 @@ func announce(options datastore.Options, hello jsonbuf.Object) {
 // Only the trial of a build asks this process to be the store. It then tries the code's retries.
 type absentServer struct{}
 
-func (absentServer) Serve(string, []byte) (any, bool) { return reply{Type: "Lost"}, false }
-func (absentServer) Tick()                            {}
-func (absentServer) State() any                       { return nil }
-func (absentServer) View() jsonbuf.Object             { return nil }
+func (absentServer) Serve(string, []byte) (any, bool) {
+	return map[string]string{"type": "Lost"}, false
+}
+
+func (absentServer) Tick()                {}
+func (absentServer) State() any           { return nil }
+func (absentServer) View() jsonbuf.Object { return nil }
 
 // Lifetime returns the limit that a pool is to apply to the age of its connections; 0 means none.
 func Lifetime(limit time.Duration) time.Duration {
