@@ -274,6 +274,8 @@ add_custom_command(
   DEPENDS ${clock} ${embed_clock}
   VERBATIM)
 target_sources(scrutineer_postgres PRIVATE ${PROJECT_BINARY_DIR}/clock_bytes.cpp)
+# clang-tidy compiles nothing, but it reads the sources that the build writes.
+add_custom_target(scrutineer_written_sources DEPENDS prelude.cpp clock_bytes.cpp)
 
 set(unlisted)
 set(layers model properties explorer traces checks programs audit)
