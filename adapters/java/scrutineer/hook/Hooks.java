@@ -1,0 +1,188 @@
+package scrutineer.hook;
+
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.Lock;
+import scrutineer.clock.Alarms;
+import scrutineer.coverage.Coverage;
+import scrutineer.jvm.Mode;
+import scrutineer.sched.Monitors;
+import scrutineer.sched.Preemptions;
+import scrutineer.sched.Scheduler;
+import scrutineer.standin.Threads;
+import scrutineer.standin.Times;
+import scrutineer.statics.LibraryStatics;
+import scrutineer.statics.ProjectStatics;
+import scrutineer.step.Ending;
+import scrutineer.step.Trail;
+
+/**
+ * The rewritten classes of the project and its libraries call these methods. A site is a text such
+ * as {@code Node.java:12}. Outside the node's threads, as in the view, no lock blocks.
+ */
+public final class Hooks {
+  private Hooks() {}
+
+  public static long nanoTime() {
+    Threads.poll();
+    return Mode.isOn() ? Times.nanoTime() : System.nanoTime();
+  }
+
+  public static long currentTimeMillis() {
+    Threads.poll();
+    return Mode.isOn() ? Times.currentTimeMillis() : System.currentTimeMillis();
+  }
+
+  public static void enter(Object object, String site) {
+    if (Scheduler.isInThread()) {
+      Monitors.enter(object, site);
+    }
+  }
+
+  public static void exit(Object object) {
+    if (Scheduler.isInThread()) {
+      Monitors.exit(object);
+    }
+  }
+
+  public static boolean holdsLock(Object object) {
+    return !Scheduler.isInThread() || Monitors.ownerOf(object) == Scheduler.current;
+  }
+
+  public static void await(Object object) throws InterruptedException {
+    await(object, 0, 0);
+  }
+
+  public static void await(Object object, long milliseconds) throws InterruptedException {
+    await(object, milliseconds, 0);
+  }
+
+  public static void await(Object object, long milliseconds, int nanoseconds)
+      throws InterruptedException {
+    if (milliseconds < 0) {
+      throw new IllegalArgumentException("timeout value is negative");
+    }
+    long length =
+        Math.min(TimeUnit.MILLISECONDS.toNanos(milliseconds), Alarms.FOREVER) + nanoseconds;
+    Monitors.await(object, length == 0 ? Alarms.FOREVER : length);
+  }
+
+  public static void timedWait(TimeUnit unit, Object object, long timeout)
+      throws InterruptedException {
+    if (timeout > 0) {
+      Monitors.await(object, unit.toNanos(timeout));
+    }
+  }
+
+  public static void wakeOne(Object object) {
+    if (Scheduler.isInThread()) {
+      Monitors.wakeOne(object);
+    }
+  }
+
+  public static void wakeAll(Object object) {
+    if (Scheduler.isInThread()) {
+      Monitors.wakeAll(object);
+    }
+  }
+
+  public static void lock(Lock lock, String site) {
+    if (beforeLock(lock, site)) {
+      lock.lock();
+      afterLock();
+    }
+  }
+
+  public static void lockInterruptibly(Lock lock, String site) throws InterruptedException {
+    if (beforeLock(lock, site)) {
+      try {
+        lock.lockInterruptibly();
+      } finally {
+        afterLock();
+      }
+    }
+  }
+
+  private static boolean beforeLock(Lock lock, String site) {
+    if (Scheduler.isInThread()) {
+      Preemptions.offer(site);
+      Scheduler.current.wantedLock = lock;
+    }
+    return Scheduler.isInThread();
+  }
+
+  private static void afterLock() {
+    Scheduler.current.wantedLock = null;
+    Preemptions.afterLock();
+  }
+
+  public static boolean tryLock(Lock lock, String site) {
+    operation(site);
+    return !Scheduler.isInThread() || lock.tryLock();
+  }
+
+  public static boolean tryLock(Lock lock, long time, TimeUnit unit, String site)
+      throws InterruptedException {
+    operation(site);
+    return !Scheduler.isInThread() || lock.tryLock(time, unit);
+  }
+
+  public static void unlock(Lock lock, String site) {
+    if (Scheduler.isInThread()) {
+      lock.unlock();
+      Preemptions.afterUnlock();
+    }
+  }
+
+  /** Comes before a call into java.util.concurrent, and before a write of a volatile field. */
+  public static void operation(String site) {
+    if (Scheduler.isInThread()) {
+      Preemptions.offer(site);
+    }
+  }
+
+  /** Comes after all that may change the view. */
+  public static void wrote() {
+    if (Trail.isOn && Scheduler.isInThread()) {
+      Trail.afterWrite();
+    }
+  }
+
+  /** Comes at the end of each round of a loop of the project. */
+  public static void loop() {
+    if (Scheduler.isInThread()) {
+      Scheduler.poll();
+    }
+  }
+
+  public static void ran(int block) {
+    if (Scheduler.isInThread()) {
+      Coverage.mark(block);
+    }
+  }
+
+  public static void use(int restartedClass) {
+    if (Mode.isOn()) {
+      ProjectStatics.use(restartedClass);
+    }
+  }
+
+  public static void beginInitialiser(Class<?> type) {
+    if (Mode.isOn()) {
+      LibraryStatics.beginInitialiser(type);
+    }
+  }
+
+  public static void endInitialiser(Class<?> type) {
+    if (Mode.isOn()) {
+      LibraryStatics.endInitialiser(type);
+    }
+  }
+
+  /** Native code would write files, start threads and keep state where no search sees them. */
+  public static void loadNativeCode() {
+    if (Mode.isOn() && !LibraryStatics.isInLeftOutInitialiser()) {
+      throw Ending.refuse(
+          "the code loads a native library", "replace the class that uses it with Sim.replace");
+    }
+  }
+}

@@ -1,0 +1,39 @@
+package scrutineer.server;
+
+import java.util.Map;
+import java.util.concurrent.Callable;
+
+/**
+ * Has the functions that the adapter has given in the start of a node. It is a root of the state.
+ */
+public final class Node {
+  /** A client hands over a value. The function may wait. */
+  public interface Writer {
+    void write(String value) throws Exception;
+  }
+
+  /** This starts one node, and returns its view. Only what it captures can change. */
+  public static Callable<? extends Callable<Map<String, Object>>> start;
+
+  static transient Node current;
+
+  public Writer write;
+  public Writer put;
+  public Callable<String> get;
+
+  /** This is null until the start has returned. */
+  Callable<Map<String, Object>> view;
+
+  /** The leader has had so many writes in that term. */
+  int writes;
+
+  Object termOfWrites;
+
+  /** So many events have passed the preempted threads. */
+  int overtakers;
+
+  /** Returns null before the first start. */
+  public static Node current() {
+    return current;
+  }
+}

@@ -1,0 +1,81 @@
+package scrutineer.server;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import scrutineer.clock.Alarm;
+import scrutineer.clock.Alarms;
+import scrutineer.clock.Clock;
+import scrutineer.json.Json;
+import scrutineer.step.Ending;
+import scrutineer.step.Step;
+
+/** Has what a simulation and a run in real time share. Their requests count in microseconds. */
+final class RealTimers {
+  private static final long MICROSECOND = 1000;
+
+  /** The requests count from this moment. */
+  private final long origin;
+
+  RealTimers(long origin) {
+    this.origin = origin;
+  }
+
+  long momentOf(Request request) {
+    return origin + request.count("now") * MICROSECOND;
+  }
+
+  long toWire(long moment) {
+    return Math.ceilDiv(moment - origin, MICROSECOND);
+  }
+
+  static Alarm next() {
+    return Alarms.earliest(one -> one.length <= Clock.JUMP);
+  }
+
+  /** Takes the request {@code long_timers}, and returns the names of those that have fired. */
+  static List<String> fireLongOnes() {
+    List<String> names = new ArrayList<>();
+    for (Alarm alarm : List.copyOf(Alarms.all())) {
+      if (alarm.length > Clock.JUMP && Alarms.all().contains(alarm)) {
+        names.add(alarm.toString());
+        alarm.due = Clock.now;
+        Alarms.fireOnTime(alarm);
+        Incarnation.settle();
+      }
+    }
+    return names;
+  }
+
+  Map<String, Object> report(Step step) {
+    Map<String, Object> view = Views.read();
+    Map<String, Object> answer = Json.object();
+    if (view == null) {
+      Answers.addEnding(answer);
+    } else {
+      answer.put("view", view);
+      answer.put("inputs", Clients.takesWrite(view, false) ? List.of("write") : List.of());
+      if (Node.current.put != null) {
+        answer.put("clients", true);
+      }
+      addTimers(answer);
+    }
+    if (view != null || Ending.isExit()) {
+      Answers.addEffects(answer, step);
+    }
+    return answer;
+  }
+
+  private void addTimers(Map<String, Object> answer) {
+    Alarm next = next();
+    if (next != null) {
+      long longest = 0;
+      for (Alarm one : Alarms.all()) {
+        longest = one.length > Clock.JUMP ? longest : Math.max(longest, one.length);
+      }
+      answer.put("next", toWire(next.due));
+      answer.put("timer", next.key());
+      answer.put("longest", Math.ceilDiv(longest, MICROSECOND));
+    }
+  }
+}

@@ -1,0 +1,74 @@
+package scrutineer.standin;
+
+import java.util.concurrent.ForkJoinTask;
+import java.util.concurrent.FutureTask;
+import scrutineer.jvm.Internals;
+import scrutineer.jvm.Patch;
+import scrutineer.jvm.Slot;
+import scrutineer.sched.Failures;
+
+/** Sees which exceptions the JDK's futures swallow, and which of those the code then reads. */
+public final class Futures {
+  private static final Class<?> RESULT =
+      Internals.type("java.util.concurrent.CompletableFuture$AltResult");
+  private static final Slot OF_STAGE = Slot.of(RESULT, "ex");
+  private static final Slot OUTCOME = Slot.of(FutureTask.class, "outcome");
+  private static final Slot AUX = Slot.of(ForkJoinTask.class, "aux");
+  private static final Slot OF_AUX = Slot.of(AUX.field.getType(), "ex");
+
+  private Futures() {}
+
+  @Patch.Before({
+    "java.util.concurrent.FutureTask.setException",
+    "java.util.concurrent.ForkJoinTask.trySetThrown"
+  })
+  public static void swallow(Object future, Throwable failure) {
+    Failures.swallow(failure);
+  }
+
+  /** The overload with a second parameter only hands an older exception on to the next stage. */
+  @Patch.Before(value = "java.util.concurrent.CompletableFuture.encodeThrowable", isExact = true)
+  public static void swallowInStage(Throwable failure) {
+    Failures.swallow(failure);
+  }
+
+  @Patch.Before({
+    "java.util.concurrent.FutureTask.report",
+    "java.util.concurrent.FutureTask.exceptionNow"
+  })
+  public static void readTask(Object future) {
+    if (OUTCOME.get(future) instanceof Throwable failure) {
+      Failures.read(failure);
+    }
+  }
+
+  @Patch.Before("java.util.concurrent.ForkJoinTask.getException")
+  public static void readForked(Object future) {
+    Object aux = AUX.get(future);
+    if (aux != null && OF_AUX.get(aux) instanceof Throwable failure) {
+      Failures.read(failure);
+    }
+  }
+
+  @Patch.Before({
+    "java.util.concurrent.CompletableFuture.reportGet",
+    "java.util.concurrent.CompletableFuture.reportJoin"
+  })
+  public static void readResult(Object result) {
+    if (RESULT.isInstance(result) && OF_STAGE.get(result) instanceof Throwable failure) {
+      Failures.read(failure);
+    }
+  }
+
+  @Patch.Before({
+    "java.util.concurrent.CompletableFuture.uniWhenComplete",
+    "java.util.concurrent.CompletableFuture.uniHandle",
+    "java.util.concurrent.CompletableFuture.uniExceptionally"
+  })
+  public static void handle(Object stage, Object result, Object callback) {
+    // The runtime's own callbacks show an exception to nobody.
+    if (callback.getClass().getClassLoader() != null) {
+      readResult(result);
+    }
+  }
+}

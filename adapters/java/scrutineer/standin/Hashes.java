@@ -1,0 +1,38 @@
+package scrutineer.standin;
+
+import java.util.concurrent.Future;
+import scrutineer.jvm.Patch;
+
+/**
+ * Makes hash tables have one order in every process. These patches ignore the mode, since a key
+ * must keep its hash. Giving all objects one hash would break libraries such as Kryo.
+ */
+public final class Hashes {
+  private Hashes() {}
+
+  /**
+   * Keys without a hashCode of their own share one bucket, and so keep the order of their adding.
+   */
+  @Patch.Call(
+      to = "java.lang.Object.hashCode",
+      in = {
+        "java.util.HashMap",
+        "java.util.Objects",
+        "java.util.Hashtable",
+        "java.util.ImmutableCollections$SetN",
+        "java.util.ImmutableCollections$MapN",
+        "java.util.concurrent.ConcurrentHashMap"
+      },
+      always = true)
+  public static int of(Object key) {
+    int hash = key.hashCode();
+    boolean isOfNode = key.getClass().getClassLoader() != null || key instanceof Future;
+    return isOfNode && hash == System.identityHashCode(key) ? 1 : hash;
+  }
+
+  @Patch.Call(to = "java.lang.System.identityHashCode", in = "java.lang.Enum", always = true)
+  public static int ofEnum(Object constant) {
+    boolean isOfJdk = constant.getClass().getClassLoader() == null;
+    return isOfJdk ? System.identityHashCode(constant) : ((Enum<?>) constant).name().hashCode();
+  }
+}

@@ -1,0 +1,37 @@
+package scrutineer.standin;
+
+import java.time.Instant;
+import scrutineer.clock.Clock;
+import scrutineer.jvm.Patch;
+
+/** Lets the JDK read the node's clock. */
+public final class Times {
+  private Times() {}
+
+  @Patch.Call(
+      to = "java.lang.System.nanoTime",
+      in = {"java.util.concurrent.", "java.util.Random"})
+  public static long nanoTime() {
+    return Clock.now;
+  }
+
+  @Patch.Call(
+      to = "java.lang.System.currentTimeMillis",
+      in = {
+        "java.util.concurrent.locks.",
+        "java.util.Date",
+        "java.util.GregorianCalendar",
+        "java.util.Timer",
+        "java.time.Clock$SystemClock",
+        "java.time.Clock$SystemInstantSource"
+      })
+  public static long currentTimeMillis() {
+    return Clock.now / Clock.MILLISECOND;
+  }
+
+  @Patch.Instead("java.time.Clock.currentInstant")
+  public static Instant currentInstant() {
+    Threads.poll();
+    return Instant.ofEpochSecond(0, Clock.now);
+  }
+}

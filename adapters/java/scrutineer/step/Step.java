@@ -1,0 +1,58 @@
+package scrutineer.step;
+
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/** Records what one request does, apart from changing the node's state. */
+public final class Step {
+  public static Step current = new Step();
+
+  /** A replay only leads back to a known state, so nobody reads its effects. */
+  public boolean isReported;
+
+  public boolean isStart;
+
+  /** The answer needs the places inside the step at which a crash may come. */
+  public boolean wantsCrashPoints;
+
+  /** The search has picked this other way of the step, from 1 on. The usual way is 0. */
+  public int choice;
+
+  /** The step has met this many other ways so far. */
+  public int choices;
+
+  /** The write with this number fails, from 1 on. */
+  public int failingWrite;
+
+  public int writes;
+
+  /** The step has dropped a call or a thread that real code would keep. */
+  public boolean abandons;
+
+  public final List<Map<String, Object>> sent = new ArrayList<>();
+  public final List<Map<String, Object>> replies = new ArrayList<>();
+  public final List<Map<String, Object>> crashPoints = new ArrayList<>();
+  public final List<Map<String, Object>> tokens = new ArrayList<>();
+  public final List<Object> notes = new ArrayList<>();
+  public final List<Long> givenUp = new ArrayList<>();
+  public final Set<String> bounds = new LinkedHashSet<>();
+  public final Set<String> fixed = new LinkedHashSet<>();
+
+  /** Says that the runtime has left something out of this step. A remark quotes the text. */
+  public static void bound(String text) {
+    current.bounds.add(text);
+  }
+
+  /** This is like {@link #bound}, for something that real code would still wait for. */
+  public static void abandon(String text) {
+    bound(text);
+    current.abandons = true;
+  }
+
+  public boolean hasOutput() {
+    return !sent.isEmpty() || !replies.isEmpty();
+  }
+}
