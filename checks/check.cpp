@@ -40,7 +40,7 @@ void require_method(const Check& check) {
   if (check.method == Method::simulate && !check.protocol->has_simulator()) {
     throw UnavailableProperty(
         "only code with real timers can be simulated, and without a constraint; accepted: another "
-        "search, or the key go or python");
+        "search, or the key go, python or java");
   }
   if (check.method != Method::cover) return;
   const std::string why = check.protocol->obstacle_to_cover(check.settings, check.properties);

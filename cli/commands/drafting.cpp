@@ -52,35 +52,29 @@ class Drafting {
         advice = "A trial cannot confirm these guesses. Read them, then check it";
       }
     }
-    const std::string mark = is_go() ? "sim.FillIn" : "sim.fill_in";
+    const std::string_view mark = node::find_language(request_.code.language)->fill_in;
     if (written_.find(mark) != std::string::npos)
       advice = fmt::format("Replace each {} there, then check it", mark);
-    streams_.out << fmt::format("\n{}:\n  scrutineer sweep --{} {}{}\n", advice, request_.language,
-                                printable(shell_word(target())),
+    streams_.out << fmt::format("\n{}:\n  scrutineer sweep --{} {}{}\n", advice,
+                                request_.code.language, printable(shell_word(offer_.target)),
                                 servers_ > 3 ? fmt::format(" --servers {}", servers_) : "");
   }
 
  private:
-  [[nodiscard]] bool is_go() const { return request_.language == "go"; }
-
   [[nodiscard]] AdapterDrafts read_code() const try {
-    return draft_adapter(request_.language, request_.code, request_.name);
+    return draft_adapter(request_.code, request_.name);
   } catch (const ConfigurationError&) {
     // An adapter that does not compile must not hide this cause.
-    if (is_go()) require_free(std::filesystem::path(request_.code) / "scrutineer.go", "init");
+    if (const auto adapter = request_.code.adapter(); adapter != request_.code.path)
+      require_free(adapter, "init");
     throw;
   }
 
-  // Returns the value for --go or --python.
-  [[nodiscard]] std::string target() const {
-    if (!is_go()) return offer_.path;
-    const std::string folder = std::filesystem::path(offer_.path).parent_path();
-    return folder.empty() ? "." : folder;
-  }
+  [[nodiscard]] node::Code drafted() const { return {request_.code.language, offer_.target}; }
 
   [[nodiscard]] node::Guesses guesses() const {
     node::Command command;
-    (is_go() ? command.go_package : command.python_file) = target();
+    command.code = drafted();
     return node::guesses_of(command);
   }
 
@@ -111,7 +105,7 @@ class Drafting {
   }
 
   [[nodiscard]] node::Trial try_file() try {
-    const node::ProgramSubject& subject = program_on_trial(request_.language, target());
+    const node::ProgramSubject& subject = program_on_trial(drafted());
     if (!subject.has_simulator()) return {.summary = "this adapter has no real timers"};
     servers_ = subject.variants.front().settings["servers"];
     const Activity trying([] { return "trying an election without faults"; });

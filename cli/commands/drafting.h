@@ -1,16 +1,16 @@
-// `scrutineer init go` and `init python`: writes the draft of an adapter, and tries it.
+// `scrutineer init LANGUAGE PATH`: writes the draft of an adapter, and tries it.
 #pragma once
 
 #include <string>
 
 #include "cli/system/streams.h"
+#include "programs/wire/language.h"
 
 namespace scrutineer::cli {
 
 struct DraftRequest {
-  std::string language;  // It is "go" or "python".
-  std::string code;      // The user has named this folder or file.
-  std::string name;      // Unless it is empty, this type or function runs the election.
+  node::Code code;   // The user has named this folder or file.
+  std::string name;  // Unless it is empty, this type or function runs the election.
   bool skips_trial = false;
 };
 

@@ -1,5 +1,5 @@
 // `scrutineer init`: prints a protocol file or a node program to start from, writes the node
-// program into a folder, or drafts the adapter for ordinary Go or Python.
+// program into a folder, or drafts the adapter for ordinary Go, Python or Java.
 #include <algorithm>
 #include <filesystem>
 #include <string>
@@ -27,6 +27,7 @@ constexpr CommandHelp init_help = {
   {0} check my-election.lua
   {0} init go ./election
   {0} init python election.py
+  {0} init java .
   {0} init node --language python > node.py
   {0} init node --language go --into my-node)"};
 
@@ -141,13 +142,16 @@ class InitCommand final : public Command {
     }
     if (name_ == "python" && code_.empty())
       throw UsageError("'init python' and a file go together; accepted: init python FILE");
-    if (name_ != "python" && (name_ == "go") == code_.empty())
+    if (name_ == "java" && code_.empty())
+      throw UsageError("'init java' and a folder go together; accepted: init java DIR");
+    if ((node::find_language(name_) != nullptr) == code_.empty())
       throw UsageError("'init go' and a folder go together; accepted: init go DIR");
     if (!code_.empty())
-      return write_and_try_draft({name_, code_, election_, skips_trial_}, streams);
+      return write_and_try_draft({{name_, code_}, election_, skips_trial_}, streams);
     if (!election_.empty() || skips_trial_)
       throw UsageError(
-          "--from and --dry-run are for adapters; accepted: init go DIR, init python FILE");
+          "--from and --dry-run are for adapters; accepted: init go DIR, init python FILE, "
+          "init java DIR");
     for (const NodeTemplate& one : node_templates()) {
       if (one.language == language_) return start_node(one, streams.out);
     }
@@ -176,7 +180,8 @@ class InitCommand final : public Command {
   static std::vector<std::string_view> names() {
     std::vector<std::string_view> all;
     for (const Template& one : templates()) all.push_back(one.name);
-    all.insert(all.end(), {"go", "python", "node"});
+    for (const node::Language& one : node::languages) all.push_back(one.name);
+    all.emplace_back("node");
     return all;
   }
 

@@ -115,7 +115,8 @@ class SettleCommand final : public LivenessCommand {
     add_start_options(*this, arguments.target, start_of_question_help);
     add_search_options(*this, arguments, SearchKind::liveness);
     // Only a model can answer this question.
-    for (const char* name : {"--node", "--go", "--python", "--node-timeout", "--coverage"}) {
+    for (const char* name :
+         {"--node", "--go", "--python", "--java", "--node-timeout", "--coverage"}) {
       hide(name);
     }
   }

@@ -35,7 +35,8 @@ SavedCheck check_of(const Checkpoint& checkpoint) {
             throw UsageError(
                 is_typed ? node_options().words()[0] + " goes with the checkpoint of a node program"
                          : "this checkpoint is of a node program, and never starts one; "
-                           "accepted: --node with its command, --go DIR or --python FILE");
+                           "accepted: --node with its command, --go DIR, --python FILE or "
+                           "--java PATH");
           }
           if (!is_typed) return find_protocol(name);
           return &typed_program(node::setting_keys(nlohmann::json::parse(checkpoint.subject())));

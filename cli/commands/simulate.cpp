@@ -50,7 +50,7 @@ constexpr CommandHelp simulate_help = {
     .name = "simulate",
     .summary = "Take random runs of code or a model that is too large to check",
     .notes = R"(
-Go and Python run with their real timers, and with every kind of fault that you have not bounded.
+Ordinary code runs with its real timers, and with every kind of fault that you have not bounded.
 After its faults, each run has to get one leader again. Other targets take random walks within
 their bounds.)",
     .examples = R"(

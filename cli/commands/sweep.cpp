@@ -46,7 +46,7 @@ constexpr CommandHelp sweep_help = {
     .notes = R"(
 The sweep tries growing bounds on servers, terms, entries and crashes, with partial searches (hunts)
 and complete ones (proofs). It samples whether the cluster recovers once faults stop, and simulates
-Go and Python with their real timers. A bound that you set stays fixed. For a lease in a store, it
+ordinary code with its real timers. A bound that you set stays fixed. For a lease in a store, it
 finds how much delay, pause and clock drift the lease survives. It lists each cause, the worst
 first. The commands show and replay take that one by default.)",
     .examples = R"(

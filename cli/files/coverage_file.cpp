@@ -15,8 +15,8 @@ void require_coverage(const std::string& path, std::span<const Subject* const> s
   if (path == "-") throw UsageError("--coverage is '-'; accepted: the name of a file");
   if (path.empty() || std::ranges::any_of(subjects, &Subject::has_coverage)) return;
   throw UsageError(
-      "--coverage needs code that says which of its blocks run; accepted: --go, --python, or "
-      "--node with Python's package sim");
+      "--coverage needs code that says which of its blocks run; accepted: --go, --python, "
+      "--java, or --node with Python's package sim");
 }
 
 void write_coverage(const std::string& path, const SharedCoverage& coverage,

@@ -24,7 +24,7 @@
 namespace scrutineer::cli {
 namespace {
 
-constexpr std::array program_keys = {"go", "python", "node"};
+constexpr std::array program_keys = {"go", "python", "java", "node"};
 
 struct Programs {
   std::deque<node::ProgramSubject> subjects;
@@ -76,15 +76,13 @@ const node::ProgramSubject& program_of(const node::Command& command, std::set<st
   return *subject;
 }
 
-// `key` is "go" or "python". A suite names the same code in many runs, so a command builds it once.
-node::Command command_on_runtime(std::string_view key, const std::string& path) {
-  node::Command command{{}, "", node_options().timeout};
-  (key == "go" ? command.go_package : command.python_file) = path;
+// A suite names the same code in many runs, so a command builds it once.
+node::Command command_on_runtime(const node::Code& code) {
+  node::Command command{{}, "", node_options().timeout, code};
   std::vector<std::string>& words = programs().built[command];
   if (words.empty()) {
     const auto begin = WorkClock::now();
-    const Deadline& end = programs().end_of_builds;
-    words = key == "go" ? std::vector{build_go_package(path, end)} : python_command(path, end);
+    words = build_program(code, programs().end_of_builds);
     const auto time = WorkClock::now() - begin;
     programs().build_time += time;
     Deadline& deadline = programs().deadline;
@@ -133,12 +131,10 @@ node::Command command_under(std::string_view key, const std::string& path, const
   if (key == "node") return command_in(path, node);
   const std::string code = node.value_or(std::string());
   if (code.empty()) {
-    reject_node(path, node,
-                key == "go" ? R"(go must be the folder of a package: "election")"
-                            : R"(python must be the file of an adapter: "scrutineer_adapter.py")");
+    reject_node(path, node, fmt::format("{} must be {}", key, node::find_language(key)->path_rule));
   }
   try {
-    return command_on_runtime(key, std::filesystem::path(path).parent_path() / code);
+    return command_on_runtime({std::string(key), std::filesystem::path(path).parent_path() / code});
   } catch (const ConfigurationError& error) {
     reject_node(path, node, error.what());
   }
@@ -158,10 +154,17 @@ std::string_view program_key_in(const std::string& path, const toml::table& tabl
 
 }  // namespace
 
+node::Code NodeOptions::code() const {
+  for (std::size_t k = 0; k < paths.size(); ++k) {
+    if (!paths[k].empty()) return {std::string(node::languages[k].name), paths[k]};
+  }
+  return {};
+}
+
 std::vector<std::string> NodeOptions::words() const {
   if (!command.empty()) return {"--node", command};
-  if (!go_package.empty()) return {"--go", go_package};
-  if (!python_file.empty()) return {"--python", python_file};
+  if (const node::Code typed = code(); typed.is_ordinary())
+    return {"--" + typed.language, typed.path};
   return {};
 }
 
@@ -187,16 +190,13 @@ WorkClock::duration unlimited_build_time() {
 
 const node::ProgramSubject& typed_program(const std::set<std::string>& keys) {
   const NodeOptions& typed = node_options();
-  if (!typed.go_package.empty())
-    return program_of(command_on_runtime("go", typed.go_package), keys);
-  if (!typed.python_file.empty())
-    return program_of(command_on_runtime("python", typed.python_file), keys);
+  if (typed.code().is_ordinary()) return program_of(command_on_runtime(typed.code()), keys);
   return program_of({words_of_command(typed.command), "", typed.timeout}, keys);
 }
 
-const node::ProgramSubject& program_on_trial(std::string_view key, const std::string& path) {
+const node::ProgramSubject& program_on_trial(const node::Code& code) {
   end_programs();
-  const node::Command command = command_on_runtime(key, path);
+  const node::Command command = command_on_runtime(code);
   const auto pool = programs().pools[command] = std::make_shared<node::ProcessPool>(command);
   limit(*pool);
   return subject_of(node::CheckedProgram::started(pool, {}));

@@ -1,8 +1,10 @@
-// Node programs as the user names them: by --node, --go or --python, or by these keys of a file.
+// Node programs as the user names them: by an option such as --node or --go, or by that key of a
+// file.
 //
 // Only these start a program. A trace, a result or a checkpoint never does.
 #pragma once
 
+#include <array>
 #include <chrono>
 #include <optional>
 #include <set>
@@ -16,14 +18,14 @@
 
 namespace scrutineer::cli {
 
-/// The values of --node, --go, --python and --node-timeout. They last for one command.
+/// The values of --node, --node-timeout and the languages' options. They last for one command.
 struct NodeOptions {
   std::string command;
-  std::string go_package;
-  std::string python_file;
+  std::array<std::string, node::languages.size()> paths;  // They have the order of the languages.
   std::chrono::milliseconds timeout{2000};
 
   [[nodiscard]] bool is_typed() const { return !words().empty(); }
+  [[nodiscard]] node::Code code() const;
   /// The option that names the program, and its value; empty if there is none.
   [[nodiscard]] std::vector<std::string> words() const;
 };
@@ -38,9 +40,9 @@ void limit_programs(const Deadline& deadline, std::optional<std::uint64_t> memor
 /// way, and a sweep lets them go on later.
 void limit_first_walks();
 
-/// Limits the builds of Go by a time that the user has given. Without such a limit a build takes
-/// its time, and the limit of `limit_programs` moves by as much: with an empty cache, Go may need
-/// all of a default. A build that is too late throws WorkStopped.
+/// Limits the builds of Go and Java by a time that the user has given. Without such a limit a build
+/// takes its time, and the limit of `limit_programs` moves by as much: with an empty cache, Go may
+/// need all of a default. A build that is too late throws WorkStopped.
 void limit_builds(const Deadline& deadline);
 /// How long the builds of this command have taken outside of any limit.
 [[nodiscard]] Deadline::Clock::duration unlimited_build_time();
@@ -48,10 +50,9 @@ void limit_builds(const Deadline& deadline);
 /// The program of `node_options`; it starts now. `keys`: the settings that the user names. Throws
 /// UsageError, kit::Refusal and ConfigurationError.
 [[nodiscard]] const node::ProgramSubject& typed_program(const std::set<std::string>& keys);
-/// Ends all programs, and starts this one from its files as they are now. `key` is "go" or
-/// "python". Unlike the other functions, it accepts a draft that does not work yet.
-[[nodiscard]] const node::ProgramSubject& program_on_trial(std::string_view key,
-                                                           const std::string& path);
+/// Ends all programs, and starts this one from its files as they are now. Unlike the other
+/// functions, it accepts a draft that does not work yet.
+[[nodiscard]] const node::ProgramSubject& program_on_trial(const node::Code& code);
 [[nodiscard]] bool names_program(const toml::table& table);
 /// The program of the first of these tables that names any protocol, with the settings of them all;
 /// null if that is no program. A typed program takes its place. A table may be null.

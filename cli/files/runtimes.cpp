@@ -70,14 +70,17 @@ nlohmann::json tool_answer(const std::string& name, const std::vector<std::strin
   throw ConfigurationError(text.empty() ? name + " " + heard.end : text);
 }
 
-nlohmann::json run_rewriter(const std::string& verb, const std::string& folder,
-                            const Deadline& deadline, const std::string& name = "") {
+// The runtimes of Go and Java each have a script that finds the compiler, and builds with it.
+nlohmann::json run_builder(const std::string& verb, const node::Code& code,
+                           const Deadline& deadline, const std::string& name = "") {
   const Activity building(
-      [&] { return (verb == "draft" ? "reading " : "building ") + printable(folder); });
-  const fs::path script = unpacked("go", go_sources()) / "rewriter/run";
-  std::vector<std::string> words = {"/bin/sh", script, verb, folder};
+      [&] { return (verb == "draft" ? "reading " : "building ") + printable(code.path); });
+  const bool is_go = code.language == "go";
+  const fs::path script = is_go ? unpacked("go", go_sources()) / "rewriter/run"
+                                : unpacked("java", java_sources()) / "run";
+  std::vector<std::string> words = {"/bin/sh", script, verb, code.path};
   if (!name.empty()) words.push_back(name);
-  return tool_answer("the rewriter of Go", words, deadline);
+  return tool_answer(is_go ? "the rewriter of Go" : "the build of Java", words, deadline);
 }
 
 nlohmann::json run_python_script(const char* script, const std::string& file,
@@ -96,23 +99,24 @@ nlohmann::json run_python_script(const char* script, const std::string& file,
 
 }  // namespace
 
-std::string build_go_package(const std::string& folder, const Deadline& deadline) {
-  return run_rewriter("build", folder, deadline);
+std::vector<std::string> build_program(const node::Code& code, const Deadline& deadline) {
+  if (code.language == "python") return run_python_script("prepare.py", code.path, deadline);
+  const nlohmann::json answer = run_builder("build", code, deadline);
+  return answer.is_string() ? nlohmann::json::array({answer}) : answer;
 }
 
 std::string build_go_package_to_debug(const std::string& folder) {
-  return run_rewriter("debug", folder, {});
+  return run_builder("debug", {"go", folder}, {});
 }
 
-std::vector<std::string> python_command(const std::string& adapter, const Deadline& deadline) {
-  return run_python_script("prepare.py", adapter, deadline);
-}
-
-AdapterDrafts draft_adapter(std::string_view language, const std::string& code,
-                            const std::string& name) {
-  const nlohmann::json answer = language == "go" ? run_rewriter("draft", code, {}, name)
-                                                 : run_python_script("draft.py", code, {}, name);
-  AdapterDrafts all{answer.at("path"), answer.value("editor", "")};
+AdapterDrafts draft_adapter(const node::Code& code, const std::string& name) {
+  const nlohmann::json answer = code.language == "python"
+                                    ? run_python_script("draft.py", code.path, {}, name)
+                                    : run_builder("draft", code, {}, name);
+  const fs::path path = answer.at("path").get<std::string>();
+  const bool takes_folder = !node::find_language(code.language)->adapter_file.empty();
+  const fs::path folder = path.has_parent_path() ? path.parent_path() : ".";
+  AdapterDrafts all{path, takes_folder ? folder : path, answer.value("editor", "")};
   for (const nlohmann::json& one : answer.at("candidates"))
     all.candidates.push_back({one.at("name"), one.at("place"), one.at("shape")});
   for (const nlohmann::json& one : answer.at("drafts"))

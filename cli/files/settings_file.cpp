@@ -24,9 +24,9 @@ namespace scrutineer::cli {
 namespace {
 
 // Those that are no settings.
-constexpr std::array<std::string_view, 10> other_keys = {
-    "node",  "go",         "python",    "protocol", "variant",
-    "allow", "properties", "questions", "within",   "show"};
+constexpr std::array<std::string_view, 11> other_keys = {
+    "node",  "go",         "python",    "java",   "protocol", "variant",
+    "allow", "properties", "questions", "within", "show"};
 
 // Whether a table of this name may stand in a file: some key begins with it and a dot.
 bool is_prefix_of_a_key(SettingTable table, const std::string& name) {

@@ -1,4 +1,4 @@
-// The texts that `init`, `--go` and `--python` write. They are files of `examples/` and
+// The texts that `init`, `--go`, `--python` and `--java` write. They are files of `examples/` and
 // `adapters/`; the build writes them into a source, so the program needs no file beside it.
 #pragma once
 
@@ -26,5 +26,7 @@ struct NodeTemplate {
 [[nodiscard]] std::span<const Template> go_sources();
 /// The runtime for ordinary Python, by its paths in `adapters/python`.
 [[nodiscard]] std::span<const Template> python_sources();
+/// The runtime for ordinary Java, by its paths in `adapters/java`.
+[[nodiscard]] std::span<const Template> java_sources();
 
 }  // namespace scrutineer::cli

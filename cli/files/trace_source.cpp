@@ -123,7 +123,8 @@ const node::ProgramSubject* live_program(const OpenTrace& trace, std::set<std::s
   if (is_typed != (trace.node_program != nullptr)) {
     throw UsageError(is_typed ? node_options().words()[0] + " goes with the trace of a node program"
                               : "this needs the node program, and a trace never starts one; "
-                                "accepted: --node with its command, --go DIR or --python FILE");
+                                "accepted: --node with its command, --go DIR, --python FILE or "
+                                "--java PATH");
   }
   for (const Setting& row : trace.model->settings.table()) keys.emplace(row.key);
   if (!is_typed) return nullptr;

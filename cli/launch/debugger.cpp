@@ -126,7 +126,7 @@ std::vector<std::string> delve_words(const node::Command& program, const Breakpo
   folder.write("init", fmt::format("source {}/seek.star\nafter-seek\n", folder.path()));
   return {delve,
           "exec",
-          build_go_package_to_debug(program.go_package),
+          build_go_package_to_debug(program.code.path),
           "--allow-non-terminal-interactive=true",
           "--init=" + folder.path() + "/init",
           "--redirect=stdin:" + folder.path() + "/requests",
@@ -139,7 +139,7 @@ std::vector<std::string> pdb_words(const node::Command& program, const std::stri
                                     "?"};
   words.insert(words.end(), program.words.begin(), program.words.end());
   // Any other program would wait for requests from the terminal.
-  if (program.python_file.empty()) {
+  if (program.code.language != "python") {
     const auto heard = node::Process({words}).ask(hello, std::chrono::minutes(1));
     if (heard.lines.empty() || heard.lines[0] != R"("pdb")") {
       throw UsageError(
@@ -211,7 +211,7 @@ int debug_step(const OpenTrace& trace, const std::string& name, const std::strin
 
   const node::ProgramSubject& live = *live_program(trace);
   const node::Command& program = live.program().command();
-  const bool is_go = !program.go_package.empty();
+  const bool is_go = program.code.language == "go";
   if (is_go && stop.server == no_server) throw UsageError(idle);  // Go's store is ours
   const Settings values = settings_for(live, trace);
   const std::string hello = live.program().hello_for(values) + "\n";

@@ -92,10 +92,10 @@ void declare_option(CLI::App& app, const BoundOption& bound) {
   if (row.rules.is_required) declared->required();
   if (row.rules.shows_default) declared->capture_default_str();
   if (row.rules.takes_only_choices) declared->check(CLI::IsMember(row.choices()));
-  for (const char* other : {row.rules.excludes, row.rules.also_excludes}) {
+  for (const char* other : row.rules.excludes) {
     if (other != nullptr) declared->excludes(app.get_option(other));
   }
-  if (row.rules.also_excludes != nullptr) app.formatter(std::make_shared<SteadyFormatter>());
+  if (row.rules.excludes[1] != nullptr) app.formatter(std::make_shared<SteadyFormatter>());
 }
 
 void declare_commands(CLI::App& app, const Commands& commands) {

@@ -6,6 +6,7 @@
 // means something else for it.
 #pragma once
 
+#include <array>
 #include <chrono>
 #include <cstdint>
 #include <string>
@@ -24,8 +25,7 @@ struct OptionRules {
   bool shows_default = false;  // --help prints the variable's first value
   bool takes_only_choices = false;
   bool splits_at_commas = false;
-  const char* excludes = nullptr;  // an option that the command has added before
-  const char* also_excludes = nullptr;
+  std::array<const char*, 3> excludes = {};  // options that the command has added before
 };
 
 struct Option {
@@ -103,7 +103,7 @@ inline constexpr Option protocol{"PROTOCOL", "FILE", "",
 inline constexpr Option template_name{"NAME", "", "",
     "default: new, a small election with comments"};
 inline constexpr Option own_code{"PATH", "FILE", "",
-    "of 'init go' and 'init python': your project, or the package or file of its election"};
+    "of 'init go', 'python' and 'java': your project, or the package or file of its election"};
 inline constexpr Option shell{"SHELL", "", "", "bash, zsh or fish",
     [] { return Choices{"bash", "zsh", "fish"}; },
     {.is_required = true, .takes_only_choices = true}};
@@ -124,10 +124,13 @@ inline constexpr Option node{"--node", "COMMAND", checked,
     "your own code: a node program, such as 'python3 node.py'"};
 inline constexpr Option go{"--go", "DIR", checked,
     "your own code: a package in ordinary Go, with the adapter that 'init go' drafts", nullptr,
-    {.excludes = "--node"}};
+    {.excludes = {"--node"}}};
 inline constexpr Option python{"--python", "FILE", checked,
     "your own code: ordinary Python, by the adapter that 'init python' drafts", nullptr,
-    {.excludes = "--node", .also_excludes = "--go"}};
+    {.excludes = {"--node", "--go"}}};
+inline constexpr Option java{"--java", "PATH", checked,
+    "your own code: a project in ordinary Java, or the adapter that 'init java' drafts", nullptr,
+    {.excludes = {"--node", "--go", "--python"}}};
 inline constexpr Duration node_timeout{parse_duration, {"--node-timeout", "DURATION", checked,
     "how long a node program may take for one step; default: 2s"}};
 inline constexpr Option language{"--language", "NAME", checked,
@@ -136,10 +139,10 @@ inline constexpr Option language{"--language", "NAME", checked,
 inline constexpr Option into{"--into", "FOLDER", checked,
     "of 'init node': write your page and the library as separate files into this folder"};
 inline constexpr Option from_name{"--from", "NAME", checked,
-    "of 'init go' and 'init python': the type or function that runs your election"};
+    "of 'init go', 'python' and 'java': the type or function that runs your election"};
 inline constexpr Option start{"--start", "FILE", checked,
     "start from the end of this trace file, with its settings; new traces include its steps",
-    nullptr, {.excludes = "TARGET"}};
+    nullptr, {.excludes = {"TARGET"}}};
 inline constexpr Option at{"--at", "N", checked,
     "with --start: start after this step; 0 is the initial state"};
 inline constexpr Option property{"--property", "NAME", checked,
@@ -240,7 +243,7 @@ inline constexpr Count recovery_seed{
 inline constexpr Count situations{parse_count, {"--situations", "N", checked,
     "how many situations the property recovers samples; default: 500"}};
 inline constexpr Option no_recovery{"--no-recovery", "", checked,
-    "do not sample whether the cluster recovers from faults", nullptr, {.excludes = "--seed"}};
+    "do not sample whether the cluster recovers from faults", nullptr, {.excludes = {"--seed"}}};
 inline constexpr Count walks{parse_count, {"--walks", "N", effort,
     "the maximum number of walks; default: 10000"}};
 // A path of a million steps still fits into memory.
@@ -325,7 +328,7 @@ inline constexpr Option step{"--step", "N", shown,
     "ask about the state after this step; 0 is the initial state; default: the last step"};
 inline constexpr Option debug{"--debug", "", shown,
     "open Delve or pdb on your own code, at the step that the report blames", nullptr,
-    {.excludes = "--json"}};
+    {.excludes = {"--json"}}};
 inline constexpr Option from_time{"--from", "TIME", shown,
     "start the timeline at this time: 04:27:13, or with a date"};
 inline constexpr Option to_time{"--to", "TIME", shown, "end the timeline at this time"};

@@ -182,8 +182,10 @@ void add_target_options(Command& command, Target& target, const std::string& hel
 void add_node_options(Command& command) {
   if (protocol_names().size() == 1) return;  // a program for the user's own protocol
   command.add(option::node, &node_options().command);
-  command.add(option::go, &node_options().go_package);
-  command.add(option::python, &node_options().python_file);
+  auto& [go, python, java] = node_options().paths;
+  command.add(option::go, &go);
+  command.add(option::python, &python);
+  command.add(option::java, &java);
   command.add(option::node_timeout, &node_options().timeout);
 }
 

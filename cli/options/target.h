@@ -32,7 +32,7 @@ struct Target {
 /// Adds TARGET, --node, --servers, --max-term and --set. `help` replaces the text of TARGET.
 void add_target_options(Command& command, Target& target, const std::string& help = {});
 
-/// Adds --node, --go, --python and --node-timeout, whose values are `node_options()`.
+/// Adds --node, --go, --python, --java and --node-timeout, whose values are `node_options()`.
 void add_node_options(Command& command);
 
 /// Adds --start and --at. `help` replaces the text of --start.

@@ -26,7 +26,7 @@ namespace {
 const std::vector<std::string_view> keys_of_any = {
     "protocol",    "properties", "continue",   "reductions", "budget", "allow",      "guards",
     "mitigations", "within",     "show",       "search",     "node",   "max_inputs", "leave_out",
-    "go",          "seed",       "situations", "python",     "runs",   "keeps"};
+    "go",          "seed",       "situations", "python",     "runs",   "keeps",      "java"};
 const std::vector<std::string_view> keys_of_run = {"name", "about", "variant",
                                                    "file", "trace", "expect"};
 

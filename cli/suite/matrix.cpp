@@ -244,7 +244,8 @@ void take_trace(SuiteCell& cell, const std::string& path, const toml::table& run
     reject_node(
         path, node,
         fmt::format("{} is a trace of '{}', but the run checks '{}'; accepted: go, "
-                    "python, node or protocol beside it, since a trace never starts a program",
+                    "python, java, node or protocol beside it, since a trace never starts a "
+                    "program",
                     trace.name, trace.model, cell.protocol->reference));
   }
   const auto& known = cell.protocol->properties;

@@ -9,10 +9,11 @@
 namespace scrutineer::node {
 
 Guesses guesses_of(const Command& command) {
-  const bool is_go = !command.go_package.empty();
-  std::filesystem::path path = is_go ? command.go_package : command.python_file;
-  if (is_go) path /= "scrutineer.go";
-  const std::string_view opening = is_go ? "// guess (" : "# guess (", closing = "): ";
+  if (!command.code.is_ordinary()) return {};
+  const std::filesystem::path path = command.code.adapter();
+  const std::string opening =
+      fmt::format("{} guess (", find_language(command.code.language)->comment);
+  const std::string_view closing = "): ";
   std::ifstream file(path);
   Guesses all;
   int number = 0;

@@ -20,7 +20,7 @@ struct Guess {
 using Guesses = std::vector<Guess>;
 using Topics = std::vector<std::string_view>;
 
-/// Returns none unless the command runs Go or Python by an adapter that can be read.
+/// Returns none unless the command runs ordinary code by an adapter that can be read.
 [[nodiscard]] Guesses guesses_of(const Command& command);
 /// Keeps the guesses with these topics, in the order of the topics.
 [[nodiscard]] Guesses guesses_about(const Guesses& all, const Topics& topics);

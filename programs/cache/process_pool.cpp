@@ -18,7 +18,7 @@ using std::chrono::milliseconds;
 
 // `hello` gets a long timeout, because the program may compile itself first.
 constexpr milliseconds hello_timeout{30'000};
-// The imports of a large service in Python may take longer still.
+// The imports of a large service in Python or Java may take longer still.
 constexpr milliseconds import_timeout{180'000};
 
 // Formats the tail of a log for an error message.
@@ -38,8 +38,13 @@ bool is_foreign(const std::string& line) {
 }
 
 std::filesystem::path folder_of_adapter(const Command& command) {
-  if (!command.python_file.empty()) return std::filesystem::path(command.python_file).parent_path();
-  return command.go_package.empty() ? command.folder : command.go_package;
+  if (!command.code.is_ordinary()) return command.folder;
+  return command.code.adapter().parent_path();
+}
+
+// Python and Java load the user's code when they need it, but Go has linked it before.
+bool loads_code(const Command& command) {
+  return command.code.is_ordinary() && command.code.language != "go";
 }
 
 }  // namespace
@@ -79,7 +84,7 @@ Process::Response ProcessPool::ask(Process& process, std::string_view text, std:
   // Preparation has no result to lose, so its requests get only a short grace period.
   const Deadline last_moment =
       Deadline(deadline.end()).not_before(Deadline::Clock::now()).with_grace();
-  // Python may import further modules inside a step, so slow imports lengthen the timeouts.
+  // Python and Java may load further code inside a step, so slow imports lengthen the timeouts.
   const milliseconds extra = 2 * import_time_;
   const bool is_replay = purpose == Purpose::replay;
   const auto heed_limits = [&] {
@@ -116,22 +121,21 @@ Process::Response ProcessPool::ask_steps(Process& process, std::string_view text
 
 Process::Response ProcessPool::ask_patiently(Process& process, const std::string& request,
                                              Purpose purpose) {
-  const milliseconds usual = command.python_file.empty() ? hello_timeout : import_timeout;
+  const milliseconds usual = loads_code(command) ? import_timeout : hello_timeout;
   return ask(process, request + '\n', 1, std::max(usual, command.timeout), purpose);
 }
 
 std::string ProcessPool::greet(Process& process, const std::string& hello, Purpose purpose) {
   const auto begin = std::chrono::steady_clock::now();
   const Process::Response response = ask_patiently(process, hello, purpose);
-  if (first_greeting.empty() && !command.python_file.empty())
+  if (first_greeting.empty() && loads_code(command))
     import_time_ =
         std::chrono::floor<std::chrono::seconds>(std::chrono::steady_clock::now() - begin);
   if (response.lines.empty()) {
     const std::string_view hint =
         response.has_hung ? " (does it flush its output after each line?)" : "";
-    const std::string name = command.python_file.empty()
-                                 ? fmt::to_string(fmt::join(command.words, " "))
-                                 : command.python_file;
+    const std::string name =
+        loads_code(command) ? command.code.path : fmt::to_string(fmt::join(command.words, " "));
     throw kit::Refusal(fmt::format("the node program '{}' {} when it was started{}{}", name,
                                    response.end, hint, log_note(process.take_log())));
   }
@@ -172,7 +176,7 @@ std::string ProcessPool::greet(Process& process, const std::string& hello, Purpo
 std::unique_ptr<Process> ProcessPool::idle_one(const Claim& claim, std::size_t replays) {
   constexpr std::size_t spares_max = 12;
   // A Go program that we built starts in milliseconds, but an interpreter may take a second.
-  const std::size_t replays_of_start = command.go_package.empty() ? 2000 : 100;
+  const std::size_t replays_of_start = command.code.language == "go" ? 100 : 2000;
   const std::lock_guard lock(mutex_);
   if (idle_.empty()) return nullptr;
   const auto last_with = [&](const auto& predicate) {

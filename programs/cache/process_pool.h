@@ -72,7 +72,7 @@ class ProcessPool {
                                       std::chrono::milliseconds first_timeout, Purpose purpose);
   [[nodiscard]] std::unique_ptr<Process> idle_one(const Claim& claim, std::size_t replays);
 
-  std::chrono::seconds import_time_{};  // The first `hello` of an adapter in Python took this long.
+  std::chrono::seconds import_time_{};  // The first `hello` of Python or Java took this long.
   std::mutex mutex_;
   std::vector<std::unique_ptr<Process>> idle_;  // The oldest process comes first.
   std::size_t spares_ = 0;  // Counts the processes that were started while others were idle.

@@ -68,8 +68,8 @@ std::unique_ptr<served::KitSubject> ProgramSubject::copy_for(ServedProtocol prot
 
 Subject::Origin ProgramSubject::origin() const {
   const Command& command = program_->command();
-  if (!command.go_package.empty()) return {"go", Origin::Form::folder, {command.go_package}};
-  if (!command.python_file.empty()) return {"python", Origin::Form::folder, {command.python_file}};
+  if (const Language* const language = find_language(command.code.language))
+    return {language->name.data(), Origin::Form::folder, {command.code.path}};
   return {"node", Origin::Form::command, command.words, command.folder};
 }
 

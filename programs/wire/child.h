@@ -23,6 +23,7 @@
 
 #include "explorer/deadline.h"
 #include "model/function_ref.h"
+#include "programs/wire/language.h"
 
 namespace scrutineer::postgres {
 class Party;
@@ -38,8 +39,7 @@ struct Command {
   std::vector<std::string> words;
   std::string folder = {};                  // Empty means the current folder.
   std::chrono::milliseconds timeout{2000};  // This limit applies to each step.
-  std::string go_package = {};              // The source folder, if Scrutineer built the program.
-  std::string python_file = {};  // The adapter's file, if Scrutineer supplies the Python runtime.
+  Code code = {};
 
   auto operator<=>(const Command&) const = default;
 };
