@@ -190,7 +190,7 @@ function(add_entry name)
   set(cost 1)
   if(name IN_LIST longest)
     set(cost 300)
-  elseif(name MATCHES "^(oracle|go|green|clients|newest|nodes|released)/|_slow$|package")
+  elseif(name MATCHES "^(oracle|go|java|green|clients|newest|nodes|released)/|_slow$|package")
     set(cost 100)
   endif()
   # A filter that matches no case fails: doctest itself would call that a success.
@@ -280,6 +280,12 @@ foreach(folder green clients)
     add_entry(${folder}/${name} ${here}/${folder}/run.sh
       $<TARGET_FILE:scrutineer_program> ${artefacts}/go-cache ${name})
   endforeach()
+endforeach()
+file(GLOB files CONFIGURE_DEPENDS RELATIVE ${here}/java java/*_test.py)
+list(TRANSFORM files REPLACE "_test[.]py$" "")
+foreach(name ${files})
+  add_entry(java/${name} ${here}/java/run.sh
+    $<TARGET_FILE:scrutineer_program> ${artefacts}/java-cache ${name})
 endforeach()
 foreach(name redis kubernetes postgres python)
   add_entry(newest/${name} ${here}/newest/run.sh

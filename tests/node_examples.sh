@@ -120,7 +120,7 @@ case $3 in
     lint_js "$1"
     flake8 --config examples/nodes/setup.cfg examples/nodes adapters "$1/tests/nodes" \
       "$1"/bench/*.py "$1"/tests/go/*.py "$1/tests/green" "$1/tests/clients" "$1/tests/newest" \
-      "$1/tests/scripts" "$1/.ci/tidy.py"
+      "$1/tests/java" "$1/tests/scripts" "$1/.ci/tidy.py"
     lint_python_types "$1"
     "$SCRUTINEER" init node --language go >node.go
     if gofmt -l node.go examples/nodes adapters "$1/tests/nodes" | grep .; then exit 1; fi
