@@ -5,6 +5,7 @@ import java.lang.classfile.Attributes;
 import java.lang.classfile.ClassBuilder;
 import java.lang.classfile.ClassElement;
 import java.lang.classfile.ClassFile;
+import java.lang.classfile.ClassFileVersion;
 import java.lang.classfile.ClassModel;
 import java.lang.classfile.ClassTransform;
 import java.lang.classfile.CodeModel;
@@ -37,14 +38,15 @@ public final class ClassRewriter implements ClassTransform {
   }
 
   public static byte[] rewrite(byte[] original, Project project) {
-    ClassModel model = Emit.UNVERIFIED.parse(original);
+    ClassFile files = project == Project.NONE ? Emit.VERIFIED : Emit.UNVERIFIED;
+    ClassModel model = files.parse(original);
     if (isGenerated(model)) {
       return original;
     }
     try {
-      return Emit.UNVERIFIED.transformClass(model, new ClassRewriter(model, project, false));
+      return files.transformClass(model, new ClassRewriter(model, project, false));
     } catch (IllegalArgumentException tooLong) { // A method may have only 64 KiB.
-      return Emit.UNVERIFIED.transformClass(model, new ClassRewriter(model, project, true));
+      return files.transformClass(model, new ClassRewriter(model, project, true));
     }
   }
 
@@ -91,6 +93,8 @@ public final class ClassRewriter implements ClassTransform {
           });
     } else if (element instanceof MethodModel method && method.code().isPresent()) {
       rewrite(type, method);
+    } else if (element instanceof ClassFileVersion old && old.majorVersion() < ClassFile.JAVA_5_VERSION) {
+      type.withVersion(ClassFile.JAVA_5_VERSION, 0); // Older code cannot name its own class.
     } else {
       type.with(element);
     }

@@ -1,22 +1,31 @@
 package scrutineer.rewriter;
 
 import java.lang.classfile.ClassFile;
+import java.lang.classfile.ClassHierarchyResolver;
 import java.lang.classfile.CodeBuilder;
 import java.lang.classfile.TypeKind;
 import java.lang.constant.ClassDesc;
 import java.lang.constant.ConstantDescs;
 import java.lang.constant.MethodTypeDesc;
 import java.util.List;
+import java.util.concurrent.ConcurrentHashMap;
 
 /** Has the pieces of bytecode that several rewriters write. */
 final class Emit {
-  /**
-   * Stack maps would need every class that a method names, and libraries name optional ones. So the
-   * rewritten classes have none, and the JVM does not verify them.
-   */
+  /** The build rewrites the project without loading its libraries, and the JVM does not verify it. */
   static final ClassFile UNVERIFIED =
+      ClassFile.of(ClassFile.StackMapsOption.DROP_STACK_MAPS, ClassFile.DeadCodeOption.KEEP_DEAD_CODE);
+
+  /**
+   * The JVM verifies all that an agent changes, and stack maps need the superclasses. Libraries
+   * name optional classes, so one that is missing counts as a subclass of Object.
+   */
+  static final ClassFile VERIFIED =
       ClassFile.of(
-          ClassFile.StackMapsOption.DROP_STACK_MAPS, ClassFile.DeadCodeOption.KEEP_DEAD_CODE);
+          ClassFile.ClassHierarchyResolverOption.of(
+              ClassHierarchyResolver.ofResourceParsing(ClassLoader.getSystemClassLoader())
+                  .orElse(absent -> ClassHierarchyResolver.ClassHierarchyInfo.ofClass(ConstantDescs.CD_Object))
+                  .cached(ConcurrentHashMap::new)));
 
   static final ClassDesc HOOKS = ClassDesc.of("scrutineer.hook.Hooks");
 

@@ -9,13 +9,16 @@ import java.lang.classfile.MethodModel;
 import java.lang.classfile.MethodTransform;
 import java.lang.classfile.Opcode;
 import java.lang.classfile.TypeKind;
+import java.lang.classfile.constantpool.ClassEntry;
 import java.lang.constant.ClassDesc;
 import java.lang.constant.ConstantDescs;
 import java.lang.constant.MethodTypeDesc;
 import java.lang.reflect.AccessFlag;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
 import scrutineer.hook.Replacements;
+import scrutineer.jvm.Bytecode;
 import scrutineer.statics.ProjectStatics;
 
 /** Lets a method begin with a call of the adapter's replacement. */
@@ -34,7 +37,7 @@ final class Replacer implements CodeTransform {
   }
 
   static byte[] apply(String className, byte[] bytes) {
-    ClassModel model = Emit.UNVERIFIED.parse(bytes);
+    ClassModel model = Emit.VERIFIED.parse(bytes);
     ClassTransform transform =
         (type, element) -> {
           if (element instanceof MethodModel method && indexOf(className, method) >= 0) {
@@ -44,7 +47,7 @@ final class Replacer implements CodeTransform {
             type.with(element);
           }
         };
-    return Emit.UNVERIFIED.transformClass(model, transform);
+    return Emit.VERIFIED.transformClass(model, transform);
   }
 
   /** The latest replacement that matches counts. */
@@ -73,6 +76,9 @@ final class Replacer implements CodeTransform {
     List<ClassDesc> types = method.methodTypeSymbol().parameterList();
     int[] slots = new int[types.size()];
     Arrays.setAll(slots, code::parameterSlot);
+    if (method.methodName().equalsString("<init>")) {
+      constructParent(code);
+    }
     code.loadConstant(index);
     if (method.flags().has(AccessFlag.STATIC)) {
       code.aconst_null();
@@ -88,12 +94,29 @@ final class Replacer implements CodeTransform {
       code.checkcast(Emit.boxed(result))
           .invokevirtual(
               Emit.boxed(result), result.displayName() + "Value", MethodTypeDesc.of(result));
+    } else if (kind == TypeKind.REFERENCE) {
+      code.checkcast(result);
     }
     code.return_(kind);
   }
 
+  /** The JVM demands a constructor of the superclass. This takes the shortest, and passes zeros. */
+  private void constructParent(CodeBuilder code) {
+    ClassEntry parent = method.parent().orElseThrow().superclass().orElseThrow();
+    MethodTypeDesc type =
+        Emit.VERIFIED.parse(Bytecode.of(parent.asInternalName().replace('/', '.'))).methods().stream()
+            .filter(one -> one.methodName().equalsString("<init>") && !one.flags().has(AccessFlag.PRIVATE))
+            .map(MethodModel::methodTypeSymbol)
+            .min(Comparator.comparing(MethodTypeDesc::parameterCount))
+            .orElse(ConstantDescs.MTD_void);
+    code.aload(0);
+    type.parameterList().forEach(one -> zeroOf(code, TypeKind.from(one)));
+    code.invokespecial(parent.asSymbol(), "<init>", type);
+  }
+
   private static CodeBuilder zeroOf(CodeBuilder code, TypeKind kind) {
     return switch (kind) {
+      case REFERENCE -> code.aconst_null();
       case LONG -> code.lconst_0();
       case FLOAT -> code.fconst_0();
       case DOUBLE -> code.dconst_0();
