@@ -38,7 +38,7 @@ public final class Agent implements ClassFileTransformer {
   private Agent() {}
 
   public static void premain(String options, Instrumentation instrumentation)
-      throws IOException, UnmodifiableClassException {
+      throws IOException, UnmodifiableClassException, ClassNotFoundException {
     jvm = instrumentation;
     Folder.requireOwn();
     Console.install();
@@ -56,12 +56,17 @@ public final class Agent implements ClassFileTransformer {
     // The patched hash tables call these classes, so they must be ready before anything else loads.
     Hashes.of(Mode.carrier());
     Libraries.isRewritten("");
-    jvm.addTransformer(new Agent(), true);
     List<Class<?>> loaded = new ArrayList<>();
     for (Class<?> type : jvm.getAllLoadedClasses()) {
       if (PATCHED.containsKey(type.getName())) {
         loaded.add(type);
       }
+    }
+    jvm.addTransformer(new Agent(), true);
+    // The JVM hides from an agent all that the agent itself loads, so no patched class may come
+    // later.
+    for (String name : PATCHED.keySet()) {
+      Class.forName(name, false, null);
     }
     jvm.retransformClasses(loaded.toArray(new Class<?>[0]));
     Mode.become(Mode.carrier(), true); // The adapter's main runs outside any node.
