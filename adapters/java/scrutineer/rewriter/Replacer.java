@@ -40,9 +40,11 @@ final class Replacer implements CodeTransform {
     ClassModel model = Emit.VERIFIED.parse(bytes);
     ClassTransform transform =
         (type, element) -> {
-          if (element instanceof MethodModel method && indexOf(className, method) >= 0) {
-            Replacer replacer = new Replacer(method, indexOf(className, method));
-            type.transformMethod(method, MethodTransform.transformingCode(replacer));
+          if (element instanceof MethodModel method) {
+            // The other methods are copied too, since that gives them their stack maps.
+            int index = indexOf(className, method);
+            CodeTransform code = index < 0 ? CodeBuilder::with : new Replacer(method, index);
+            type.transformMethod(method, MethodTransform.transformingCode(code));
           } else {
             type.with(element);
           }
@@ -104,8 +106,13 @@ final class Replacer implements CodeTransform {
   private void constructParent(CodeBuilder code) {
     ClassEntry parent = method.parent().orElseThrow().superclass().orElseThrow();
     MethodTypeDesc type =
-        Emit.VERIFIED.parse(Bytecode.of(parent.asInternalName().replace('/', '.'))).methods().stream()
-            .filter(one -> one.methodName().equalsString("<init>") && !one.flags().has(AccessFlag.PRIVATE))
+        Emit.VERIFIED
+            .parse(Bytecode.of(parent.asInternalName().replace('/', '.')))
+            .methods()
+            .stream()
+            .filter(
+                one ->
+                    one.methodName().equalsString("<init>") && !one.flags().has(AccessFlag.PRIVATE))
             .map(MethodModel::methodTypeSymbol)
             .min(Comparator.comparing(MethodTypeDesc::parameterCount))
             .orElse(ConstantDescs.MTD_void);
