@@ -133,7 +133,7 @@ public final class Hooks {
     }
   }
 
-  /** Comes before a call into java.util.concurrent, and before a write of a volatile field. */
+  /** Comes before a call into java.util.concurrent, and before a use of a volatile field. */
   public static void operation(String site) {
     if (Scheduler.isInThread()) {
       Preemptions.offer(site);

@@ -20,6 +20,7 @@ import scrutineer.program.Libraries;
 /** Redirects the calls that no patch of the JDK can catch, and adds the places of preemptions. */
 final class CallRewriter {
   private static final ClassDesc LOGS = ClassDesc.of("scrutineer.hook.Logs");
+  private static final ClassDesc HASHES = ClassDesc.of("scrutineer.standin.Hashes");
   private static final ClassDesc LOCK = ClassDesc.of("java.util.concurrent.locks.Lock");
   private static final Set<String> CLOCKS = Set.of("nanoTime", "currentTimeMillis");
   private static final Map<String, String> OF_OBJECT =
@@ -94,13 +95,21 @@ final class CallRewriter {
           "writeLock",
           "readLock");
 
+  private static final List<String> READS =
+      List.of("get", "is", "size", "peek", "contains", "available", "await", "join");
+
+  /** The calls of these classes neither change nor read what another thread uses. */
+  private static final List<String> UNSHARED =
+      List.of("ReadWriteLock", "Condition", "Exception", "ThreadLocalRandom");
+
   private CallRewriter() {}
 
   static void offerPreemption(CodeBuilder code, String site) {
     Emit.hook(code.loadConstant(site), "operation", "(Ljava/lang/String;)V");
   }
 
-  static void rewrite(CodeBuilder code, InvokeInstruction call, String site, boolean isLean) {
+  static void rewrite(
+      CodeBuilder code, InvokeInstruction call, String site, boolean isLean, boolean isOfProject) {
     String owner = call.owner().asInternalName();
     String name = call.name().stringValue();
     MethodTypeDesc type = call.typeSymbol();
@@ -110,6 +119,10 @@ final class CallRewriter {
       code.invokestatic(Emit.HOOKS, name, type);
     } else if (!isStatic && OF_OBJECT.get(name + type.descriptorString()) instanceof String hook) {
       code.invokestatic(Emit.HOOKS, hook, type.insertParameterTypes(0, ConstantDescs.CD_Object));
+    } else if (name.equals("hashCode")
+        && call.opcode() == Opcode.INVOKEVIRTUAL
+        && (owner.equals("java/lang/Object") || owner.equals("java/lang/Class"))) {
+      code.invokestatic(HASHES, "of", type.insertParameterTypes(0, ConstantDescs.CD_Object));
     } else if (name.equals("timedWait") && owner.equals("java/util/concurrent/TimeUnit")) {
       code.invokestatic(Emit.HOOKS, name, type.insertParameterTypes(0, call.owner().asSymbol()));
     } else if (LOCKS.contains(owner)
@@ -132,7 +145,10 @@ final class CallRewriter {
           .with(call)
           .invokestatic(LOGS, "endSetup", ConstantDescs.MTD_void);
     } else {
-      surround(code, call, site, isLean);
+      if (isOperation(call, isOfProject)) {
+        offerPreemption(code, site);
+      }
+      surround(code, call, isLean);
     }
   }
 
@@ -140,17 +156,28 @@ final class CallRewriter {
     return Libraries.isIgnored(owner.replace('/', '.'));
   }
 
-  private static void surround(
-      CodeBuilder code, InvokeInstruction call, String site, boolean isLean) {
+  /** A library's many reads would use up the choices of a step, so only the project's count. */
+  private static boolean isOperation(InvokeInstruction call, boolean isOfProject) {
+    String owner = call.owner().asInternalName();
+    String name = call.name().stringValue();
+    return owner.startsWith("java/util/concurrent/")
+        && call.opcode() != Opcode.INVOKESTATIC
+        && UNSHARED.stream().noneMatch(owner::endsWith)
+        && (beginsWithAny(name, CHANGES)
+            || beginsWithAny(name, SIGNALS)
+            || isOfProject && beginsWithAny(name, READS));
+  }
+
+  private static boolean beginsWithAny(String name, List<String> beginnings) {
+    return beginnings.stream().anyMatch(name::startsWith);
+  }
+
+  private static void surround(CodeBuilder code, InvokeInstruction call, boolean isLean) {
     String owner = call.owner().asInternalName();
     String name = call.name().stringValue();
     boolean isOfUtil = owner.startsWith("java/util/") && call.opcode() != Opcode.INVOKESTATIC;
-    boolean changes = isOfUtil && CHANGES.stream().anyMatch(name::startsWith);
-    boolean isConcurrent =
-        isOfUtil && owner.startsWith("java/util/concurrent/") && !owner.contains("ReadWriteLock");
-    if (isConcurrent && (changes || SIGNALS.stream().anyMatch(name::startsWith))) {
-      offerPreemption(code, site);
-    } else if ((owner.equals("java/lang/System") || owner.equals("java/lang/Runtime"))
+    boolean changes = isOfUtil && beginsWithAny(name, CHANGES);
+    if ((owner.equals("java/lang/System") || owner.equals("java/lang/Runtime"))
         && (name.equals("load") || name.equals("loadLibrary"))) {
       Emit.hook(code, "loadNativeCode", "()V");
     }

@@ -38,7 +38,7 @@ public final class ClassRewriter implements ClassTransform {
   }
 
   public static byte[] rewrite(byte[] original, Project project) {
-    ClassFile files = project == Project.NONE ? Emit.VERIFIED : Emit.UNVERIFIED;
+    ClassFile files = project.writer;
     ClassModel model = files.parse(original);
     if (isGenerated(model)) {
       return original;
@@ -93,7 +93,8 @@ public final class ClassRewriter implements ClassTransform {
           });
     } else if (element instanceof MethodModel method && method.code().isPresent()) {
       rewrite(type, method);
-    } else if (element instanceof ClassFileVersion old && old.majorVersion() < ClassFile.JAVA_5_VERSION) {
+    } else if (element instanceof ClassFileVersion old
+        && old.majorVersion() < ClassFile.JAVA_5_VERSION) {
       type.withVersion(ClassFile.JAVA_5_VERSION, 0); // Older code cannot name its own class.
     } else {
       type.with(element);

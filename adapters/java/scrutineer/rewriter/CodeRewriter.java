@@ -142,7 +142,12 @@ final class CodeRewriter implements CodeTransform {
         code.with(element);
       }
       case FieldInstruction access -> access(code, access);
-      case InvokeInstruction call -> CallRewriter.rewrite(code, call, site(), isLean);
+      case InvokeInstruction call -> {
+        if (call.name().equalsString("unlock") && project.triesLocks(model)) {
+          CallRewriter.offerPreemption(code, site());
+        }
+        CallRewriter.rewrite(code, call, site(), isLean, project.has(model));
+      }
       case InvokeDynamicInstruction lambda -> CallRewriter.rewrite(code, lambda);
       default -> code.with(element);
     }
@@ -165,7 +170,10 @@ final class CodeRewriter implements CodeTransform {
     }
     boolean isWrite =
         opcode == Opcode.PUTSTATIC && !isAnnounced || opcode == Opcode.PUTFIELD && !isConstructor;
-    if (isWrite && field != null && field.flags().has(AccessFlag.VOLATILE)) {
+    boolean isRead = opcode == Opcode.GETFIELD || opcode == Opcode.GETSTATIC;
+    if ((isWrite || isRead && project.has(model))
+        && field != null
+        && field.flags().has(AccessFlag.VOLATILE)) {
       CallRewriter.offerPreemption(code, site());
     }
     if (!isLean

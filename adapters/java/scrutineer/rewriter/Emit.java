@@ -12,24 +12,23 @@ import java.util.concurrent.ConcurrentHashMap;
 
 /** Has the pieces of bytecode that several rewriters write. */
 final class Emit {
-  /** The build rewrites the project without loading its libraries, and the JVM does not verify it. */
-  static final ClassFile UNVERIFIED =
-      ClassFile.of(ClassFile.StackMapsOption.DROP_STACK_MAPS, ClassFile.DeadCodeOption.KEEP_DEAD_CODE);
-
-  /**
-   * The JVM verifies all that an agent changes, and stack maps need the superclasses. Libraries
-   * name optional classes, so one that is missing counts as a subclass of Object.
-   */
-  static final ClassFile VERIFIED =
-      ClassFile.of(
-          ClassFile.ClassHierarchyResolverOption.of(
-              ClassHierarchyResolver.ofResourceParsing(ClassLoader.getSystemClassLoader())
-                  .orElse(absent -> ClassHierarchyResolver.ClassHierarchyInfo.ofClass(ConstantDescs.CD_Object))
-                  .cached(ConcurrentHashMap::new)));
-
   static final ClassDesc HOOKS = ClassDesc.of("scrutineer.hook.Hooks");
 
   private Emit() {}
+
+  /**
+   * Returns a writer of classes. Their stack maps need the superclasses, which it reads from the
+   * loader. Libraries name optional classes, so one that is missing counts as a subclass of Object.
+   */
+  static ClassFile writerFor(ClassLoader loader) {
+    return ClassFile.of(
+        ClassFile.ClassHierarchyResolverOption.of(
+            ClassHierarchyResolver.ofResourceParsing(loader)
+                .orElse(
+                    absent ->
+                        ClassHierarchyResolver.ClassHierarchyInfo.ofClass(ConstantDescs.CD_Object))
+                .cached(ConcurrentHashMap::new)));
+  }
 
   static void hook(CodeBuilder code, String name, String descriptor) {
     code.invokestatic(HOOKS, name, MethodTypeDesc.ofDescriptor(descriptor));

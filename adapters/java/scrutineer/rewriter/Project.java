@@ -1,10 +1,13 @@
 package scrutineer.rewriter;
 
 import java.lang.classfile.Attributes;
+import java.lang.classfile.ClassFile;
 import java.lang.classfile.ClassModel;
 import java.lang.classfile.CodeElement;
 import java.lang.classfile.FieldModel;
 import java.lang.classfile.MethodModel;
+import java.lang.classfile.constantpool.NameAndTypeEntry;
+import java.lang.classfile.constantpool.PoolEntry;
 import java.lang.classfile.instruction.LineNumber;
 import java.lang.reflect.AccessFlag;
 import java.util.ArrayList;
@@ -20,19 +23,25 @@ import scrutineer.program.Place;
 /** Knows the user's own classes: which ones a start initialises, and the lines that they have. */
 public final class Project {
   /** A library is rewritten one class at a time, so it has no project. */
-  static final Project NONE = new Project(List.of(), Map.of());
+  static final Project NONE = new Project(List.of(), Map.of(), ClassLoader.getSystemClassLoader());
 
   /** The compiler writes these methods, so they are nobody's code. */
   private static final Set<String> OF_ENUMS = Set.of("values", "valueOf", "<init>", "<clinit>");
+
+  final ClassFile writer;
 
   private final Map<String, ClassModel> classes = new TreeMap<>();
   private final List<String> restarted = new ArrayList<>();
   private final List<Map<String, Object>> files = new ArrayList<>();
   private final Map<String, Integer> blocks = new HashMap<>();
+  private final boolean triesLocks;
 
   /** Coverage counts the sources of that map, which leads from their names to their paths. */
-  public Project(Collection<ClassModel> models, Map<String, String> covered) {
+  public Project(
+      Collection<ClassModel> models, Map<String, String> covered, ClassLoader classPath) {
+    writer = Emit.writerFor(classPath);
     models.forEach(one -> classes.put(one.thisClass().asInternalName(), one));
+    triesLocks = models.stream().anyMatch(Project::namesTryLock);
     Map<String, List<ClassModel>> bySource = new TreeMap<>();
     classes.forEach(
         (name, model) -> {
@@ -131,6 +140,20 @@ public final class Project {
 
   boolean has(ClassModel model) {
     return classes.containsKey(model.thisClass().asInternalName());
+  }
+
+  /** Only tryLock can tell that a thread has not yet freed its lock. */
+  boolean triesLocks(ClassModel model) {
+    return triesLocks || namesTryLock(model);
+  }
+
+  private static boolean namesTryLock(ClassModel model) {
+    for (PoolEntry entry : model.constantPool()) {
+      if (entry instanceof NameAndTypeEntry member && member.name().equalsString("tryLock")) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /** Returns -1 if the line is not counted. */

@@ -37,19 +37,17 @@ final class Replacer implements CodeTransform {
   }
 
   static byte[] apply(String className, byte[] bytes) {
-    ClassModel model = Emit.VERIFIED.parse(bytes);
+    ClassModel model = Project.NONE.writer.parse(bytes);
     ClassTransform transform =
         (type, element) -> {
-          if (element instanceof MethodModel method) {
-            // The other methods are copied too, since that gives them their stack maps.
-            int index = indexOf(className, method);
-            CodeTransform code = index < 0 ? CodeBuilder::with : new Replacer(method, index);
-            type.transformMethod(method, MethodTransform.transformingCode(code));
+          if (element instanceof MethodModel method && indexOf(className, method) >= 0) {
+            Replacer replacer = new Replacer(method, indexOf(className, method));
+            type.transformMethod(method, MethodTransform.transformingCode(replacer));
           } else {
             type.with(element);
           }
         };
-    return Emit.VERIFIED.transformClass(model, transform);
+    return Project.NONE.writer.transformClass(model, transform);
   }
 
   /** The latest replacement that matches counts. */
@@ -106,7 +104,8 @@ final class Replacer implements CodeTransform {
   private void constructParent(CodeBuilder code) {
     ClassEntry parent = method.parent().orElseThrow().superclass().orElseThrow();
     MethodTypeDesc type =
-        Emit.VERIFIED
+        Project.NONE
+            .writer
             .parse(Bytecode.of(parent.asInternalName().replace('/', '.')))
             .methods()
             .stream()

@@ -77,6 +77,10 @@ public final class Scheduler {
     return fiber;
   }
 
+  static boolean hasReady() {
+    return !READY.isEmpty();
+  }
+
   static void makeReady(Fiber fiber) {
     fiber.status = Fiber.Status.READY;
     READY.add(fiber);

@@ -15,6 +15,9 @@ public final class SearchPolicy implements Policy {
   private final Map<String, Integer> visits = new HashMap<>();
   private Step visitedStep;
 
+  /** No further thread runs in this step. */
+  private Step stalledStep;
+
   @Override
   public int next(List<Fiber> ready) {
     int index = Choice.NEXT_THREAD.among(ready.size());
@@ -31,7 +34,8 @@ public final class SearchPolicy implements Policy {
 
   @Override
   public boolean delays(Fiber fiber) {
-    boolean isLate = !Step.current.isStart && Choice.LATE_THREAD.among(2) == 1;
+    boolean isLate =
+        Step.current == stalledStep || !Step.current.isStart && stops(Choice.LATE_THREAD);
     if (isLate) {
       Trail.explain(fiber + " is preempted before it runs");
     }
@@ -56,7 +60,16 @@ public final class SearchPolicy implements Policy {
       Choice.SURPLUS.meet("");
       return false;
     }
-    return Choice.OPERATION.among(2) == 1;
+    return stops(Choice.OPERATION);
+  }
+
+  /** The other ready threads may go on, or stop too, so that later steps can interleave them. */
+  private boolean stops(Choice kind) {
+    int way = kind.among(Scheduler.hasReady() ? 3 : 2);
+    if (way == 2) {
+      stalledStep = Step.current;
+    }
+    return way > 0;
   }
 
   @Override

@@ -45,6 +45,7 @@ final class Incarnation {
     ProjectStatics.restart();
     Cluster.me = start.text("node");
     Node.current = new Node();
+    Node.current.hasFoundDisk = start.get("disk") != null;
     Disk.mount(start.get("disk"));
   }
 

@@ -32,6 +32,9 @@ public final class Node {
   /** So many events have passed the preempted threads. */
   int overtakers;
 
+  /** This is not the node's first start. */
+  transient boolean hasFoundDisk;
+
   /** Returns null before the first start. */
   public static Node current() {
     return current;

@@ -1,12 +1,14 @@
 package scrutineer.server;
 
 import java.util.Collection;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
+import scrutineer.json.Json;
 import scrutineer.program.Cluster;
 import scrutineer.program.Place;
 import scrutineer.sched.Scheduler;
@@ -69,9 +71,14 @@ final class Views {
     if ("".equals(vote)) {
       view.put("voted_for", null);
     } else if (vote != null && !Cluster.nodes.contains(vote)) {
+      if (Node.current.hasFoundDisk) { // Its first vote would have shown a mistake of the adapter.
+        throw Ending.panic(
+            "after its restart the node has voted for " + Json.text(vote) + ", which is not a node",
+            List.of());
+      }
       throw Ending.refuse(
           "the view's voted_for is "
-              + vote
+              + Json.text(vote)
               + "; accepted: null, or a name such as n1, which Sim.name(1) returns");
     }
     return view;

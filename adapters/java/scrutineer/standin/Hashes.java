@@ -25,6 +25,9 @@ public final class Hashes {
       },
       always = true)
   public static int of(Object key) {
+    if (key instanceof Class<?> type && type.getClassLoader() != null && !type.isHidden()) {
+      return type.getName().hashCode(); // Many a hashCode begins with the hash of its class.
+    }
     int hash = key.hashCode();
     boolean isOfNode = key.getClass().getClassLoader() != null || key instanceof Future;
     return isOfNode && hash == System.identityHashCode(key) ? 1 : hash;
