@@ -1,0 +1,261 @@
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.TreeSet;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import library.Registry;
+import scrutineer.sim.Sim;
+
+/** Each public method is one case. It runs at each timeout, and may show something in the view. */
+public final class Cases {
+  record Stamped(long sent, long ignored) {}
+
+  record Lost() {}
+
+  record Rich(
+      TimeUnit unit,
+      long[] numbers,
+      Map<String, Long> map,
+      TreeSet<Integer> set,
+      Optional<Duration> time,
+      Object any,
+      char letter,
+      double share,
+      List<Lost> list,
+      String type) {
+    @Override
+    public String toString() {
+      return List.of(
+              unit,
+              Arrays.toString(numbers),
+              map,
+              set,
+              time,
+              any,
+              any.getClass(),
+              letter,
+              share,
+              list,
+              type)
+          .toString();
+    }
+  }
+
+  static final class Intended extends RuntimeException {
+    private static final long serialVersionUID = 1;
+  }
+
+  /** A start runs this initialiser anew, so each node has its own name here. */
+  static final class Own {
+    static final String NODE = Sim.me();
+    static int count;
+  }
+
+  Object seen;
+  Object received;
+  private int rounds;
+  private long first;
+  private long second;
+  private UUID id;
+  private Future<?> future;
+  private boolean isReady;
+
+  static String[] names() {
+    return Arrays.stream(Cases.class.getDeclaredMethods())
+        .filter(one -> Modifier.isPublic(one.getModifiers()))
+        .map(Method::getName)
+        .sorted()
+        .toArray(String[]::new);
+  }
+
+  public void idle() {}
+
+  public void ownStatics() {
+    Own.count++;
+    seen = Own.NODE;
+  }
+
+  public void showOwnStatics() {
+    seen = Own.NODE + ++Own.count;
+  }
+
+  public void libraryStatics() {
+    Registry.next();
+  }
+
+  public void showLibraryStatics() {
+    Registry.Plugin.load();
+    Registry.NAMES.add(Sim.me());
+    seen = Registry.NAMES + " " + Registry.next();
+  }
+
+  public void libraryThread() {
+    Registry.Daemon.load();
+  }
+
+  /** The two timestamps take turns in being the older one, and both are always old. */
+  public void oldTimestamps() throws InterruptedException {
+    if (first < second) {
+      first = System.nanoTime();
+    } else {
+      second = System.nanoTime();
+    }
+    Thread.sleep(10);
+  }
+
+  public void timestampInMessage() {
+    Sim.send("n2", new Stamped(System.currentTimeMillis(), 0));
+  }
+
+  public void ignoredTimestamp() {
+    Sim.send("n2", new Stamped(0, System.currentTimeMillis()));
+  }
+
+  public void lostMessage() {
+    Sim.send("n2", new Lost());
+  }
+
+  public void richMessage() {
+    Rich rich =
+        new Rich(
+            TimeUnit.DAYS,
+            new long[] {-1, Long.MAX_VALUE},
+            Map.of("é\n", 2L),
+            new TreeSet<>(List.of(2, 1)),
+            Optional.of(Duration.ofMillis(5)),
+            (short) 3,
+            'x',
+            0.5,
+            List.of(new Lost()),
+            "own");
+    seen = rich;
+    Sim.send("n2", rich);
+  }
+
+  public void newIds() {
+    UUID next = UUID.randomUUID();
+    seen = next.equals(id) ? "repeated" : "new";
+    id = next;
+  }
+
+  public void rangeEnds() {
+    seen = new Random().nextInt(150);
+  }
+
+  public void replacement() {
+    seen = replaced(1);
+  }
+
+  private int replaced(int value) {
+    return 10 * value;
+  }
+
+  public void uncaught() {
+    new Thread(() -> List.of().getFirst()).start();
+  }
+
+  public void intended() {
+    new Thread(
+            () -> {
+              throw new Intended();
+            })
+        .start();
+  }
+
+  public void unreadStage() {
+    CompletableFuture.supplyAsync(() -> "x").thenApply(Integer::parseInt);
+  }
+
+  public void readLater() throws InterruptedException {
+    try {
+      seen = future == null ? null : future.get();
+    } catch (ExecutionException failure) {
+      seen = "read";
+    }
+    future = CompletableFuture.supplyAsync(() -> Integer.parseInt("x"));
+  }
+
+  public void deadlock() {
+    CountDownLatch both = new CountDownLatch(2);
+    new Thread(() -> lockBoth(this, both, both)).start();
+    new Thread(() -> lockBoth(both, this, both)).start();
+  }
+
+  private static void lockBoth(Object outer, Object inner, CountDownLatch both) {
+    synchronized (outer) {
+      both.countDown();
+      try {
+        both.await();
+      } catch (InterruptedException stopped) {
+        return;
+      }
+      synchronized (inner) {
+        both.countDown();
+      }
+    }
+  }
+
+  public void exit() {
+    System.exit(3);
+  }
+
+  public void busyLoop() {
+    new Thread(
+            () -> {
+              while (!isReady) {
+                rounds = 0;
+              }
+            })
+        .start();
+  }
+
+  public void socket() throws IOException {
+    new Socket("n2", 7000).close();
+  }
+
+  public void listener() throws IOException {
+    new ServerSocket(0).close();
+  }
+
+  public void process() throws IOException {
+    new ProcessBuilder("true").start();
+  }
+
+  public void nativeCode() {
+    System.loadLibrary("absent");
+  }
+
+  public void foreignFile() throws IOException {
+    Files.writeString(Path.of(System.getenv("FOREIGN_FILE")), "text");
+  }
+
+  public void mappedFile() throws IOException {
+    try (RandomAccessFile file = new RandomAccessFile("mapped", "rw")) {
+      file.getChannel().map(FileChannel.MapMode.READ_WRITE, 0, 8);
+    }
+  }
+
+  public void unsyncedRename() throws IOException {
+    try (RandomAccessFile file = new RandomAccessFile("next", "rwd")) {
+      file.write('1');
+    }
+    Files.move(Path.of("next"), Path.of("state"));
+  }
+}

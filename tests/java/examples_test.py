@@ -1,0 +1,85 @@
+"""Runs the examples, and all that surrounds a finding."""
+import json
+import shutil
+import unittest
+
+from nodes import HERE
+from running import ROOT, expect, folder_of, only_with_all, result_of, run, sets
+
+INCIDENT = ROOT / "examples/java/incident"
+ATOMIX = ["--java", ROOT / "examples/java/atomix"]
+ERASED_VOTE = "RaftContext.java:387"
+
+
+def line_of(text):
+    lines = (INCIDENT / "Node.java").read_text().splitlines()
+    return f"Node.java:{next(k for k, line in enumerate(lines, 1) if text in line)}"
+
+
+class Incident(unittest.TestCase):
+    def test_its_suite_passes(self):
+        expect(run("suite", INCIDENT / "suite.toml"), 0)
+
+    def test_a_finding_has_its_line_and_replays_until_the_code_is_mended(self):
+        folder = folder_of(self)
+        shutil.copytree(INCIDENT, folder / "code")
+        java = ["--java", "code"]
+        expect(run("check", *java, "--max-term", 1, "--trace", "found.json", cwd=folder), 1,
+               line_of("the incident's bug") + ": step 2, n2 in Node.startElection")
+        expect(run("replay", "found.json", *java, cwd=folder), 0)
+        source = folder / "code/Node.java"
+        source.write_text(source.read_text().replace("if (!waitsForVotes)", "if (false)"))
+        expect(run("replay", "found.json", *java, cwd=folder), 1)
+
+    def test_a_simulation_is_the_same_for_any_number_of_threads(self):
+        words = ["simulate", "--java", INCIDENT, *sets(fixed="true"), "--walks", 12, "--seed", 1]
+        reports = [run(*words, "--threads", threads) for threads in (1, 2)]
+        for report in reports:
+            expect(report, 2, "12 runs met no violation", "a lost leader is replaced",
+                   line_of("the incident's bug") + ", a branch of Node.startElection")
+        lines = [[line for line in one.stdout.splitlines() if line.startswith(("simul", "failo"))]
+                 for one in reports]
+        self.assertEqual(len(lines[0]), 2)
+        self.assertEqual(*lines)
+
+    @only_with_all
+    def test_a_search_is_the_same_without_undo(self):
+        for undo in ("true", "false"):
+            result = result_of("check", "--java", INCIDENT, "--search", "cover", "--max-term", 1,
+                               *sets(fixed="true", undo=undo))
+            self.assertEqual(result["verdict"], "holds", json.dumps(result))
+
+    @only_with_all
+    def test_recovery_sees_a_timer_that_stops(self):
+        folder = folder_of(self) / "code"
+        shutil.copytree(INCIDENT, folder)
+        words = ["check", "--java", folder, "--property", "recovers", "--situations", 30,
+                 *sets(fixed="true")]
+        expect(run(*words), 0, "sampled")
+        source = folder / "Node.java"
+        source.write_text(source.read_text().replace(
+            "System.nanoTime() > deadline", "System.nanoTime() > deadline && role != Role.CANDIDATE"))
+        expect(run(*words), 1, "VIOLATED: recovers")
+
+
+class Clients(unittest.TestCase):
+    def test_a_stale_read_is_found(self):
+        words = ["check", "--java", HERE / "register", "--servers", 2, "--property", "linearizable",
+                 *sets(network="rpc")]
+        expect(run(*words), 0, "HOLDS")
+        expect(run(*words, *sets(cache="true")), 1, "VIOLATED: linearizable")
+
+
+class Atomix(unittest.TestCase):
+    def test_a_simulation_finds_the_erased_vote(self):
+        expect(run("simulate", *ATOMIX, "--property", "vote_once", "--seed", 1, "--threads", 1), 1,
+               "VIOLATED: vote_once", ERASED_VOTE)
+
+    @only_with_all
+    def test_a_sweep_finds_it_and_two_leaders(self):
+        expect(run("sweep", *ATOMIX, "--time-limit", "3m"), 1, "VIOLATED: election_safety",
+               ERASED_VOTE)
+
+
+if __name__ == "__main__":
+    unittest.main()

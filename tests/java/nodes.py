@@ -1,0 +1,57 @@
+"""Runs Java on a plain JVM, or as a node program whose requests a test writes itself."""
+import functools
+import hashlib
+import json
+import os
+import pathlib
+import shlex
+import subprocess
+
+HERE = pathlib.Path(__file__).resolve().parent
+ALONE = ["--threads", 1, "--servers", 1, "--property", "no_panic"]
+HELLO = {"type": "hello", "version": 1, "nodes": ["n1", "n2", "n3"], "settings": {}}
+START = {"type": "start", "node": "n1", "disk": None}
+TIMEOUT = {"type": "input", "name": "timeout"}
+
+
+def tool(name):
+    return f"{os.environ['JDK']}/bin/{name}"
+
+
+def compile_plainly(sources, output):
+    subprocess.run([tool("javac"), "-d", output,
+                    *(one for one in sources if one.name != "ScrutineerAdapter.java")], check=True)
+
+
+def plain_output(source_folder, main_class, scratch):
+    """Returns the lines that a class prints on a plain JVM."""
+    compile_plainly(source_folder.glob("*.java"), scratch / "plain")
+    return subprocess.check_output([tool("java"), "-cp", "plain", main_class], cwd=scratch,
+                                   text=True).splitlines()
+
+
+@functools.cache
+def command_of(folder):
+    """Builds an adapter once, and returns the words that run it."""
+    run = pathlib.Path(HERE.parent.parent, "adapters/java/run")
+    return json.loads(subprocess.check_output([run, "build", folder], env={
+        **os.environ, "SCRUTINEER_JAVA_BUILD": cache_of_tree()}))
+
+
+@functools.cache
+def cache_of_tree():
+    sources = sorted((HERE.parent.parent / "adapters/java").rglob("*.java"))
+    digest = hashlib.sha256(b"".join(one.read_bytes() for one in sources)).hexdigest()
+    return f"{os.environ['XDG_CACHE_HOME']}/tree/{digest[:16]}"
+
+
+def built(folder):
+    return ["--node", shlex.join(command_of(folder))]
+
+
+def answers(folder, *requests, **settings):
+    """Returns the answers to these requests, in one process."""
+    lines = [json.dumps(one) for one in [{**HELLO, "settings": settings}, *requests]]
+    output = subprocess.run(command_of(folder), input="\n".join(lines) + "\n", text=True,
+                            stdout=subprocess.PIPE, check=True).stdout
+    return [json.loads(line) for line in output.split("\n")[1:-1]]

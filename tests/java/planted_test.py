@@ -1,0 +1,50 @@
+"""Each planted bug is found under the fault that it needs, and its mended twin holds there."""
+import unittest
+
+from running import HERE, expect, only_with_all, run, sets
+
+PLANTED = ["--java", HERE.parent / "java/planted"]
+TWO_LEADERS = "VIOLATED: election_safety"
+BUGS = {
+    "static": ({"max_crashes": 1}, [TWO_LEADERS]),
+    "local": ({"max_preemptions": 1}, [TWO_LEADERS]),
+    "race": ({"max_preemptions": 1}, [TWO_LEADERS, "is preempted at Ballots.java:"]),
+    "waiter": ({"max_preemptions": 1}, [TWO_LEADERS]),
+    "sync": ({"max_crashes": 1, "power_loss": "true"}, [TWO_LEADERS, "has not synced"]),
+    "truncate": ({"max_crashes": 1}, [TWO_LEADERS, "truncates vote"]),
+    "future": ({}, ["VIOLATED: no_panic", "no code reads the exception of a task",
+                    "NullPointerException", "Ballots.java:"])}
+
+
+def check(**settings):
+    return run("check", *PLANTED, "--threads", 1, "--search", "cover", *sets(**settings))
+
+
+class Planted(unittest.TestCase):
+    def test_a_search_finds_each_bug(self):
+        for bug, (faults, texts) in BUGS.items():
+            with self.subTest(bug):
+                expect(check(bug=bug, **faults), 1, *texts)
+
+    def test_each_mended_twin_holds(self):
+        for bug, (faults, _) in BUGS.items():
+            with self.subTest(bug):
+                expect(check(bug=bug, mended="true", **faults), 0, "HOLDS",
+                       "witnessed: leader_elected")
+
+    @only_with_all
+    def test_each_bug_needs_its_fault(self):
+        for bug in BUGS.keys() - {"future"}:
+            with self.subTest(bug):
+                expect(check(bug=bug), 0, "HOLDS")
+
+    @only_with_all
+    def test_a_sweep_finds_each_bug(self):
+        for bug, (_, texts) in BUGS.items():
+            with self.subTest(bug):
+                expect(run("sweep", *PLANTED, "--no-recovery", *sets(bug=bug),
+                           SCRUTINEER_SWEEP_CALLS="200k"), 1, texts[0])
+
+
+if __name__ == "__main__":
+    unittest.main()
