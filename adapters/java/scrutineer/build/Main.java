@@ -1,0 +1,28 @@
+package scrutineer.build;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import scrutineer.json.Json;
+
+/** Answers Scrutineer's build or draft with one line of JSON, or ends with a text. */
+public final class Main {
+  private static final int EXIT_MISTAKE = 1;
+  private static final int EXIT_OUTPUT_ERROR = 74;
+
+  private Main() {}
+
+  /** The arguments are the folders of the runtime and of its sources, a verb, a path and a name. */
+  public static void main(String[] arguments) {
+    Path runtime = Path.of(arguments[0]);
+    try {
+      Target target = new Target(arguments[3]);
+      System.out.println(Json.text(new Prepare(target, runtime, Path.of(arguments[1])).command()));
+    } catch (Mistake mistake) {
+      System.err.println(mistake.getMessage());
+      System.exit(EXIT_MISTAKE);
+    } catch (IOException failure) {
+      System.err.println("the build of " + arguments[3] + " has failed: " + failure + "; XDG_CACHE_HOME chooses another cache");
+      System.exit(EXIT_OUTPUT_ERROR);
+    }
+  }
+}

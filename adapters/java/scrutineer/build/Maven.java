@@ -1,0 +1,90 @@
+package scrutineer.build;
+
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+
+/** Lets Maven compile a copy of the project, so that nothing is written into the user's tree. */
+final class Maven {
+  private static final String LIST = "target/scrutineer.classpath";
+  private static final int ERRORS_MAX = 6;
+
+  /** These plugins check the tree or need its history, and a check needs neither. */
+  private static final List<String> SKIPPED =
+      List.of("checkstyle.skip", "enforcer.skip", "license.skip", "maven.gitcommitid.skip", "rat.skip", "spotless.check.skip", "spotless.apply.skip");
+
+  private Maven() {}
+
+  /** Returns the class folders of all modules, and the jars that they need. */
+  static List<Path> classPath(Path root, List<Path> files, Path cache) throws IOException {
+    Path built =
+        Tree.cached(
+            cache,
+            "maven-" + Tree.keyOf(files),
+            (fresh, finished) -> {
+              for (Path file : files) {
+                Path copy = fresh.resolve(root.relativize(file));
+                Files.createDirectories(copy.getParent());
+                Files.copy(file, copy);
+              }
+              compile(fresh, root);
+              Files.write(fresh.resolve(".classpath"), entriesOf(fresh));
+            });
+    return Files.readAllLines(built.resolve(".classpath")).stream().map(built::resolve).toList();
+  }
+
+  /** The user's usual JDK goes first, since old plugins and processors may fail on ours. */
+  private static void compile(Path folder, Path root) throws IOException {
+    List<String> errors = run(folder, null);
+    if (errors != null && String.join(" ", errors).matches(".*(release|JAVA_HOME|class file has wrong).*")) {
+      errors = run(folder, System.getProperty("java.home"));
+    }
+    if (errors != null) {
+      throw new Mistake("Maven cannot compile " + root + ":\n" + String.join("\n", errors).replace(folder.toString(), root.toString()));
+    }
+  }
+
+  /** Returns the first errors, or null after a success. */
+  private static List<String> run(Path folder, String javaHome) throws IOException {
+    String maven = Objects.requireNonNullElse(System.getenv("MAVEN"), "mvn");
+    List<String> words = new ArrayList<>(List.of(maven, "--batch-mode", "--quiet", "compile", "dependency:build-classpath", "-Dmdep.outputFile=" + LIST));
+    SKIPPED.forEach(one -> words.add("-D" + one));
+    ProcessBuilder builder = new ProcessBuilder(words).directory(folder.toFile()).redirectErrorStream(true);
+    if (javaHome != null) {
+      builder.environment().put("JAVA_HOME", javaHome);
+    }
+    Process process;
+    try {
+      process = builder.start();
+    } catch (IOException absent) {
+      throw new Mistake("'" + maven + "' cannot be started; install Maven (Debian's maven), or set MAVEN to its path");
+    }
+    process.getOutputStream().close();
+    List<String> lines = process.inputReader().lines().map(line -> line.replaceAll("\u001B\\[[0-9;]*m|^\\[ERROR\\] *", "").strip()).toList();
+    if (process.onExit().join().exitValue() == 0) {
+      return null;
+    }
+    return lines.stream().takeWhile(line -> !line.startsWith("To see the full")).filter(line -> !line.isEmpty() && !line.startsWith("WARNING")).limit(ERRORS_MAX).toList();
+  }
+
+  private static List<String> entriesOf(Path folder) throws IOException {
+    Set<Path> entries = new LinkedHashSet<>();
+    List<Path> lists = Tree.filesOf(folder).stream().filter(file -> file.endsWith(LIST)).toList();
+    lists.forEach(list -> entries.add(list.resolveSibling("classes")));
+    for (Path list : lists) {
+      for (String entry : Files.readString(list).strip().split(File.pathSeparator)) {
+        entries.add(Path.of(entry));
+      }
+    }
+    return entries.stream()
+        .filter(one -> one.isAbsolute() && Files.exists(one))
+        .map(one -> (one.startsWith(folder) ? folder.relativize(one) : one).toString())
+        .toList();
+  }
+}

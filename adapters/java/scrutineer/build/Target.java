@@ -1,0 +1,98 @@
+package scrutineer.build;
+
+import java.io.File;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** A target is what the user has named: a folder with its adapter, or the adapter's file. */
+final class Target {
+  static final String ADAPTER = "ScrutineerAdapter.java";
+
+  private static final Pattern CLASS_PATH = Pattern.compile("(?m)^\\s*// ?scrutineer:classpath +(.+?)\\s*$");
+
+  final Path root;
+  final Path adapter;
+
+  /** This is the adapter's path as the user would type it. */
+  final String shown;
+
+  /** This is empty if the adapter does not exist yet. */
+  final String text;
+
+  /** These are the project's files, without the adapter and without what builds have made. */
+  final List<Path> files;
+
+  Target(String named) throws IOException {
+    Path path = Path.of(named);
+    if (!Files.isDirectory(path) && !(named.endsWith(".java") && Files.isRegularFile(path))) {
+      throw new Mistake(named + " is neither a folder nor a file of Java; accepted: a project's folder, or its adapter");
+    }
+    Path file = Files.isDirectory(path) ? path.resolve(ADAPTER) : path;
+    shown = file.normalize().toString();
+    root = file.toAbsolutePath().getParent().toRealPath();
+    adapter = root.resolve(file.getFileName());
+    text = Files.exists(adapter) ? new String(Files.readAllBytes(adapter), StandardCharsets.UTF_8) : "";
+    files = new ArrayList<>(Tree.filesOf(root, Target::isOfSources));
+    files.remove(adapter);
+  }
+
+  private static boolean isOfSources(Path folder) {
+    String name = folder.getFileName().toString();
+    boolean isOutput =
+        name.equals("target") && Files.exists(folder.resolveSibling("pom.xml"))
+            || name.equals("build") && isOfGradle(folder.getParent());
+    return !isOutput && !name.equals("node_modules") && (!name.startsWith(".") || name.equals(".mvn"));
+  }
+
+  private static boolean isOfGradle(Path folder) {
+    return Files.exists(folder.resolve("build.gradle")) || Files.exists(folder.resolve("build.gradle.kts"));
+  }
+
+  boolean isMaven() {
+    return Files.exists(root.resolve("pom.xml")) && !CLASS_PATH.matcher(text).find();
+  }
+
+  List<Path> sources() {
+    return files.stream().filter(file -> file.toString().endsWith(".java")).toList();
+  }
+
+  /** Returns the folders in which the compiler looks for the classes that the adapter names. */
+  List<Path> sourceRoots() {
+    return Stream.of("src/main/java", "src", "").map(root::resolve).filter(Files::isDirectory).toList();
+  }
+
+  /** Returns the folders and jars that Maven or the adapter's comments name. */
+  List<Path> classPath(Path cache) throws IOException {
+    if (isMaven()) {
+      return Maven.classPath(root, files, cache);
+    }
+    List<Path> entries = new ArrayList<>();
+    for (Matcher line = CLASS_PATH.matcher(text); line.find(); ) {
+      for (String entry : line.group(1).split(File.pathSeparator)) {
+        entries.addAll(expand(entry));
+      }
+    }
+    return entries;
+  }
+
+  /** An entry is a folder, a jar, {@code lib/*} for all jars there, or {@code @file} for a list. */
+  private List<Path> expand(String entry) throws IOException {
+    Path path = root.resolve(entry.replaceAll("^@|[*]$", "")).normalize();
+    if (!Files.exists(path)) {
+      throw new Mistake(shown + " has " + entry + " in its class path, but " + path + " does not exist; build the project first");
+    } else if (entry.endsWith("*")) {
+      return Tree.filesOf(path, folder -> false).stream().filter(one -> one.toString().endsWith(".jar")).toList();
+    } else if (entry.startsWith("@")) {
+      // Gradle lists the folders of resources even if a project has none.
+      return Stream.of(Files.readString(path).strip().split("[:\n]")).map(root::resolve).filter(Files::exists).toList();
+    }
+    return List.of(path);
+  }
+}
