@@ -74,7 +74,7 @@ public final class ThreadParts {
       Object map = slot.get(thread);
       for (Object entry : map == null ? new Object[0] : (Object[]) TABLE.get(map)) {
         Object key = entry == null ? null : ((Reference<?>) entry).get();
-        if (key != null && !isCache(VALUE.get(entry))) {
+        if (key != null && !isCache(key, VALUE.get(entry))) {
           all.add(new Local(key, VALUE.get(entry)));
         }
       }
@@ -83,9 +83,11 @@ public final class ThreadParts {
   }
 
   /** The JDK keeps buffers in thread locals, and some only while it first loads a class. */
-  private static boolean isCache(Object value) {
-    if (value == null) {
-      return false;
+  private static boolean isCache(Object key, Object value) {
+    if (key.getClass().getName().startsWith("jdk.internal.jimage.")) {
+      return true;
+    } else if (value == null) {
+      return key.getClass() == ThreadLocal.class; // A first read would also give null.
     }
     String type = value.getClass().getName();
     return type.startsWith("jdk.")
