@@ -21,6 +21,7 @@ public final class Bodies {
   /** This member names the service of an {@link Invocation}, whose method is the body's type. */
   private static final String SERVICE = "(service)";
 
+  private static final String ENVELOPE = "(envelope)";
   private static final String ARGUMENTS = "args";
 
   /** A message that has no fields, such as a number, stands in this member. */
@@ -28,7 +29,7 @@ public final class Bodies {
 
   /** Traces do not show these members. */
   public static final List<String> HIDDEN =
-      List.of(IS_CALL, REPLY_TO, SERVICE, Encoder.CLASS, Encoder.BYTES);
+      List.of(IS_CALL, REPLY_TO, SERVICE, ENVELOPE, Encoder.CLASS, Encoder.BYTES);
 
   private Bodies() {}
 
@@ -36,6 +37,9 @@ public final class Bodies {
   static Map<String, Object> of(Object message) {
     if (message instanceof Invocation call) {
       Map<String, Object> body = Json.object("type", call.method(), SERVICE, call.service());
+      if (call.envelope() != null) {
+        body.put(ENVELOPE, Encoder.encode(call.envelope()));
+      }
       if (call.arguments().size() == 1) {
         return withContent(body, call.arguments().getFirst());
       }
@@ -67,7 +71,8 @@ public final class Bodies {
       return content;
     }
     List<?> arguments = hasList ? (List<?>) content : Collections.singletonList(content);
-    return new Invocation(service, (String) body.get("type"), arguments);
+    Object envelope = Decoder.decode(body.get(ENVELOPE));
+    return new Invocation(service, (String) body.get("type"), arguments, envelope);
   }
 
   /** Returns a text that is equal for bodies that differ only in the order of their members. */

@@ -21,7 +21,11 @@ public final class Call {
   final transient Class<?> type;
 
   public Fiber caller;
-  final CompletableFuture<Object> result = new CompletableFuture<>();
+
+  /** A library's client has its own object for the call here, and takes the reply by the future. */
+  public Object owner;
+
+  public final CompletableFuture<Object> result = new CompletableFuture<>();
 
   Call(String peer, String key, long id, Class<?> type) {
     this.peer = peer;
@@ -33,7 +37,7 @@ public final class Call {
   /** Takes a reply, or null if the connection has failed. */
   void end(Map<String, Object> body) {
     // Decoding may initialise the user's classes, and callbacks may wait. So both need a thread.
-    if (caller == null) {
+    if (caller == null || owner != null) {
       Scheduler.spawn("the reply to a call", () -> complete(body));
     } else {
       result.complete(body);

@@ -59,6 +59,13 @@ public final class Calls {
     return begin(peer, message, null).result;
   }
 
+  /** Begins a library's call. The waiter is null, or a thread that only the reply lets go on. */
+  public static Call callFor(Object owner, String peer, Object message, Fiber waiter) {
+    Call call = begin(peer, message, waiter);
+    call.owner = owner;
+    return call;
+  }
+
   /** An interrupt does not end the wait, just as it does not end the read of a socket. */
   public static Object call(String peer, Object message) throws IOException {
     Call call = begin(peer, message, Scheduler.current);

@@ -101,6 +101,8 @@ public final class Handlers {
     Receiver service = endpoints.services.get(call.service());
     if (service != null) {
       return service.receive(sender, call);
+    } else if (!call.service().isEmpty()) {
+      throw new Failures.Injected("Connection refused");
     }
     for (Object target : endpoints.objects) {
       Method method = Methods.find(target.getClass(), call.method(), call.arguments());
