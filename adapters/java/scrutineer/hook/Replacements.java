@@ -17,6 +17,9 @@ public final class Replacements {
 
   public static final List<Entry> ALL = new ArrayList<>();
 
+  /** So many entries are the adapter's. The later ones connect libraries such as gRPC. */
+  public static int ofAdapter;
+
   /** The next call of a replaced method runs the original. */
   private static boolean wantsOriginal;
 

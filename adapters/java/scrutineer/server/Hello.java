@@ -90,14 +90,17 @@ public final class Hello {
     all.add(
         Cluster.isOn("power_loss")
             ? "a loss of power drops all data that is not synced or none, no write is torn, and"
-                  + " what a restart finds counts as synced"
+                + " what a restart finds counts as synced"
             : "a crash keeps all that was written to files, synced or not (power_loss=true drops"
-                  + " that)");
+                + " that)");
     add(all, "the code does not depend on what is left out: ", Declarations.LEFT_OUT);
     add(
         all,
         "the adapter replaces ",
-        Replacements.ALL.stream().map(one -> one.className() + "." + one.method()).toList());
+        Replacements.ALL.stream()
+            .limit(Replacements.ofAdapter)
+            .map(one -> one.className() + "." + one.method())
+            .toList());
     return all;
   }
 

@@ -35,6 +35,7 @@ final class Reflection {
   private Reflection() {}
 
   static void installClients() {
+    Replacements.ofAdapter = Replacements.ALL.size();
     for (Object name : Plan.CLIENTS) {
       invoke(type((String) name), "install", new Object[0]);
     }
