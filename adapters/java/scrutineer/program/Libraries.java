@@ -13,6 +13,7 @@ public final class Libraries {
           "org.apache.logging.",
           "org.apache.commons.logging.",
           "java.util.logging.",
+          "io.grpc.ConfiguratorRegistry",
           "io.micrometer.",
           "io.opencensus.",
           "io.opentelemetry.",
