@@ -1,6 +1,8 @@
 package scrutineer.build;
 
 import java.io.IOException;
+import java.net.URL;
+import java.net.URLClassLoader;
 import java.nio.file.Path;
 import java.util.List;
 
@@ -10,6 +12,24 @@ final class Clients {
 
   /** Returns the classes whose method install connects a library. */
   static List<String> compile(Path sources, List<Path> classPath, Path output) throws IOException {
+    Path grpc = sources.resolve("scrutineer/clients/grpc");
+    if (has(classPath, "io/grpc/internal/ServerImplBuilder.class")) {
+      Compiler.compile(Tree.filesOf(grpc), List.of(), classPath, output);
+      return List.of("scrutineer.clients.grpc.Builders");
+    } else if (has(classPath, "io/grpc/internal/AbstractServerImplBuilder.class")) {
+      Compiler.compile(List.of(grpc.resolve("OldBuilders.java")), List.of(), classPath, output);
+      return List.of("scrutineer.clients.grpc.OldBuilders");
+    }
     return List.of();
+  }
+
+  private static boolean has(List<Path> classPath, String file) throws IOException {
+    URL[] entries = new URL[classPath.size()];
+    for (int i = 0; i < entries.length; i++) {
+      entries[i] = classPath.get(i).toUri().toURL();
+    }
+    try (URLClassLoader loader = new URLClassLoader(entries, null)) {
+      return loader.findResource(file) != null;
+    }
   }
 }
