@@ -61,6 +61,9 @@ public final class Shape {
           "ConcurrentHashMap.entrySet",
           "ConcurrentHashMap.keySet",
           "ConcurrentHashMap.values",
+          "ImmutableMap.entrySet",
+          "ImmutableMap.keySet",
+          "ImmutableMap.values",
           "Enum.hash",
           "Date.cdate",
           "LiteralByteString.hash",
@@ -162,7 +165,10 @@ public final class Shape {
     if (type.startsWith("scrutineer.")) {
       return Modifier.isTransient(field.getModifiers());
     }
-    boolean isKnown = owner.getModule().isNamed() || type.startsWith("com.google.protobuf.");
+    boolean isKnown =
+        owner.getModule().isNamed()
+            || type.startsWith("com.google.protobuf.")
+            || type.startsWith("com.google.common.collect.");
     return (isKnown || field.getName().startsWith("memoized"))
             && (IDLE_FIELDS.contains(field.getName())
                 || IDLE_FIELDS.contains(simple + "." + field.getName()))
