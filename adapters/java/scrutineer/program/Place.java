@@ -19,7 +19,8 @@ public record Place(String source, int line, String function) {
       if (frame.getModuleName() == null
           && !type.startsWith("scrutineer.")
           && frame.getLineNumber() > 0
-          && !isBridge) {
+          && !isBridge
+          && !isOfGrpc(type)) {
         int dot = type.lastIndexOf('.');
         String source = type.substring(0, dot + 1).replace('.', '/') + frame.getFileName();
         String function = functionName(type.substring(dot + 1), frame.getMethodName());
@@ -27,6 +28,11 @@ public record Place(String source, int line, String function) {
       }
     }
     return all;
+  }
+
+  /** The frames of gRPC and of its stubs would push the user's line out of a trace. */
+  private static boolean isOfGrpc(String type) {
+    return type.startsWith("io.grpc.") || type.contains("Grpc$") && type.endsWith("Stub");
   }
 
   /** Returns the callers of the runtime, and begins outside the adapter if any is outside. */
