@@ -60,7 +60,7 @@ public final class Fiber {
   Runnable body;
 
   /** The step has made this fiber for its event, so a delay would only repeat a later event. */
-  transient boolean isOfEvent;
+  public transient boolean isOfEvent;
 
   /** A simulation names the preempted fiber by this number. */
   transient int number;
