@@ -113,6 +113,11 @@ class Grpc(unittest.TestCase):
                 expect(check(style=style, fixed="true"), 0, "witnessed: leader_elected")
 
     @only_with_all
+    def test_a_thread_may_be_preempted_inside_a_builder(self):
+        expect(check(style="reconnecting", fixed="true", servers=2, max_preemptions=1), 0,
+               "witnessed: leader_elected")
+
+    @only_with_all
     def test_an_old_version_with_plain_netty(self):
         project = self.copy_with({"1.85.1": "1.36.0", "3.25.8": "3.12.0",
                                   "grpc-netty-shaded": "grpc-netty", "io.grpc.netty.shaded.": ""})

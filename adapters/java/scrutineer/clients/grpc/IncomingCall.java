@@ -13,8 +13,10 @@ import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.RejectedExecutionException;
 import scrutineer.network.Invocation;
 import scrutineer.sched.Failures;
+import scrutineer.sched.Fiber;
 import scrutineer.sched.Scheduler;
 
 /** This is the server's side of a unary call. The reply leaves when some thread closes the call. */
@@ -64,24 +66,33 @@ final class IncomingCall<Q, R> extends ServerCall<Q, R> {
     return new Invocation("", type, List.of(content), envelope);
   }
 
+  /** The handler needs another thread, since its reply must leave at once even if it goes on. */
   CompletableFuture<Invocation> begin() {
-    execute();
+    spawn().isOfEvent = true;
     return reply;
   }
 
   private void execute() {
     if (server.executor == null) {
       context.run(this::advance);
-    } else {
+      return;
+    }
+    try {
       server.executor.execute(context.wrap(this::advance));
+    } catch (RejectedExecutionException full) {
+      reset("the server's executor has rejected the call");
     }
   }
 
   private void wake() {
     if (!isBusy) {
       isBusy = true;
-      Scheduler.spawn("the handler of " + request.method(), this::execute);
+      spawn();
     }
+  }
+
+  private Fiber spawn() {
+    return Scheduler.spawn("the handler of " + request.method(), this::execute);
   }
 
   /** Tells the listener all that has happened since its last turn. */

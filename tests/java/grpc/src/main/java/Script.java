@@ -35,6 +35,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -63,6 +64,7 @@ final class Script extends EchoGrpc.EchoImplBase {
   private final BlockingQueue<StreamObserver<Text>> parents = new LinkedBlockingQueue<>();
   private final BlockingQueue<String> events = new LinkedBlockingQueue<>();
   private final List<String> order = new CopyOnWriteArrayList<>();
+  private final CompletableFuture<Void> heard = new CompletableFuture<>();
   private ManagedChannel channel;
 
   Script(String host, Consumer<String> out) {
@@ -109,6 +111,10 @@ final class Script extends EchoGrpc.EchoImplBase {
       case "late error" -> {
         replies.onNext(request);
         replies.onError(Status.ABORTED.asException());
+      }
+      case "early" -> {
+        reply(replies, "before the handler returns");
+        heard.join();
       }
       case "hold" -> held.add(replies);
       case "caller" -> reply(replies, CALLER.get());
@@ -269,6 +275,9 @@ final class Script extends EchoGrpc.EchoImplBase {
     Future<Text> later = callLater("hold");
     reply(held.take(), "from another thread");
     note("later", () -> later.get().getText());
+
+    note("early", () -> call("early"));
+    heard.complete(null);
 
     Thread caller = new Thread(() -> note("interrupted", () -> call("hold")));
     caller.start();
