@@ -27,6 +27,8 @@ class Incident(unittest.TestCase):
         expect(run("check", *java, "--max-term", 1, "--trace", "found.json", cwd=folder), 1,
                line_of("the incident's bug") + ": step 2, n2 in Node.startElection")
         expect(run("replay", "found.json", *java, cwd=folder), 0)
+        expect(run("check", *java, "--max-term", 1, *sets(fixed="true"), cwd=folder), 0,
+               line_of("the incident's bug") + ", a branch of Node.startElection")
         source = folder / "code/Node.java"
         source.write_text(source.read_text().replace("if (!waitsForVotes)", "if (false)"))
         expect(run("replay", "found.json", *java, cwd=folder), 1)
@@ -35,8 +37,7 @@ class Incident(unittest.TestCase):
         words = ["simulate", "--java", INCIDENT, *sets(fixed="true"), "--walks", 12, "--seed", 1]
         reports = [run(*words, "--threads", threads) for threads in (1, 2)]
         for report in reports:
-            expect(report, 2, "12 runs met no violation", "a lost leader is replaced",
-                   line_of("the incident's bug") + ", a branch of Node.startElection")
+            expect(report, 2, "12 runs met no violation", "a lost leader is replaced")
         lines = [[line for line in one.stdout.splitlines() if line.startswith(("simul", "failo"))]
                  for one in reports]
         self.assertEqual(len(lines[0]), 2)
@@ -72,8 +73,8 @@ class Clients(unittest.TestCase):
 
 class Atomix(unittest.TestCase):
     def test_a_simulation_finds_the_erased_vote(self):
-        expect(run("simulate", *ATOMIX, "--property", "vote_once", "--seed", 1, "--threads", 1), 1,
-               "VIOLATED: vote_once", ERASED_VOTE)
+        expect(run("simulate", *ATOMIX, "--property", "vote_once", "--seed", 1, "--threads", 1,
+                   *sets(max_write_failures=0)), 1, "VIOLATED: vote_once", ERASED_VOTE)
 
     @only_with_all
     def test_a_sweep_finds_it_and_two_leaders(self):

@@ -106,6 +106,10 @@ public final class Cases {
     seen = Registry.NAMES + " " + Registry.next();
   }
 
+  public void properties() {
+    seen = System.setProperty("mark", Sim.me() + System.getProperty("mark", ""));
+  }
+
   public void libraryThread() {
     Registry.Daemon.load();
   }

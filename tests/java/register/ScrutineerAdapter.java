@@ -1,4 +1,6 @@
 import java.io.IOException;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
 import scrutineer.sim.Sim;
 
 /** The first node always leads, and has a register. With --set cache=true the others read stale. */
@@ -32,7 +34,10 @@ final class ScrutineerAdapter {
           Register leader = Sim.me().equals("n1") ? own : Sim.remote(Register.class, "n1");
           Sim.register(own);
           Sim.clients(leader::put, caches.get() ? own::get : leader::get);
-          return () -> Sim.object("role", leader == own, "term", 1);
+          // Only a read in a later term than a write shows that the register is linearizable.
+          var election =
+              Executors.newSingleThreadScheduledExecutor().schedule(() -> {}, 1, TimeUnit.SECONDS);
+          return () -> Sim.object("role", leader == own, "term", election.isDone() ? 2 : 1);
         });
   }
 }

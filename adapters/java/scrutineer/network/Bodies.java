@@ -18,8 +18,8 @@ public final class Bodies {
   static final String CLIENT = "for_client";
   static final String ERROR = "(error)";
 
-  /** This member names the service of an {@link Invocation}, whose method is the body's type. */
-  private static final String SERVICE = "(service)";
+  /** This member has the service and the method of an {@link Invocation}, with a slash between. */
+  private static final String METHOD = "(method)";
 
   private static final String ENVELOPE = "(envelope)";
   private static final String ARGUMENTS = "args";
@@ -29,14 +29,16 @@ public final class Bodies {
 
   /** Traces do not show these members. */
   public static final List<String> HIDDEN =
-      List.of(IS_CALL, REPLY_TO, SERVICE, ENVELOPE, Encoder.CLASS, Encoder.BYTES);
+      List.of(IS_CALL, REPLY_TO, METHOD, ENVELOPE, Encoder.CLASS, Encoder.BYTES);
 
   private Bodies() {}
 
   /** An invocation with one argument has that argument's fields, so that traces show its term. */
   static Map<String, Object> of(Object message) {
     if (message instanceof Invocation call) {
-      Map<String, Object> body = Json.object("type", call.method(), SERVICE, call.service());
+      String type = Character.toUpperCase(call.method().charAt(0)) + call.method().substring(1);
+      Map<String, Object> body =
+          Json.object("type", type, METHOD, call.service() + "/" + call.method());
       if (call.envelope() != null) {
         body.put(ENVELOPE, Encoder.encode(call.envelope()));
       }
@@ -67,12 +69,14 @@ public final class Bodies {
     Object content =
         Decoder.decode(
             hasList ? body.get(ARGUMENTS) : body.containsKey(PLAIN) ? body.get(PLAIN) : body);
-    if (!(body.get(SERVICE) instanceof String service)) {
+    if (!(body.get(METHOD) instanceof String method)) {
       return content;
     }
     List<?> arguments = hasList ? (List<?>) content : Collections.singletonList(content);
     Object envelope = Decoder.decode(body.get(ENVELOPE));
-    return new Invocation(service, (String) body.get("type"), arguments, envelope);
+    int slash = method.lastIndexOf('/');
+    return new Invocation(
+        method.substring(0, slash), method.substring(slash + 1), arguments, envelope);
   }
 
   /** Returns a text that is equal for bodies that differ only in the order of their members. */

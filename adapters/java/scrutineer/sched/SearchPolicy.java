@@ -50,6 +50,9 @@ public final class SearchPolicy implements Policy {
   @Override
   public boolean wantsToStop(Fiber fiber, String site) {
     Step step = Step.current;
+    if (step.isStart && Scheduler.hasReady()) {
+      Choice.START.meet("");
+    }
     if (step.isStart || !step.isReported && step.choice == 0) {
       return false;
     } else if (step != visitedStep) {

@@ -20,6 +20,7 @@ import scrutineer.sched.Scheduler;
 import scrutineer.standin.Pools;
 import scrutineer.statics.LibraryStatics;
 import scrutineer.statics.ProjectStatics;
+import scrutineer.statics.SystemProperties;
 import scrutineer.step.Ending;
 import scrutineer.step.Step;
 import scrutineer.step.Trail;
@@ -43,6 +44,7 @@ final class Incarnation {
     FilePatches.restart();
     LibraryStatics.restart();
     ProjectStatics.restart();
+    SystemProperties.restart();
     Cluster.me = start.text("node");
     Node.current = new Node();
     Node.current.hasFoundDisk = start.get("disk") != null;

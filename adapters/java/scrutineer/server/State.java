@@ -18,6 +18,7 @@ import scrutineer.standin.Pools;
 import scrutineer.state.Dump;
 import scrutineer.statics.LibraryStatics;
 import scrutineer.statics.ProjectStatics;
+import scrutineer.statics.SystemProperties;
 import scrutineer.step.Ending;
 
 /** A state tells the live node from all others. Its text is null unless somebody has asked. */
@@ -34,6 +35,7 @@ record State(long digest, String text) {
       dump.add("(endpoints)", Handlers.endpoints);
       ProjectStatics.addTo(dump);
       LibraryStatics.addTo(dump);
+      SystemProperties.addTo(dump);
       dump.add("(timers)", Alarms.all());
       dump.add("(calls)", calls);
       dump.add("(preempted)", Scheduler.preempted());
