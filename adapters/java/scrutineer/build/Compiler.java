@@ -26,13 +26,28 @@ final class Compiler {
   }
 
   /** Also compiles the classes that these files name, if the source roots have them. */
-  static void compile(List<Path> files, List<Path> sourceRoots, List<Path> classPath, Path output) throws IOException {
+  static void compile(List<Path> files, List<Path> sourceRoots, List<Path> classPath, Path output)
+      throws IOException {
     JavaCompiler javac = ToolProvider.getSystemJavaCompiler();
     DiagnosticCollector<JavaFileObject> messages = new DiagnosticCollector<>();
     List<String> options =
-        List.of("-g", "-nowarn", "-proc:none", "-XDstringConcat=inline", "-d", Files.createDirectories(output).toString(), "-cp", joined(classPath), "-sourcepath", joined(sourceRoots));
-    try (StandardJavaFileManager manager = javac.getStandardFileManager(null, Locale.ROOT, StandardCharsets.UTF_8)) {
-      if (!javac.getTask(null, manager, messages, options, null, manager.getJavaFileObjectsFromPaths(files)).call()) {
+        List.of(
+            "-g",
+            "-nowarn",
+            "-proc:none",
+            "-XDstringConcat=inline",
+            "-d",
+            Files.createDirectories(output).toString(),
+            "-cp",
+            joined(classPath),
+            "-sourcepath",
+            joined(sourceRoots));
+    try (StandardJavaFileManager manager =
+        javac.getStandardFileManager(null, Locale.ROOT, StandardCharsets.UTF_8)) {
+      if (!javac
+          .getTask(
+              null, manager, messages, options, null, manager.getJavaFileObjectsFromPaths(files))
+          .call()) {
         throw new Mistake(
             messages.getDiagnostics().stream()
                 .filter(one -> one.getKind() == Diagnostic.Kind.ERROR)
@@ -50,6 +65,10 @@ final class Compiler {
     }
     Path file = Path.of(error.getSource().getName());
     Path here = Path.of("").toAbsolutePath();
-    return (file.startsWith(here) ? here.relativize(file) : file) + ":" + error.getLineNumber() + ": " + text;
+    return (file.startsWith(here) ? here.relativize(file) : file)
+        + ":"
+        + error.getLineNumber()
+        + ": "
+        + text;
   }
 }

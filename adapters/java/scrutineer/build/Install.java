@@ -14,7 +14,9 @@ import java.util.jar.Manifest;
 import scrutineer.rewriter.Agent;
 import scrutineer.rewriter.JdkPatcher;
 
-/** Packs the compiled runtime, and patches the JDK for it. The script run calls it once for a JDK. */
+/**
+ * Packs the compiled runtime, and patches the JDK for it. The script run calls it once for a JDK.
+ */
 public final class Install {
   static final String JAR = "runtime.jar";
   static final String PATCHED_JDK = "jdk.patched";
@@ -30,17 +32,23 @@ public final class Install {
     manifest.getMainAttributes().putValue("Premain-Class", Agent.class.getName());
     manifest.getMainAttributes().putValue("Can-Retransform-Classes", "true");
     List<Class<?>> types = new ArrayList<>();
-    try (JarOutputStream jar = new JarOutputStream(Files.newOutputStream(folder.resolve(JAR)), manifest)) {
+    try (JarOutputStream jar =
+        new JarOutputStream(Files.newOutputStream(folder.resolve(JAR)), manifest)) {
       jar.setLevel(0);
       for (Path file : Tree.filesOf(classes)) {
         String name = classes.relativize(file).toString();
         jar.putNextEntry(new JarEntry(name));
         Files.copy(file, jar);
-        types.add(Class.forName(name.replace('/', '.').replaceAll("[.]class$", ""), false, Install.class.getClassLoader()));
+        types.add(
+            Class.forName(
+                name.replace('/', '.').replaceAll("[.]class$", ""),
+                false,
+                Install.class.getClassLoader()));
       }
     }
     Map<String, byte[]> patched = JdkPatcher.patch(types);
-    try (DataOutputStream out = new DataOutputStream(Files.newOutputStream(folder.resolve(PATCHED_JDK)))) {
+    try (DataOutputStream out =
+        new DataOutputStream(Files.newOutputStream(folder.resolve(PATCHED_JDK)))) {
       out.writeInt(patched.size());
       for (Map.Entry<String, byte[]> one : patched.entrySet()) {
         out.writeUTF(one.getKey());

@@ -1,6 +1,7 @@
 package scrutineer.build;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import scrutineer.json.Json;
 
@@ -16,12 +17,26 @@ public final class Main {
     Path runtime = Path.of(arguments[0]);
     try {
       Target target = new Target(arguments[3]);
-      System.out.println(Json.text(new Prepare(target, runtime, Path.of(arguments[1])).command()));
+      Object answer;
+      if (!arguments[2].equals("draft")) {
+        answer = new Prepare(target, runtime, Path.of(arguments[1])).command();
+      } else if (Files.isDirectory(Path.of(arguments[3]))) {
+        answer = new Init(target, runtime).answer(arguments.length > 4 ? arguments[4] : "");
+      } else {
+        throw new Mistake(
+            arguments[3] + " is a file; init takes the project's folder, and --from names a class");
+      }
+      System.out.println(Json.text(answer));
     } catch (Mistake mistake) {
       System.err.println(mistake.getMessage());
       System.exit(EXIT_MISTAKE);
     } catch (IOException failure) {
-      System.err.println("the build of " + arguments[3] + " has failed: " + failure + "; XDG_CACHE_HOME chooses another cache");
+      System.err.println(
+          "the build of "
+              + arguments[3]
+              + " has failed: "
+              + failure
+              + "; XDG_CACHE_HOME chooses another cache");
       System.exit(EXIT_OUTPUT_ERROR);
     }
   }

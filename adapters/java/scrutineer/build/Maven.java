@@ -17,7 +17,14 @@ final class Maven {
 
   /** These plugins check the tree or need its history, and a check needs neither. */
   private static final List<String> SKIPPED =
-      List.of("checkstyle.skip", "enforcer.skip", "license.skip", "maven.gitcommitid.skip", "rat.skip", "spotless.check.skip", "spotless.apply.skip");
+      List.of(
+          "checkstyle.skip",
+          "enforcer.skip",
+          "license.skip",
+          "maven.gitcommitid.skip",
+          "rat.skip",
+          "spotless.check.skip",
+          "spotless.apply.skip");
 
   private Maven() {}
 
@@ -42,20 +49,34 @@ final class Maven {
   /** The user's usual JDK goes first, since old plugins and processors may fail on ours. */
   private static void compile(Path folder, Path root) throws IOException {
     List<String> errors = run(folder, null);
-    if (errors != null && String.join(" ", errors).matches(".*(release|JAVA_HOME|class file has wrong).*")) {
+    if (errors != null
+        && String.join(" ", errors).matches(".*(release|JAVA_HOME|class file has wrong).*")) {
       errors = run(folder, System.getProperty("java.home"));
     }
     if (errors != null) {
-      throw new Mistake("Maven cannot compile " + root + ":\n" + String.join("\n", errors).replace(folder.toString(), root.toString()));
+      throw new Mistake(
+          "Maven cannot compile "
+              + root
+              + ":\n"
+              + String.join("\n", errors).replace(folder.toString(), root.toString()));
     }
   }
 
   /** Returns the first errors, or null after a success. */
   private static List<String> run(Path folder, String javaHome) throws IOException {
     String maven = Objects.requireNonNullElse(System.getenv("MAVEN"), "mvn");
-    List<String> words = new ArrayList<>(List.of(maven, "--batch-mode", "--quiet", "compile", "dependency:build-classpath", "-Dmdep.outputFile=" + LIST));
+    List<String> words =
+        new ArrayList<>(
+            List.of(
+                maven,
+                "--batch-mode",
+                "--quiet",
+                "compile",
+                "dependency:build-classpath",
+                "-Dmdep.outputFile=" + LIST));
     SKIPPED.forEach(one -> words.add("-D" + one));
-    ProcessBuilder builder = new ProcessBuilder(words).directory(folder.toFile()).redirectErrorStream(true);
+    ProcessBuilder builder =
+        new ProcessBuilder(words).directory(folder.toFile()).redirectErrorStream(true);
     if (javaHome != null) {
       builder.environment().put("JAVA_HOME", javaHome);
     }
@@ -63,14 +84,26 @@ final class Maven {
     try {
       process = builder.start();
     } catch (IOException absent) {
-      throw new Mistake("'" + maven + "' cannot be started; install Maven (Debian's maven), or set MAVEN to its path");
+      throw new Mistake(
+          "'"
+              + maven
+              + "' cannot be started; install Maven (Debian's maven), or set MAVEN to its path");
     }
     process.getOutputStream().close();
-    List<String> lines = process.inputReader().lines().map(line -> line.replaceAll("\u001B\\[[0-9;]*m|^\\[ERROR\\] *", "").strip()).toList();
+    List<String> lines =
+        process
+            .inputReader()
+            .lines()
+            .map(line -> line.replaceAll("\u001B\\[[0-9;]*m|^\\[ERROR\\] *", "").strip())
+            .toList();
     if (process.onExit().join().exitValue() == 0) {
       return null;
     }
-    return lines.stream().takeWhile(line -> !line.startsWith("To see the full")).filter(line -> !line.isEmpty() && !line.startsWith("WARNING")).limit(ERRORS_MAX).toList();
+    return lines.stream()
+        .takeWhile(line -> !line.startsWith("To see the full"))
+        .filter(line -> !line.isEmpty() && !line.startsWith("WARNING"))
+        .limit(ERRORS_MAX)
+        .toList();
   }
 
   private static List<String> entriesOf(Path folder) throws IOException {

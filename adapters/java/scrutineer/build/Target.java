@@ -2,7 +2,6 @@ package scrutineer.build;
 
 import java.io.File;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -15,7 +14,8 @@ import java.util.stream.Stream;
 final class Target {
   static final String ADAPTER = "ScrutineerAdapter.java";
 
-  private static final Pattern CLASS_PATH = Pattern.compile("(?m)^\\s*// ?scrutineer:classpath +(.+?)\\s*$");
+  private static final Pattern CLASS_PATH =
+      Pattern.compile("(?m)^\\s*// ?scrutineer:classpath +(.+?)\\s*$");
 
   final Path root;
   final Path adapter;
@@ -32,13 +32,16 @@ final class Target {
   Target(String named) throws IOException {
     Path path = Path.of(named);
     if (!Files.isDirectory(path) && !(named.endsWith(".java") && Files.isRegularFile(path))) {
-      throw new Mistake(named + " is neither a folder nor a file of Java; accepted: a project's folder, or its adapter");
+      throw new Mistake(
+          named
+              + " is neither a folder nor a file of Java; accepted: a project's folder, or its"
+              + " adapter");
     }
     Path file = Files.isDirectory(path) ? path.resolve(ADAPTER) : path;
     shown = file.normalize().toString();
     root = file.toAbsolutePath().getParent().toRealPath();
     adapter = root.resolve(file.getFileName());
-    text = Files.exists(adapter) ? new String(Files.readAllBytes(adapter), StandardCharsets.UTF_8) : "";
+    text = Files.exists(adapter) ? Sources.read(adapter) : "";
     files = new ArrayList<>(Tree.filesOf(root, Target::isOfSources));
     files.remove(adapter);
   }
@@ -48,11 +51,15 @@ final class Target {
     boolean isOutput =
         name.equals("target") && Files.exists(folder.resolveSibling("pom.xml"))
             || name.equals("build") && isOfGradle(folder.getParent());
-    return !isOutput && !name.equals("node_modules") && (!name.startsWith(".") || name.equals(".mvn"));
+    return !isOutput
+        && !name.equals("node_modules")
+        && (!name.startsWith(".") || name.equals(".mvn"));
   }
 
-  private static boolean isOfGradle(Path folder) {
-    return Files.exists(folder.resolve("build.gradle")) || Files.exists(folder.resolve("build.gradle.kts"));
+  static boolean isOfGradle(Path folder) {
+    return Stream.of("build.gradle", "build.gradle.kts", "settings.gradle", "settings.gradle.kts")
+        .map(folder::resolve)
+        .anyMatch(Files::exists);
   }
 
   boolean isMaven() {
@@ -61,11 +68,6 @@ final class Target {
 
   List<Path> sources() {
     return files.stream().filter(file -> file.toString().endsWith(".java")).toList();
-  }
-
-  /** Returns the folders in which the compiler looks for the classes that the adapter names. */
-  List<Path> sourceRoots() {
-    return Stream.of("src/main/java", "src", "").map(root::resolve).filter(Files::isDirectory).toList();
   }
 
   /** Returns the folders and jars that Maven or the adapter's comments name. */
@@ -86,12 +88,23 @@ final class Target {
   private List<Path> expand(String entry) throws IOException {
     Path path = root.resolve(entry.replaceAll("^@|[*]$", "")).normalize();
     if (!Files.exists(path)) {
-      throw new Mistake(shown + " has " + entry + " in its class path, but " + path + " does not exist; build the project first");
+      throw new Mistake(
+          shown
+              + " has "
+              + entry
+              + " in its class path, but "
+              + path
+              + " does not exist; build the project first");
     } else if (entry.endsWith("*")) {
-      return Tree.filesOf(path, folder -> false).stream().filter(one -> one.toString().endsWith(".jar")).toList();
+      return Tree.filesOf(path, folder -> false).stream()
+          .filter(one -> one.toString().endsWith(".jar"))
+          .toList();
     } else if (entry.startsWith("@")) {
       // Gradle lists the folders of resources even if a project has none.
-      return Stream.of(Files.readString(path).strip().split("[:\n]")).map(root::resolve).filter(Files::exists).toList();
+      return Stream.of(Files.readString(path).strip().split("[:\n]"))
+          .map(root::resolve)
+          .filter(Files::exists)
+          .toList();
     }
     return List.of(path);
   }

@@ -38,7 +38,10 @@ final class Tree {
       for (Path entry : entries.sorted().toList()) {
         if (Files.isRegularFile(entry)) {
           files.add(entry);
-        } else if (Files.isDirectory(entry) && Files.isReadable(entry) && !Files.isSymbolicLink(entry) && enters.test(entry)) {
+        } else if (Files.isDirectory(entry)
+            && Files.isReadable(entry)
+            && !Files.isSymbolicLink(entry)
+            && enters.test(entry)) {
           files.addAll(filesOf(entry, enters));
         }
       }
@@ -46,11 +49,22 @@ final class Tree {
     return files;
   }
 
+  static List<Path> classesOf(Path folder) throws IOException {
+    return filesOf(folder).stream()
+        .filter(file -> file.toString().endsWith(".class") && !file.endsWith("module-info.class"))
+        .toList();
+  }
+
   /** Returns a name that changes if any of these files does. */
   static String keyOf(Collection<Path> files) throws IOException {
     StringBuilder text = new StringBuilder();
     for (Path file : files) {
-      text.append(file).append(' ').append(Files.size(file)).append(' ').append(Files.getLastModifiedTime(file)).append('\n');
+      text.append(file)
+          .append(' ')
+          .append(Files.size(file))
+          .append(' ')
+          .append(Files.getLastModifiedTime(file))
+          .append('\n');
     }
     return UUID.nameUUIDFromBytes(text.toString().getBytes(StandardCharsets.UTF_8)).toString();
   }
@@ -59,8 +73,7 @@ final class Tree {
   static Path cached(Path cache, String name, Maker maker) throws IOException {
     Path finished = cache.resolve(name);
     if (!Files.isDirectory(finished)) {
-      dropUnused(Files.createDirectories(cache));
-      Path fresh = Files.createTempDirectory(cache, "building-");
+      Path fresh = scratch(cache);
       try {
         maker.fill(fresh, finished);
         Files.move(fresh, finished, StandardCopyOption.ATOMIC_MOVE);
@@ -75,6 +88,12 @@ final class Tree {
     return Files.setLastModifiedTime(finished, FileTime.from(Instant.now()));
   }
 
+  /** Returns an empty folder of the cache, which the caller deletes. */
+  static Path scratch(Path cache) throws IOException {
+    dropUnused(Files.createDirectories(cache));
+    return Files.createTempDirectory(cache, "building-");
+  }
+
   private static void dropUnused(Path cache) throws IOException {
     try (Stream<Path> entries = Files.list(cache)) {
       for (Path entry : entries.toList()) {
@@ -86,7 +105,7 @@ final class Tree {
     }
   }
 
-  private static void delete(Path folder) throws IOException {
+  static void delete(Path folder) throws IOException {
     if (Files.exists(folder)) {
       try (Stream<Path> all = Files.walk(folder)) {
         for (Path one : all.sorted(Comparator.reverseOrder()).toList()) {
