@@ -16,6 +16,7 @@ class BareSystem {
     add("sudo", "exec \"$@\"");
     add("g++", "echo 12");
     add("mpicxx", "exit 0");
+    add("micromamba", "echo ran micromamba \"$@\" && [ -z \"$OFFLINE\" ]");
     add("cmake", "echo ran cmake \"$@\" && [ -z \"$BROKEN\" ]");
     add("ctest", "echo ran ctest \"$@\" \"all=$SCRUTINEER_TEST_ALL\"");
     add("apt-get",
@@ -93,6 +94,27 @@ TEST_CASE("bootstrap: the long tier and --all install the tools of all tests") {
   CHECK(mentions(all.out, "all=1"));
   CHECK_FALSE(mentions(all.out, "--label-regex"));
   CHECK(system.bootstrap("", "test --lung").exit_status == 64);
+}
+
+TEST_CASE("bootstrap: only the long tier gets Java, and it goes on without a JDK") {
+  const BareSystem system;
+  const std::string no_jdk = "SCRUTINEER_JDK=/none XDG_CACHE_HOME=/none";
+  for (const char* words : {"test", "build"}) {
+    const ProgramResult result = system.bootstrap(no_jdk, words);
+    for (const char* part : {" maven ", "openjdk"}) CHECK_FALSE(mentions(result.out, part));
+  }
+  CHECK(mentions(system.bootstrap(no_jdk, "test --long").out, " openjdk-25-jdk-headless "));
+
+  const std::string debian_12 = no_jdk + " ABSENT=openjdk-25-jdk-headless";
+  const ProgramResult conda = system.bootstrap(debian_12, "test --long");
+  for (const char* part :
+       {" maven ", "conda-forge openjdk=25", "SCRUTINEER_JDK=/none/scrutineer"}) {
+    CHECK_MESSAGE(mentions(conda.out, part), part);
+  }
+  const ProgramResult without = system.bootstrap(debian_12 + " OFFLINE=yes", "test --long");
+  for (const char* part : {"install Temurin 25", "ran ctest"}) {
+    CHECK_MESSAGE(mentions(without.out, part), part);
+  }
 }
 
 TEST_CASE("bootstrap: the packages come from the tree of the program, without its tests") {
