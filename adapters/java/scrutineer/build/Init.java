@@ -108,7 +108,7 @@ final class Init {
   }
 
   private void compileSources(Path output, String advice) throws IOException {
-    List<Path> files = new Sources(target).files;
+    List<Path> files = new Sources(target).files();
     if (files.isEmpty()) {
       return;
     }

@@ -50,7 +50,8 @@ final class Maven {
   private static void compile(Path folder, Path root) throws IOException {
     List<String> errors = run(folder, null);
     if (errors != null
-        && String.join(" ", errors).matches(".*(release|JAVA_HOME|class file has wrong).*")) {
+        && String.join(" ", errors)
+            .matches(".*(release|JAVA_HOME|No compiler|class file has wrong).*")) {
       errors = run(folder, System.getProperty("java.home"));
     }
     if (errors != null) {

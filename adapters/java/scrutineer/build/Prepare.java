@@ -1,6 +1,5 @@
 package scrutineer.build;
 
-import java.io.File;
 import java.io.IOException;
 import java.lang.classfile.ClassFile;
 import java.lang.classfile.ClassModel;
@@ -10,10 +9,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.TreeMap;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import scrutineer.json.Json;
 import scrutineer.rewriter.ClassRewriter;
@@ -21,8 +17,6 @@ import scrutineer.rewriter.Project;
 
 /** Compiles an adapter, rewrites the project's classes, and returns the command that runs them. */
 final class Prepare {
-  /** A copy of a project may give its sources slightly later times than its classes. */
-  private static final long COPYING_MILLIS = 2000;
 
   /** Each flag either keeps the JVM quiet and small, or makes all processes behave alike. */
   private static final List<String> FLAGS =
@@ -69,7 +63,7 @@ final class Prepare {
   }
 
   List<String> command() throws IOException {
-    requireAdapter();
+    Checks.requireAdapter(target);
     for (Path entry : target.classPath(cache)) {
       (Files.isDirectory(entry) ? folders : jars).add(entry);
     }
@@ -93,38 +87,6 @@ final class Prepare {
         "@" + built.resolve("options"));
   }
 
-  private void requireAdapter() {
-    if (!target.text.contains("scrutineer.sim")) {
-      String fault =
-          Files.exists(target.adapter)
-              ? " is not an adapter, since it does not import scrutineer.sim.Sim"
-              : " does not exist";
-      String folder = Objects.toString(Path.of(target.shown).getParent(), ".");
-      throw new Mistake(
-          target.shown + fault + "; 'scrutineer init java " + folder + "' drafts one");
-    }
-    List<String> marks = new ArrayList<>();
-    List<String> lines = target.text.lines().toList();
-    for (int i = 0; i < lines.size(); i++) {
-      Matcher mark =
-          Pattern.compile("fillIn\\(\"([^\"]*)")
-              .matcher(lines.get(i).replaceAll("^\\s*(//|\\*).*", ""));
-      while (mark.find()) {
-        marks.add(
-            target.shown
-                + ":"
-                + (i + 1)
-                + ": "
-                + (marks.isEmpty() ? "the adapter is a draft; " : "")
-                + "replace this Sim.fillIn with "
-                + mark.group(1));
-      }
-    }
-    if (!marks.isEmpty()) {
-      throw new Mistake(String.join("\nalso: ", marks));
-    }
-  }
-
   private void build(Path fresh, Path finished, Path libraries) throws IOException {
     List<Path> classPath = new ArrayList<>(folders);
     classPath.addAll(jars);
@@ -135,7 +97,7 @@ final class Prepare {
     List<Path> roots = List.of();
     if (compilesProject) {
       Sources project = new Sources(target);
-      files.addAll(project.unreachable());
+      files.addAll(project.hiddenFor(target.text));
       roots = project.roots();
     }
     Compiler.compile(files, roots, classPath, compiled);
@@ -155,15 +117,9 @@ final class Prepare {
     options.add("-Xbootclasspath/a:" + runtime.resolve(Install.JAR));
     options.add("-javaagent:" + runtime.resolve(Install.JAR));
     options.add("-Dscrutineer.plan=" + finished.resolve("plan.json"));
-    options.addAll(List.of("-cp", Compiler.joined(classPath), mainClass()));
+    options.addAll(List.of("-cp", Compiler.joined(classPath), target.mainClass()));
     options.replaceAll(one -> '"' + one.replace("\\", "\\\\").replace("\"", "\\\"") + '"');
     Files.write(fresh.resolve("options"), options);
-  }
-
-  private String mainClass() {
-    String named = Sources.packageOf(target.text);
-    String simple = target.adapter.getFileName().toString().replaceAll("[.]java$", "");
-    return named.isEmpty() ? simple : named + "." + simple;
   }
 
   /**
@@ -177,12 +133,13 @@ final class Prepare {
       }
     }
     List<ClassModel> models = classes.values().stream().map(ClassFile.of()::parse).toList();
+    Checks.requireMain(target, models);
     Map<String, String> paths = pathsOf(models);
     if (!target.isMaven()) {
-      requireFresh(models, paths);
+      Checks.requireFresh(folders, models, paths);
     }
     Map<String, String> covered = new TreeMap<>(paths);
-    String adapter = mainClass().replace('.', '/') + ".java";
+    String adapter = target.mainClass().replace('.', '/') + ".java";
     paths.put(adapter, target.adapter.toString());
     covered.remove(adapter);
     // If all code is in the adapter, then an exception there is a finding like any other.
@@ -204,48 +161,29 @@ final class Prepare {
   }
 
   /**
-   * The user compiles the folders of a class path. Old classes would give a verdict on old code.
-   */
-  private void requireFresh(List<ClassModel> models, Map<String, String> paths) {
-    for (ClassModel model : models) {
-      String source = paths.get(Project.sourceOf(model));
-      String name = model.thisClass().asInternalName() + ".class";
-      // A compiler leaves the file of a class that an edit has removed, so only the main one
-      // counts.
-      if (source == null || !Project.sourceOf(model).equals(name.replaceAll("class$", "java"))) {
-        continue;
-      }
-      File file =
-          folders.stream()
-              .map(one -> one.resolve(name).toFile())
-              .filter(File::exists)
-              .findFirst()
-              .orElse(null);
-      if (file != null && new File(source).lastModified() > file.lastModified() + COPYING_MILLIS) {
-        throw new Mistake(
-            source
-                + " is newer than "
-                + file
-                + "; build the project again, and delete that class first if the build leaves it");
-      }
-    }
-  }
-
-  /**
    * Maps the name of each source to its path. Of several, the shortest outside the tests counts.
    */
-  private Map<String, String> pathsOf(List<ClassModel> models) {
+  private Map<String, String> pathsOf(List<ClassModel> models) throws IOException {
     Map<String, String> paths = new TreeMap<>();
     List<Path> all = new ArrayList<>(target.sources());
     all.sort(
         Comparator.comparing((Path one) -> one.toString().contains("/src/test/"))
             .thenComparing(Path::getNameCount));
     for (String name : models.stream().map(Project::sourceOf).distinct().toList()) {
-      all.stream()
-          .filter(file -> file.endsWith(name))
-          .findFirst()
-          .ifPresent(file -> paths.put(name, file.toString()));
+      for (Path file : all) {
+        if (file.endsWith(name) || isMisplaced(file, name)) {
+          paths.put(name, file.toString());
+          break;
+        }
+      }
     }
     return paths;
+  }
+
+  /** A source need not lie in the folder of its package. */
+  private static boolean isMisplaced(Path file, String name) throws IOException {
+    String simple = file.getFileName().toString();
+    return name.endsWith("/" + simple)
+        && name.equals(Sources.packageOf(Sources.read(file)).replace('.', '/') + "/" + simple);
   }
 }

@@ -5,6 +5,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -13,60 +14,77 @@ import java.util.regex.Pattern;
 
 /** Tells the compiler where a project without a build tool has its classes. */
 final class Sources {
+  private static final String MODULE = "module-info.java";
   private static final Pattern PACKAGE = Pattern.compile("(?m)^\\s*package\\s+([\\w.]+)\\s*;");
   private static final Pattern TOP_CLASS =
       Pattern.compile("(?m)^(?:[a-z]+ )*(?:class|interface|enum|record) (\\w+)");
 
-  /** These are all sources but the tests and the adapters. */
-  final List<Path> files = new ArrayList<>();
+  /** The compiler finds a source in a root only by its package's folder and its class's name. */
+  private record Source(Path file, String text, List<String> classes, boolean isInRoot) {}
 
-  /** The compiler cannot find these by a class's name, and the adapter seems to need them. */
-  private final List<Path> misplaced = new ArrayList<>();
-
+  private final List<Source> all = new ArrayList<>();
   private final Set<Path> roots = new LinkedHashSet<>();
 
   Sources(Target target) throws IOException {
-    roots.add(target.root);
-    Set<String> words = Set.copyOf(List.of(target.text.split("\\W+")));
     for (Path file : target.sources()) {
-      if (isTest(target.root.relativize(file)) || file.endsWith("module-info.java")) {
-        continue;
-      }
-      String text = read(file);
-      String name = packageOf(text);
-      Path folder = file.getParent();
-      boolean isInPlace = name.isEmpty() || folder.endsWith(name.replace('.', '/'));
-      if (isInPlace) {
-        roots.add(folder.resolve(name.replaceAll("\\w+[.]?", "../")).normalize());
-      }
-      if (text.contains("scrutineer.sim")) {
-        continue;
-      }
-      files.add(file);
-      boolean hidesClass =
-          TOP_CLASS
-              .matcher(text)
-              .results()
-              .map(one -> one.group(1))
-              .anyMatch(one -> words.contains(one) && !file.endsWith(one + ".java"));
-      if (isInPlace ? hidesClass : target.text.contains(name)) {
-        misplaced.add(file);
+      if (!isTest(target.root.relativize(file)) && !file.endsWith(MODULE)) {
+        add(file, read(file));
       }
     }
   }
 
-  /** Returns the folders in which the compiler looks for the classes that the adapter names. */
-  List<Path> roots() {
+  private void add(Path file, String text) {
+    String name = packageOf(text);
+    Path folder = file.getParent();
+    Path root = folder.resolve(name.replaceAll("\\w+[.]?", "../")).normalize();
     // With a module's declaration in sight, the compiler would not see the runtime.
-    return roots.stream().filter(one -> !Files.exists(one.resolve("module-info.java"))).toList();
+    boolean hasRoot =
+        root.resolve(name.replace('.', '/')).equals(folder) && !Files.exists(root.resolve(MODULE));
+    if (hasRoot) {
+      roots.add(root);
+    }
+    List<String> classes = TOP_CLASS.matcher(text).results().map(one -> one.group(1)).toList();
+    boolean isNamed = classes.stream().allMatch(one -> file.endsWith(one + ".java"));
+    all.add(new Source(file, text, classes, hasRoot && isNamed));
   }
 
-  /** Returns the files that the compiler needs by name, since no root leads to them. */
-  List<Path> unreachable() {
-    List<Path> modules = roots.stream().filter(one -> !roots().contains(one)).toList();
-    return files.stream()
-        .filter(one -> misplaced.contains(one) || modules.stream().anyMatch(one::startsWith))
+  /** Returns all sources but the tests and other adapters. */
+  List<Path> files() {
+    return all.stream()
+        .filter(one -> !one.text.contains("scrutineer.sim"))
+        .map(Source::file)
         .toList();
+  }
+
+  /** Returns the folders in which the compiler looks for the classes that the adapter names. */
+  List<Path> roots() {
+    return List.copyOf(roots);
+  }
+
+  /** Returns the files that this adapter may need, also indirectly, and that no root leads to. */
+  List<Path> hiddenFor(String adapter) {
+    Set<String> words = new HashSet<>();
+    addWords(adapter, words);
+    List<Source> rest = new ArrayList<>(all);
+    // An adapter beside this one declares a class of the same name.
+    rest.removeIf(one -> one.text.contains("Sim.main("));
+    List<Path> hidden = new ArrayList<>();
+    List<Source> named;
+    do {
+      named = rest.stream().filter(one -> one.classes.stream().anyMatch(words::contains)).toList();
+      rest.removeAll(named);
+      for (Source one : named) {
+        addWords(one.text, words);
+        if (!one.isInRoot) {
+          hidden.add(one.file);
+        }
+      }
+    } while (!named.isEmpty());
+    return hidden;
+  }
+
+  private static void addWords(String text, Set<String> words) {
+    words.addAll(List.of(text.split("\\W+")));
   }
 
   private static boolean isTest(Path relative) {

@@ -62,6 +62,12 @@ final class Target {
         .anyMatch(Files::exists);
   }
 
+  String mainClass() {
+    String named = Sources.packageOf(text);
+    String simple = adapter.getFileName().toString().replaceAll("[.]java$", "");
+    return named.isEmpty() ? simple : named + "." + simple;
+  }
+
   boolean isMaven() {
     return Files.exists(root.resolve("pom.xml")) && !CLASS_PATH.matcher(text).find();
   }
@@ -100,11 +106,15 @@ final class Target {
           .filter(one -> one.toString().endsWith(".jar"))
           .toList();
     } else if (entry.startsWith("@")) {
-      // Gradle lists the folders of resources even if a project has none.
-      return Stream.of(Files.readString(path).strip().split("[:\n]"))
-          .map(root::resolve)
-          .filter(Files::exists)
-          .toList();
+      List<Path> listed = new ArrayList<>();
+      for (String one : Sources.read(path).split("[:\r\n]")) {
+        // Gradle lists the folders of resources even if a project has none.
+        if (!one.isBlank()
+            && (one.endsWith(".jar") || one.endsWith("*") || Files.exists(root.resolve(one)))) {
+          listed.addAll(expand(one.replaceFirst("^@", "./@")));
+        }
+      }
+      return listed;
     }
     return List.of(path);
   }

@@ -121,8 +121,8 @@ public final class Drafter {
     text.add(
         elections.isEmpty()
             ? "// No class looks like an election. To name one, delete this file, and run init"
-                  + " again\n"
-                  + "// with --from CLASS."
+                + " again\n"
+                + "// with --from CLASS."
             : "// "
                 + elections.getFirst().name()
                 + " looks like the election, but no draft for it compiles.");

@@ -138,7 +138,7 @@ final class Election {
 
   private boolean isActive() {
     return classes.mentions(
-        type, "java/.*(Thread|Runnable|Executor|Timer).*|start|tick|(?i).*elect(ion)?");
+        type, "java/.*(Thread|Runnable|Executor|Timer).*|start|run|tick|(?i).*elect(ion)?");
   }
 
   /** The class that acts ranks above the one that only keeps its state, and above its wrappers. */

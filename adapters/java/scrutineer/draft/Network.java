@@ -126,7 +126,7 @@ final class Network {
         """
         // Sim.remote(Peer.class, "n2") calls the object that n2 has given to Sim.register.
         // Sim.send and Sim.call reach a peer's Sim.onMessage. Sim.replace, before Sim.main, swaps
-        // a method that opens a socket. Unary gRPC needs none of these, with hosts n1, n2 and so on.\
+        // a method that opens a socket. Unary gRPC needs none of these, with hosts such as n1.\
         """);
   }
 }
