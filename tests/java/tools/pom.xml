@@ -1,0 +1,39 @@
+<!-- Names the linters of Java. linters_test.py lets Maven fetch one profile at a time, since the
+     two tools need different versions of some libraries. -->
+<project>
+  <modelVersion>4.0.0</modelVersion>
+  <groupId>scrutineer</groupId>
+  <artifactId>linters</artifactId>
+  <version>1</version>
+  <packaging>pom</packaging>
+  <profiles>
+    <profile>
+      <id>format</id>
+      <dependencies>
+        <dependency>
+          <groupId>com.google.googlejavaformat</groupId>
+          <artifactId>google-java-format</artifactId>
+          <version>1.36.1</version>
+        </dependency>
+      </dependencies>
+    </profile>
+    <profile>
+      <id>checkstyle</id>
+      <dependencies>
+        <dependency>
+          <groupId>com.puppycrawl.tools</groupId>
+          <artifactId>checkstyle</artifactId>
+          <version>14.4.0</version>
+        </dependency>
+      </dependencies>
+    </profile>
+  </profiles>
+  <build>
+    <plugins>
+      <plugin>
+        <artifactId>maven-dependency-plugin</artifactId>
+        <version>3.11.0</version>
+      </plugin>
+    </plugins>
+  </build>
+</project>
