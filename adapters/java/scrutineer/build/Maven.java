@@ -95,7 +95,8 @@ final class Maven {
         process
             .inputReader()
             .lines()
-            .map(line -> line.replaceAll("\u001B\\[[0-9;]*m|^\\[ERROR\\] *", "").strip())
+            .map(line -> line.replaceAll("\u001B\\[[0-9;]*m", ""))
+            .map(line -> line.replaceFirst("^\\[ERROR\\]", "").strip())
             .toList();
     if (process.onExit().join().exitValue() == 0) {
       return null;

@@ -20,6 +20,7 @@ final class Arguments {
   private static final String ADDRESS = ".*(address|addr|endpoint|target)(e?s)?";
   private static final String PEERS = ".*(peer|other|neighbou?r).*";
   private static final String CLUSTER = ".*(member|node|server|cluster|replica|host|address).*|ids";
+  private static final String SETTINGS = ".*(Config|Configuration|Options|Settings)";
   private static final int DEPTH_MAX = 3;
 
   private final Classes classes;
@@ -51,6 +52,9 @@ final class Arguments {
             .filter(one -> one.methodTypeSymbol().parameterCount() > 0)
             .findFirst()
             .orElse(open.getFirst());
+    if (chosen.methodTypeSymbol().parameterCount() == 0 && type.simpleName().matches(SETTINGS)) {
+      text.guess("peers", type.simpleName() + " needs no id and no peers of this node");
+    }
     depth++;
     String list = listFor(chosen);
     depth--;

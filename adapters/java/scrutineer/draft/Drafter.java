@@ -88,7 +88,9 @@ public final class Drafter {
       text.guessUntilTrial("start", method.methodName() + " sets the node going, and returns");
       text.add("node." + method.methodName() + "(" + list + ");");
     }
-    if (start.isEmpty() && run.isPresent()) {
+    if (start.isEmpty() && classes.isA(type, Thread.class.getName())) {
+      text.add("node.start();");
+    } else if (start.isEmpty() && run.isPresent()) {
       boolean throwsChecked = run.get().findAttribute(Attributes.exceptions()).isPresent();
       text.guessUntilTrial("start", "run is the node's loop, so it gets a thread");
       text.add(
