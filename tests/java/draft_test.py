@@ -44,6 +44,7 @@ class Drafts(unittest.TestCase):
         expect(run("check", "--java", self.root, "--threads", 1, "--max-term", 1), 1,
                "election_safety")
 
+    @only_with_all
     def test_transport_and_loop_elect_a_leader(self):
         write(self.root, {"src/acme/Server.java": SERVER})
         done = self.init()
