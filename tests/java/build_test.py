@@ -211,8 +211,8 @@ class Mistakes(Project):
 
     @only_with_all
     def test_main_throws(self):
-        self.expect_refusal(MAIN, 'if (true) throw new Error("no licence");' + MAIN,
-                            "Error: no licence", "ScrutineerAdapter.java:7")
+        self.expect_refusal(MAIN, 'Integer.parseInt("many");' + MAIN, "NumberFormatException",
+                            "ScrutineerAdapter.java:7")
 
     @only_with_all
     def test_replace_matches_nothing(self):
