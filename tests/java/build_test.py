@@ -7,7 +7,7 @@ import unittest
 from projects import HERE, INCIDENT, edit, pom, snapshot, tool, write
 from running import expect, folder_of, only_with_all, run
 
-RULE, NODE, ADAPTER = ((HERE / "build" / f"{name}.java").read_text()
+RULE, NODE, ADAPTER = ((HERE / "rule" / f"{name}.java").read_text()
                        for name in ("Rule", "Node", "ScrutineerAdapter"))
 MAIN = 'Sim.main("rule", ScrutineerAdapter::startNode);'
 SUITE_FAILED, REFUSED = 3, 65

@@ -10,7 +10,7 @@ JDK = os.environ["JDK"]
 RUNTIME = ROOT / "adapters/java/scrutineer"
 # A package may use only those before it.
 LAYERS = """json jvm program step choice clock coverage sched state statics disk codec random
-    standin network hook rewriter server sim clients draft build""".split()
+    standin network hook rewriter server sim clients draft prepare""".split()
 
 
 def sources(*folders):

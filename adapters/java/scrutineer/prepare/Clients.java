@@ -1,7 +1,6 @@
-package scrutineer.build;
+package scrutineer.prepare;
 
 import java.io.IOException;
-import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.Path;
 import java.util.List;
@@ -24,11 +23,7 @@ final class Clients {
   }
 
   private static boolean has(List<Path> classPath, String file) throws IOException {
-    URL[] entries = new URL[classPath.size()];
-    for (int i = 0; i < entries.length; i++) {
-      entries[i] = classPath.get(i).toUri().toURL();
-    }
-    try (URLClassLoader loader = new URLClassLoader(entries, null)) {
+    try (URLClassLoader loader = Compiler.readerOf(classPath)) {
       return loader.findResource(file) != null;
     }
   }

@@ -1,7 +1,9 @@
-package scrutineer.build;
+package scrutineer.prepare;
 
 import java.io.File;
 import java.io.IOException;
+import java.net.URL;
+import java.net.URLClassLoader;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,6 +22,15 @@ final class Compiler {
   private static final int ERRORS_MAX = 5;
 
   private Compiler() {}
+
+  /** Returns a loader that serves only to read the files of this class path. */
+  static URLClassLoader readerOf(List<Path> classPath) throws IOException {
+    URL[] entries = new URL[classPath.size()];
+    for (int i = 0; i < entries.length; i++) {
+      entries[i] = classPath.get(i).toUri().toURL();
+    }
+    return new URLClassLoader(entries, ClassLoader.getPlatformClassLoader());
+  }
 
   static String joined(List<Path> paths) {
     return paths.stream().map(Path::toString).collect(Collectors.joining(File.pathSeparator));

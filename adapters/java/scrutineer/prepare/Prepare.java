@@ -1,4 +1,4 @@
-package scrutineer.build;
+package scrutineer.prepare;
 
 import java.io.IOException;
 import java.lang.classfile.ClassFile;
@@ -22,18 +22,15 @@ final class Prepare {
   private static final List<String> FLAGS =
       List.of(
           "-XX:+UseSerialGC",
-          "-XX:TieredStopAtLevel=1",
+          "-XX:TieredStopAtLevel=1", // C2 assumes that the current thread never changes.
           "-XX:-UsePerfData",
           "-Xmn32m",
           "-Xms48m",
           "-Xmx1g",
           "-Xss16m",
-          "-Xshare:auto",
           "-Xlog:disable",
           "-XX:-PrintWarnings",
           "-XX:+DisplayVMOutputToStderr",
-          "-XX:+UnlockDiagnosticVMOptions",
-          "-XX:-BytecodeVerificationRemote",
           "-XX:-OmitStackTraceInFastThrow",
           "-XX:ActiveProcessorCount=4",
           "--sun-misc-unsafe-memory-access=allow",
@@ -144,7 +141,12 @@ final class Prepare {
     covered.remove(adapter);
     // If all code is in the adapter, then an exception there is a finding like any other.
     boolean isAlone = covered.isEmpty() && jars.isEmpty() && folders.isEmpty();
-    Project project = new Project(models, isAlone ? paths : covered);
+    Project project =
+        new Project(
+            models,
+            isAlone ? paths : covered,
+            Compiler.readerOf(
+                Stream.of(List.of(compiled), folders, jars).flatMap(List::stream).toList()));
     for (Map.Entry<Path, byte[]> one : classes.entrySet()) {
       Files.createDirectories(one.getKey().getParent());
       Files.write(one.getKey(), ClassRewriter.rewrite(one.getValue(), project));

@@ -1,4 +1,4 @@
-package scrutineer.build;
+package scrutineer.prepare;
 
 import java.io.DataOutputStream;
 import java.io.IOException;

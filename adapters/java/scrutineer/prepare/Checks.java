@@ -1,4 +1,4 @@
-package scrutineer.build;
+package scrutineer.prepare;
 
 import java.io.File;
 import java.lang.classfile.ClassModel;

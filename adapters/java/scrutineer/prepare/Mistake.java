@@ -1,4 +1,4 @@
-package scrutineer.build;
+package scrutineer.prepare;
 
 /** A mistake is a fault in the user's code or setup. Its text names the cause and the remedy. */
 final class Mistake extends RuntimeException {
