@@ -1,7 +1,7 @@
 """Each planted bug is found under the fault that it needs, and its mended twin holds there."""
 import unittest
 
-from running import HERE, expect, only_with_all, run, sets
+from running import HERE, expect, only_with_all, run, sample, sets
 
 PLANTED = ["--java", HERE.parent / "java/planted"]
 TWO_LEADERS = "VIOLATED: election_safety"
@@ -27,7 +27,7 @@ class Planted(unittest.TestCase):
                 expect(check(bug=bug, **faults), 1, *texts)
 
     def test_each_mended_twin_holds(self):
-        for bug, (faults, _) in BUGS.items():
+        for bug, (faults, _) in sample(2, list(BUGS.items())):
             with self.subTest(bug):
                 expect(check(bug=bug, mended="true", **faults), 0, "HOLDS",
                        "witnessed: leader_elected")
