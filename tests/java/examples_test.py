@@ -59,7 +59,7 @@ class Incident(unittest.TestCase):
         expect(run(*words), 0, "sampled")
         source = folder / "Node.java"
         source.write_text(source.read_text().replace(
-            "System.nanoTime() > deadline", "System.nanoTime() > deadline && role != Role.CANDIDATE"))
+            "> deadline", "> deadline && role != Role.CANDIDATE"))
         expect(run(*words), 1, "VIOLATED: recovers")
 
 

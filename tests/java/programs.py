@@ -19,7 +19,8 @@ THEMES = [
      "if (w.permits.tryAcquire()) { SEE(w.count); ~ w.permits.release(); } else { SEE(9); }"],
     ["SEE(w.map.putIfAbsent(0, ME));", "SEE(w.map.remove(0));", "SEE(w.map.get(0));"],
     ["synchronized (w) { SEE(++w.count); w.notifyAll(); }",
-     "synchronized (w) { w.count++; w.notifyAll(); if (w.count == 1) { w.wait(); } SEE(w.count); }"]]
+     "synchronized (w) { w.count++; w.notifyAll(); if (w.count == 1) { w.wait(); } "
+     "SEE(w.count); }"]]
 
 
 def program(seed):

@@ -136,7 +136,7 @@ class Endings(unittest.TestCase):
 class Manual(unittest.TestCase):
     def test_it_has_the_table_of_choices(self):
         source = (ROOT / "adapters/java/scrutineer/choice/Choice.java").read_text()
-        table = [(name, "preemption" if is_preemption == "true" else "fixed") for name, is_preemption
+        table = [(name, "preemption" if is_offered == "true" else "fixed") for name, is_offered
                  in re.findall(r'[A-Z]\(\s*"([^"]+)",\s*(true|false),', source)]
         page = (ROOT / "docs/java-support.md").read_text()
         self.assertGreater(len(table), 10)
