@@ -121,13 +121,16 @@ class Endings(unittest.TestCase):
         wanted = {"uncaught": "NoSuchElementException at " + line_of("getFirst"),
                   "unreadStage": "no code reads the exception of a task: java.lang.NumberFormat",
                   "deadlock": "a deadlock: one thread waits at " + line_of("synchronized (inner)"),
+                  "unreadCallback": "NumberFormatException: For input string: \"x\" at "
+                                    + line_of("Long.parseLong"),
                   "exit": "System.exit(3) at " + line_of("System.exit")}
         for name, answer in first_timeouts(wanted).items():
             with self.subTest(name):
                 self.assertIn(wanted[name], answer["panic"])
 
     def test_these_are_not(self):
-        found = first_timeouts(["intended", "readLater", "lostMessage", "replacement"])
+        found = first_timeouts(["intended", "readLater", "readCallback", "lostMessage",
+                                "replacement"])
         self.assertEqual([name for name, answer in found.items() if "state" not in answer], [])
         self.assertEqual(found["lostMessage"]["bound"], "the adapter loses each Lost")
         self.assertEqual(found["replacement"]["view"]["seen"], 11)

@@ -196,6 +196,16 @@ public final class Cases {
     future = CompletableFuture.supplyAsync(() -> Integer.parseInt("x"));
   }
 
+  public void unreadCallback() {
+    CompletableFuture.completedFuture("x").whenComplete((text, failure) -> Long.parseLong(text));
+  }
+
+  public void readCallback() {
+    CompletableFuture.<String>failedFuture(new IOException())
+        .whenComplete((text, failure) -> text.length())
+        .exceptionally(failure -> "read");
+  }
+
   public void deadlock() {
     CountDownLatch both = new CountDownLatch(2);
     new Thread(() -> lockBoth(this, both, both)).start();

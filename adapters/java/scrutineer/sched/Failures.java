@@ -107,6 +107,10 @@ public final class Failures {
   /** Is called when a future hands its exception to the user's code. */
   public static void read(Throwable failure) {
     UNREAD.remove(unwrapped(failure));
+    // If a callback throws after a failure, the JDK adds its exception to the older one.
+    for (Throwable later : unwrapped(failure).getSuppressed()) {
+      UNREAD.remove(unwrapped(later));
+    }
   }
 
   private static Throwable unwrapped(Throwable failure) {

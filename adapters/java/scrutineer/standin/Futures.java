@@ -2,6 +2,7 @@ package scrutineer.standin;
 
 import java.util.concurrent.ForkJoinTask;
 import java.util.concurrent.FutureTask;
+import java.util.function.BiConsumer;
 import scrutineer.jvm.Internals;
 import scrutineer.jvm.Patch;
 import scrutineer.jvm.Slot;
@@ -30,6 +31,19 @@ public final class Futures {
   @Patch.Before(value = "java.util.concurrent.CompletableFuture.encodeThrowable", isExact = true)
   public static void swallowInStage(Throwable failure) {
     Failures.swallow(failure);
+  }
+
+  /** The JDK hands on the exception of a callback of whenComplete as if it were an older one. */
+  @Patch.Call(
+      to = "java.util.function.BiConsumer.accept",
+      in = "java.util.concurrent.CompletableFuture")
+  public static void callBack(BiConsumer<Object, Object> callback, Object value, Object failure) {
+    try {
+      callback.accept(value, failure);
+    } catch (Throwable thrown) {
+      Failures.swallow(thrown);
+      throw thrown;
+    }
   }
 
   @Patch.Before({
