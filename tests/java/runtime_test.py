@@ -123,6 +123,7 @@ class Endings(unittest.TestCase):
                   "deadlock": "a deadlock: one thread waits at " + line_of("synchronized (inner)"),
                   "unreadCallback": "NumberFormatException: For input string: \"x\" at "
                                     + line_of("Long.parseLong"),
+                  "unreadBatch": line_of("Short.parseShort"),
                   "exit": "System.exit(3) at " + line_of("System.exit")}
         for name, answer in first_timeouts(wanted).items():
             with self.subTest(name):

@@ -18,6 +18,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import library.Registry;
@@ -204,6 +205,10 @@ public final class Cases {
     CompletableFuture.<String>failedFuture(new IOException())
         .whenComplete((text, failure) -> text.length())
         .exceptionally(failure -> "read");
+  }
+
+  public void unreadBatch() throws InterruptedException {
+    Executors.newCachedThreadPool().invokeAll(List.of(() -> Short.parseShort("x")));
   }
 
   public void deadlock() {

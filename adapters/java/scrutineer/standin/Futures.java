@@ -1,9 +1,11 @@
 package scrutineer.standin;
 
+import java.util.Arrays;
 import java.util.concurrent.ForkJoinTask;
 import java.util.concurrent.FutureTask;
 import java.util.function.BiConsumer;
 import scrutineer.jvm.Internals;
+import scrutineer.jvm.Mode;
 import scrutineer.jvm.Patch;
 import scrutineer.jvm.Slot;
 import scrutineer.sched.Failures;
@@ -51,9 +53,17 @@ public final class Futures {
     "java.util.concurrent.FutureTask.exceptionNow"
   })
   public static void readTask(Object future) {
-    if (OUTCOME.get(future) instanceof Throwable failure) {
+    if (OUTCOME.get(future) instanceof Throwable failure && !Mode.off(Futures::isOnlyAwaited)) {
       Failures.read(failure);
     }
+  }
+
+  /** The JDK's invokeAll calls get only to wait, and drops the exception. */
+  private static boolean isOnlyAwaited() {
+    return Arrays.stream(new Throwable().getStackTrace())
+        .dropWhile(frame -> !frame.getClassName().equals(FutureTask.class.getName()))
+        .takeWhile(frame -> frame.getClassName().startsWith("java.util.concurrent."))
+        .anyMatch(frame -> frame.getMethodName().equals("invokeAll"));
   }
 
   @Patch.Before("java.util.concurrent.ForkJoinTask.getException")
