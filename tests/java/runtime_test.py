@@ -32,11 +32,16 @@ def steps(name, *requests, **settings):
     return answers(cases(), START, *requests, name=name, **settings)[1:]
 
 
-def first_timeouts(names):
-    """Returns the answer to the first timeout of each case. One process serves them all."""
+def timeouts(names, *inputs):
+    """Returns the answers after the start of each case. One process serves them all."""
     requests = [one for name in names for one in (
-        {"type": "hello", "version": 1, "settings": {"name": name}}, START, TIMEOUT)]
-    return dict(zip(names, answers(cases(), *requests)[2::3], strict=True))
+        {"type": "hello", "version": 1, "settings": {"name": name}}, START, *inputs)]
+    found, size = answers(cases(), *requests), 2 + len(inputs)
+    return {name: found[k * size + 2:(k + 1) * size] for k, name in enumerate(names)}
+
+
+def first_timeouts(names):
+    return {name: answer for name, (answer,) in timeouts(names, TIMEOUT).items()}
 
 
 def line_of(text):
@@ -66,6 +71,12 @@ class States(unittest.TestCase):
         asleep = states_of(steps("oldTimestamps", *[TIMEOUT] * 12))[3::2]
         self.assertNotEqual(asleep[0], asleep[1])
         self.assertEqual(asleep[2:], asleep[:3])
+
+    def test_a_state_tells_these_apart(self):
+        names = ["classOfCollection"]
+        for name, (one, two) in timeouts(names, TIMEOUT, TIMEOUT).items():
+            with self.subTest(name):
+                self.assertNotEqual(one["state"], two["state"])
 
     def test_a_new_id_differs_from_the_one_in_use(self):
         expect(run("check", *built(cases()), *ALONE, *sets(name="newIds"),

@@ -8,6 +8,7 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -71,6 +72,7 @@ public final class Cases {
 
   Object seen;
   Object received;
+  private Object kept;
   private int rounds;
   private long first;
   private long second;
@@ -123,6 +125,11 @@ public final class Cases {
       second = System.nanoTime();
     }
     Thread.sleep(10);
+  }
+
+  /** Both lists are empty, but only one can take an item. */
+  public void classOfCollection() {
+    kept = kept instanceof ArrayList ? List.of() : new ArrayList<>();
   }
 
   public void timestampInMessage() {

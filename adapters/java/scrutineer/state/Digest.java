@@ -53,6 +53,15 @@ final class Digest {
     }
   }
 
+  /** Adds the class of a collection, which decides whether it can change and what it keeps. */
+  void type(Shape shape) {
+    mix(-4);
+    mix(shape.name.hashCode());
+    if (json != null) {
+      Json.append(json, "(" + shape.shortName + ")").append(',');
+    }
+  }
+
   /** Names the next value. The name counts in the hash, so a member may be missing. */
   void key(String name) {
     mix(name.hashCode());

@@ -174,9 +174,9 @@ public final class Dump {
     }
     switch (shape.kind) {
       case ARRAY -> array(object);
-      case COLLECTION -> items(inOrder(object, (Collection<?>) object));
-      case MAP -> map((Map<?, ?>) object);
-      case BUFFER -> buffer((ByteBuffer) object);
+      case COLLECTION -> items(inOrder(object, (Collection<?>) object), shape);
+      case MAP -> map((Map<?, ?>) object, shape);
+      case BUFFER -> buffer((ByteBuffer) object, shape);
       default -> {
         out.open('{');
         out.mix(shape.name.hashCode());
@@ -197,15 +197,16 @@ public final class Dump {
     out.close(']');
   }
 
-  private void items(Collection<?> items) {
+  private void items(Collection<?> items, Shape shape) {
     out.open('[');
     for (Object one : items) {
       value(one);
     }
+    out.type(shape);
     out.close(']');
   }
 
-  private void map(Map<?, ?> map) {
+  private void map(Map<?, ?> map, Shape shape) {
     out.open('[');
     Set<?> keys = map.keySet();
     Collection<?> ordered = inOrder(map, keys);
@@ -220,6 +221,7 @@ public final class Dump {
         value(map.get(key));
       }
     }
+    out.type(shape);
     out.close(']');
   }
 
@@ -238,10 +240,10 @@ public final class Dump {
     return isByAddress ? sorted(keys) : keys;
   }
 
-  private void buffer(ByteBuffer buffer) {
+  private void buffer(ByteBuffer buffer, Shape shape) {
     byte[] content = new byte[buffer.capacity()];
     buffer.duplicate().clear().get(content);
-    items(List.of(buffer.position(), buffer.limit(), content));
+    items(List.of(buffer.position(), buffer.limit(), content), shape);
   }
 
   private void members(Object object, Shape shape) {
