@@ -73,7 +73,7 @@ class States(unittest.TestCase):
         self.assertEqual(asleep[2:], asleep[:3])
 
     def test_a_state_tells_these_apart(self):
-        names = ["classOfCollection"]
+        names = ["classOfCollection", "causeOfException"]
         for name, (one, two) in timeouts(names, TIMEOUT, TIMEOUT).items():
             with self.subTest(name):
                 self.assertNotEqual(one["state"], two["state"])

@@ -22,6 +22,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import library.Registry;
 import scrutineer.sim.Sim;
 
@@ -130,6 +131,12 @@ public final class Cases {
   /** Both lists are empty, but only one can take an item. */
   public void classOfCollection() {
     kept = kept instanceof ArrayList ? List.of() : new ArrayList<>();
+  }
+
+  public void causeOfException() {
+    boolean wasTimeout =
+        kept instanceof Throwable last && last.getCause() instanceof TimeoutException;
+    kept = new ExecutionException(wasTimeout ? new IOException() : new TimeoutException());
   }
 
   public void timestampInMessage() {

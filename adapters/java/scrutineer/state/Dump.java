@@ -46,6 +46,8 @@ public final class Dump {
     String withoutFolder(String text);
   }
 
+  private static final Slot CAUSE = Slot.of(Throwable.class, "cause");
+
   public static Surroundings surroundings;
 
   private final Digest out;
@@ -257,6 +259,7 @@ public final class Dump {
     }
     switch (shape.kind) {
       case QUEUE -> add("(items)", ((Collection<?>) object).toArray());
+      case ERROR -> add("(cause)", CAUSE.get(object));
       case LOCK -> add("(waiters)", waitersOf(object));
       case THREAD -> add("(thread)", ThreadParts.of((Thread) object));
       case POOL -> add("(pool)", surroundings.partsOfPool(object));
