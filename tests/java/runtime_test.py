@@ -56,6 +56,7 @@ def states_of(all_answers):
 class States(unittest.TestCase):
     def test_a_start_resets_static_fields(self):
         for name, seen in [("showOwnStatics", ["n11", "n12", "n21"]),
+                           ("showSingleton", ["{1} n1", "{} n1n1", "{2} n2"]),
                            ("properties", [None, "n1", None]),
                            ("showLibraryStatics", ["[built in, plugin, n1] 1",
                                                    "[built in, plugin, n1, n1] 2",

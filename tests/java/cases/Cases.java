@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -71,6 +72,13 @@ public final class Cases {
     static int count;
   }
 
+  /** An enum is initialised only once, so a start must put its fields back. */
+  enum Singleton {
+    INSTANCE;
+    final BitSet votes = new BitSet();
+    final StringBuilder text = new StringBuilder();
+  }
+
   Object seen;
   Object received;
   private Object kept;
@@ -108,6 +116,11 @@ public final class Cases {
     Registry.Plugin.load();
     Registry.NAMES.add(Sim.me());
     seen = Registry.NAMES + " " + Registry.next();
+  }
+
+  public void showSingleton() {
+    Singleton.INSTANCE.votes.flip(Sim.number(Sim.me()));
+    seen = Singleton.INSTANCE.votes + " " + Singleton.INSTANCE.text.append(Sim.me());
   }
 
   public void properties() {

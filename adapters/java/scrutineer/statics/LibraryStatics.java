@@ -3,6 +3,7 @@ package scrutineer.statics;
 import java.lang.reflect.Modifier;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.Deque;
 import java.util.IdentityHashMap;
 import java.util.List;
@@ -142,7 +143,9 @@ public final class LibraryStatics {
   private static boolean isCopied(Object object) {
     Class<?> type = object.getClass();
     Kind kind = Shape.of(type).kind;
-    if (kind == Kind.NOTHING
+    if (type == BitSet.class || type == StringBuilder.class) {
+      return true; // A state has these as texts, but they can change.
+    } else if (kind == Kind.NOTHING
         || kind == Kind.THREAD
         || kind == Kind.REFERENCE
         || kind == Kind.TEXT) {
