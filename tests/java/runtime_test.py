@@ -136,6 +136,7 @@ class Endings(unittest.TestCase):
                   "unreadCallback": "NumberFormatException: For input string: \"x\" at "
                                     + line_of("Long.parseLong"),
                   "unreadBatch": line_of("Short.parseShort"),
+                  "lockUpgrade": "while it holds the read lock at " + line_of("writeLock"),
                   "exit": "System.exit(3) at " + line_of("System.exit")}
         for name, answer in first_timeouts(wanted).items():
             with self.subTest(name):

@@ -24,6 +24,8 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.locks.ReadWriteLock;
+import java.util.concurrent.locks.ReentrantReadWriteLock;
 import library.Registry;
 import scrutineer.sim.Sim;
 
@@ -256,6 +258,12 @@ public final class Cases {
         both.countDown();
       }
     }
+  }
+
+  public void lockUpgrade() {
+    ReadWriteLock lock = new ReentrantReadWriteLock();
+    lock.readLock().lock();
+    lock.writeLock().lock();
   }
 
   public void exit() {

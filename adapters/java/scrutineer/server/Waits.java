@@ -1,13 +1,19 @@
 package scrutineer.server;
 
 import java.lang.StackWalker.StackFrame;
+import java.lang.invoke.MethodHandle;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.locks.AbstractOwnableSynchronizer;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
+import java.util.stream.Stream;
 import scrutineer.clock.Alarm;
 import scrutineer.clock.Alarms;
+import scrutineer.jvm.Internals;
+import scrutineer.jvm.Mode;
 import scrutineer.jvm.Slot;
 import scrutineer.network.Call;
 import scrutineer.network.Calls;
@@ -23,6 +29,10 @@ import scrutineer.step.Ending;
 final class Waits {
   private static final Slot OWNER =
       Slot.of(AbstractOwnableSynchronizer.class, "exclusiveOwnerThread");
+
+  private static final MethodHandle READ_HOLDS =
+      Internals.handle(
+          Internals.type(ReentrantReadWriteLock.class.getName() + "$Sync"), "getReadHoldCount");
 
   private Waits() {}
 
@@ -67,32 +77,58 @@ final class Waits {
     return isTimed ? "waits for a timer" : "waits for another thread";
   }
 
-  /** Returns the thread that holds the lock for which this one waits, or null. */
-  private static Fiber blockerOf(Fiber fiber) {
+  /** Returns the threads that hold the lock for which this one waits. */
+  private static List<Fiber> blockersOf(Fiber fiber) {
     Object lock = fiber.isWaiting() ? fiber.wantedLock : null;
     if (lock == null || fiber.status == Fiber.Status.BLOCKED) {
-      return lock == null ? null : Monitors.ownerOf(lock);
+      return Stream.ofNullable(lock == null ? null : Monitors.ownerOf(lock)).toList();
     }
-    boolean hasOwner =
-        lock instanceof ReentrantLock
-            || lock instanceof ReentrantReadWriteLock.WriteLock
-            || lock instanceof ReentrantReadWriteLock.ReadLock;
-    return hasOwner
-        ? Scheduler.fiberOf((Thread) OWNER.get(Slot.of(lock.getClass(), "sync").get(lock)))
-        : null;
+    boolean isForWriting = lock instanceof ReentrantReadWriteLock.WriteLock;
+    if (!isForWriting
+        && !(lock instanceof ReentrantLock || lock instanceof ReentrantReadWriteLock.ReadLock)) {
+      return List.of();
+    }
+    Object sync = Slot.of(lock.getClass(), "sync").get(lock);
+    return Scheduler.all().stream()
+        .filter(one -> one.thread == OWNER.get(sync) || isForWriting && reads(one, sync))
+        .toList();
+  }
+
+  /** The JDK tells only the current thread whether it holds a read lock. */
+  private static boolean reads(Fiber fiber, Object sync) {
+    Mode.become(fiber.thread, false);
+    try {
+      return (int) READ_HOLDS.invoke(sync) > 0;
+    } catch (Throwable failure) {
+      throw Internals.rethrow(failure);
+    } finally {
+      Mode.become(Mode.carrier(), false);
+    }
+  }
+
+  /**
+   * Extends a chain of threads that wait for each other, and says whether it returns to its first.
+   */
+  private static boolean closes(List<Fiber> chain, Set<Fiber> tried) {
+    for (Fiber next : blockersOf(chain.getLast())) {
+      chain.add(next);
+      if (next == chain.getFirst() || tried.add(next) && closes(chain, tried)) {
+        return true;
+      }
+      chain.removeLast();
+    }
+    return false;
   }
 
   static void reportDeadlock() {
     for (Fiber first : Scheduler.all()) {
-      List<Fiber> chain = new ArrayList<>();
-      for (Fiber next = blockerOf(first);
-          next != null && !chain.contains(next);
-          next = blockerOf(next)) {
-        chain.add(next);
-      }
-      if (chain.contains(first)) {
+      List<Fiber> chain = new ArrayList<>(List.of(first));
+      if (first.wantedLock != null && closes(chain, new HashSet<>())) {
         StringBuilder text = new StringBuilder("a deadlock: one thread waits");
-        for (Fiber one : chain.subList(0, chain.size() - 1)) {
+        if (chain.size() == 2) {
+          text.append(" for a write lock while it holds the read lock");
+        }
+        for (Fiber one : chain.subList(1, chain.size() - 1)) {
           text.append(Place.suffix(placesOf(one))).append(" for the lock of another, which waits");
         }
         Ending.panic(text.toString(), placesOf(first));
