@@ -1,5 +1,6 @@
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Calendar;
 import java.util.Date;
 import java.util.List;
 import java.util.concurrent.ArrayBlockingQueue;
@@ -187,6 +188,7 @@ final class Waiting {
     Primitives.see(
         System.nanoTime() - nanoseconds >= MS.toNanos(30),
         new Date().getTime() - milliseconds >= 29,
+        Math.abs(Calendar.getInstance().getTimeInMillis() - System.currentTimeMillis()) < 60_000,
         Duration.between(instant, Instant.now()).toMillis() >= 29);
   }
 }

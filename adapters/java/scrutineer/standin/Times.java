@@ -23,7 +23,8 @@ public final class Times {
         "java.util.GregorianCalendar",
         "java.util.Timer",
         "java.time.Clock$SystemClock",
-        "java.time.Clock$SystemInstantSource"
+        "java.time.Clock$SystemInstantSource",
+        "sun.util.locale.provider.CalendarProviderImpl"
       })
   public static long currentTimeMillis() {
     return Clock.now / Clock.MILLISECOND;
