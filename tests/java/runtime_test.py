@@ -91,6 +91,12 @@ class States(unittest.TestCase):
         seen = {one["view"]["seen"] for one in [usual, *steps("rangeEnds", *ways)]}
         self.assertEqual(seen, {None, 0, 76, 149})
 
+    def test_these_leave_the_same_files_each_time(self):
+        names = ["storedProperties"]
+        for name, (one, _, _, other) in timeouts(names, TIMEOUT, START, TIMEOUT, TIMEOUT).items():
+            with self.subTest(name):
+                self.assertEqual(one["disk"], other["disk"])
+
     def test_a_loss_of_power_may_take_back_a_rename(self):
         answer, = steps("unsyncedRename", TIMEOUT, power_loss=True)
         self.assertEqual(answer["disk"], {"next": "1:1"})

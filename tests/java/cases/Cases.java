@@ -1,5 +1,6 @@
 import java.io.IOException;
 import java.io.RandomAccessFile;
+import java.io.Writer;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.net.ServerSocket;
@@ -14,6 +15,7 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Properties;
 import java.util.Random;
 import java.util.TreeSet;
 import java.util.UUID;
@@ -303,6 +305,12 @@ public final class Cases {
   public void mappedFile() throws IOException {
     try (RandomAccessFile file = new RandomAccessFile("mapped", "rw")) {
       file.getChannel().map(FileChannel.MapMode.READ_WRITE, 0, 8);
+    }
+  }
+
+  public void storedProperties() throws IOException {
+    try (Writer out = Files.newBufferedWriter(Path.of("state"))) {
+      new Properties().store(out, null);
     }
   }
 

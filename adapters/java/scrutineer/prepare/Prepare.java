@@ -39,6 +39,8 @@ final class Prepare {
           "-Duser.dir=/proc/self/cwd",
           "-Duser.timezone=UTC",
           "-Djava.io.tmpdir=/proc/self/cwd/tmp",
+          // Properties.store would otherwise write the time into each file.
+          "-Djava.properties.date=undated",
           "-Djava.awt.headless=true",
           "-Dio.netty.transport.noNative=true",
           "-Dio.grpc.netty.shaded.io.netty.transport.noNative=true",
