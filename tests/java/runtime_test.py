@@ -92,7 +92,7 @@ class States(unittest.TestCase):
         self.assertEqual(seen, {None, 0, 76, 149})
 
     def test_these_leave_the_same_files_each_time(self):
-        names = ["storedProperties"]
+        names = ["storedProperties", "logFile"]
         for name, (one, _, _, other) in timeouts(names, TIMEOUT, START, TIMEOUT, TIMEOUT).items():
             with self.subTest(name):
                 self.assertEqual(one["disk"], other["disk"])

@@ -28,6 +28,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
+import java.util.logging.FileHandler;
 import library.Registry;
 import scrutineer.sim.Sim;
 
@@ -311,6 +312,12 @@ public final class Cases {
   public void storedProperties() throws IOException {
     try (Writer out = Files.newBufferedWriter(Path.of("state"))) {
       new Properties().store(out, null);
+    }
+  }
+
+  public void logFile() throws IOException {
+    if (kept == null) {
+      kept = new FileHandler("log");
     }
   }
 

@@ -8,6 +8,8 @@ import java.lang.invoke.MethodHandle;
 import java.nio.file.Path;
 import java.util.IdentityHashMap;
 import java.util.Map;
+import java.util.Set;
+import java.util.logging.FileHandler;
 import jdk.internal.access.SharedSecrets;
 import scrutineer.jvm.Internals;
 import scrutineer.jvm.Patch;
@@ -41,6 +43,12 @@ public final class FilePatches {
             long.class);
     static final Class<?> LOCK_TABLE = Internals.type("sun.nio.ch.FileLockTable");
     static final Map<?, ?> LOCKS = (Map<?, ?>) Slot.of(LOCK_TABLE, "lockMap").get(LOCK_TABLE);
+    static final Set<?> LOG_LOCKS;
+
+    static {
+      Internals.UNSAFE.ensureClassInitialized(FileHandler.class);
+      LOG_LOCKS = (Set<?>) Slot.of(FileHandler.class, "locks").get(FileHandler.class);
+    }
   }
 
   private static final ClassValue<Slot> DESCRIPTOR =
@@ -72,6 +80,7 @@ public final class FilePatches {
     }
     OPEN.clear();
     Natives.LOCKS.clear();
+    Natives.LOG_LOCKS.clear();
     syncsNow = null;
   }
 
