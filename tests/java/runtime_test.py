@@ -57,6 +57,7 @@ class States(unittest.TestCase):
     def test_a_start_resets_static_fields(self):
         for name, seen in [("showOwnStatics", ["n11", "n12", "n21"]),
                            ("showSingleton", ["{1} n1", "{} n1n1", "{2} n2"]),
+                           ("sharedFolder", [False, True, False]),
                            ("properties", [None, "n1", None]),
                            ("showLibraryStatics", ["[built in, plugin, n1] 1",
                                                    "[built in, plugin, n1, n1] 2",

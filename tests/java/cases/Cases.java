@@ -1,5 +1,6 @@
 import java.io.IOException;
 import java.io.RandomAccessFile;
+import java.io.UncheckedIOException;
 import java.io.Writer;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
@@ -82,6 +83,25 @@ public final class Cases {
     INSTANCE;
     final BitSet votes = new BitSet();
     final StringBuilder text = new StringBuilder();
+  }
+
+  /** No node runs this initialiser, so what it makes is there for all nodes. */
+  enum Store {
+    INSTANCE;
+    final RandomAccessFile file;
+
+    Store() {
+      try {
+        Files.createDirectories(Path.of("data"));
+        file = new RandomAccessFile("shared", "rw");
+      } catch (IOException failure) {
+        throw new UncheckedIOException(failure);
+      }
+    }
+
+    Path folder() {
+      return Path.of("data");
+    }
   }
 
   Object seen;
@@ -319,6 +339,12 @@ public final class Cases {
     if (kept == null) {
       kept = new FileHandler("log");
     }
+  }
+
+  public void sharedFolder() throws IOException {
+    Path file = Store.INSTANCE.folder().resolve("state");
+    seen = Files.exists(file);
+    Files.writeString(file, "1");
   }
 
   public void unsyncedRename() throws IOException {

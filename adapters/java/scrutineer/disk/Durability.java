@@ -73,6 +73,7 @@ final class Durability {
               String parent = name.substring(0, name.lastIndexOf('/', name.length() - 2) + 1);
               if (parent.isEmpty()
                   || parent.equals(Folder.TEMPORARY)
+                  || Folder.IGNORED.contains(parent.substring(0, parent.length() - 1))
                   || image.containsKey(parent)) {
                 image.put(name, name.endsWith("/") ? "" : inode.synced);
               }

@@ -28,7 +28,7 @@ public final class Folder {
   private static final String REAL = System.getProperty("scrutineer.folder");
   private static final int FILE_MAX = 1 << 20;
 
-  /** Loggers write these files, so they belong to no node. */
+  /** Loggers and initialisers have made these, so they belong to no node. A folder's files may. */
   static final Set<String> IGNORED = new HashSet<>();
 
   private Folder() {}
@@ -67,11 +67,13 @@ public final class Folder {
       throws IOException {
     for (File file : folder.listFiles()) {
       String name = prefix + file.getName();
-      if (IGNORED.contains(name)) {
-        continue;
-      } else if (file.isDirectory()) {
-        image.put(name + "/", "");
+      if (file.isDirectory()) {
+        if (!IGNORED.contains(name)) {
+          image.put(name + "/", "");
+        }
         read(file, name + "/", image);
+        continue;
+      } else if (IGNORED.contains(name)) {
         continue;
       }
       try (FileInputStream in = new FileInputStream(file)) {
