@@ -127,6 +127,8 @@ class Endings(unittest.TestCase):
                   "process": ("starts a process", "new ProcessBuilder"),
                   "nativeCode": ("loads a native library", "loadLibrary"),
                   "foreignFile": ("outside the node's disk", "FOREIGN_FILE"),
+                  "sharedFile": ("which all nodes share", "resolveSibling"),
+                  "sharedOpenFile": ("which all nodes share", "INSTANCE.file"),
                   "mappedFile": ("maps a file", "MapMode"),
                   "busyLoop": ("polls without waiting", "rounds = 0"),
                   "libraryThread": ("library.Registry$Daemon", "Daemon.load")}

@@ -347,6 +347,14 @@ public final class Cases {
     Files.writeString(file, "1");
   }
 
+  public void sharedFile() throws IOException {
+    Files.delete(Store.INSTANCE.folder().resolveSibling("shared"));
+  }
+
+  public void sharedOpenFile() throws IOException {
+    Store.INSTANCE.file.write('1');
+  }
+
   public void unsyncedRename() throws IOException {
     try (RandomAccessFile file = new RandomAccessFile("next", "rwd")) {
       file.write('1');

@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.IdentityHashMap;
 import java.util.Map;
 import java.util.Set;
+import java.util.WeakHashMap;
 import java.util.logging.FileHandler;
 import jdk.internal.access.SharedSecrets;
 import scrutineer.jvm.Internals;
@@ -16,6 +17,7 @@ import scrutineer.jvm.Patch;
 import scrutineer.jvm.Slot;
 import scrutineer.sched.Failures;
 import scrutineer.sched.Scheduler;
+import scrutineer.statics.LibraryStatics;
 import scrutineer.step.Ending;
 import scrutineer.step.Step;
 import scrutineer.step.Trail;
@@ -60,6 +62,9 @@ public final class FilePatches {
       };
 
   private static final Map<FileDescriptor, OpenFile> OPEN = new IdentityHashMap<>();
+
+  /** Code outside the nodes has opened these files of the folder. Those of loggers are missing. */
+  private static final Map<FileDescriptor, String> SHARED = new WeakHashMap<>();
 
   /** The last write has gone to this file, which syncs itself. */
   private static OpenFile syncsNow;
@@ -119,6 +124,11 @@ public final class FilePatches {
       throw Ending.refuse(
           "the code changes " + path + ", outside the node's disk,",
           "let the adapter give it a relative path, or one below Sim.folder()");
+    } else if (Folder.IGNORED.contains(inside)) {
+      throw Ending.refuse(
+          "the code changes " + inside + ", which all nodes share,",
+          "make that file in the node's start, not in main or in the initialiser of an enum or a"
+              + " library");
     }
     return inside;
   }
@@ -143,8 +153,12 @@ public final class FilePatches {
   }
 
   private static void track(FileDescriptor file, String path, boolean syncsEachWrite) {
-    String inside = path == null || !Scheduler.isInThread() ? null : Folder.inside(path);
-    if (inside != null) {
+    String inside = path == null ? null : Folder.inside(path);
+    if (inside != null && !Scheduler.isInThread()) {
+      if (!LibraryStatics.isInLeftOutInitialiser()) {
+        SHARED.put(file, inside);
+      }
+    } else if (inside != null) {
       OPEN.keySet().removeIf(one -> !one.valid());
       OpenFile open = OPEN.computeIfAbsent(file, unknown -> new OpenFile());
       open.path = inside;
@@ -204,6 +218,8 @@ public final class FilePatches {
     if (open != null) {
       change("writes", open.path, true);
       syncsNow = open.syncsEachWrite ? open : null;
+    } else if (SHARED.get(descriptorOf(file)) instanceof String path) {
+      changing(path);
     }
   }
 
