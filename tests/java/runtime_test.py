@@ -80,6 +80,10 @@ class States(unittest.TestCase):
             with self.subTest(name):
                 self.assertNotEqual(one["state"], two["state"])
 
+    def test_a_state_lacks_the_caches_of_the_jdk(self):
+        found = timeouts(["idle", "digest"], TIMEOUT)
+        self.assertEqual(found["digest"][0]["state"], found["idle"][0]["state"])
+
     def test_a_new_id_differs_from_the_one_in_use(self):
         expect(run("check", *built(cases()), *ALONE, *sets(name="newIds"),
                    "--holds", 'a.seen ~= "repeated"'), 0, "HOLDS", "a random id at Cases.java")

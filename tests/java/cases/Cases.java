@@ -9,6 +9,8 @@ import java.net.Socket;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -353,6 +355,10 @@ public final class Cases {
 
   public void sharedOpenFile() throws IOException {
     Store.INSTANCE.file.write('1');
+  }
+
+  public void digest() throws NoSuchAlgorithmException {
+    MessageDigest.getInstance("SHA-256");
   }
 
   public void unsyncedRename() throws IOException {

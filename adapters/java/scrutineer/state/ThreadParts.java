@@ -92,6 +92,7 @@ public final class ThreadParts {
     String type = value.getClass().getName();
     return type.startsWith("jdk.")
         || type.startsWith("sun.")
+        || type.startsWith("java.security.Provider$")
         || value instanceof SoftReference
         || Shape.of(value.getClass()).kind == Kind.NOTHING;
   }
