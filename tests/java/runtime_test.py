@@ -96,6 +96,10 @@ class States(unittest.TestCase):
         seen = {one["view"]["seen"] for one in [usual, *steps("rangeEnds", *ways)]}
         self.assertEqual(seen, {None, 0, 76, 149})
 
+    def test_a_thread_may_stop_before_a_change_under_any_name(self):
+        found = first_timeouts(["addFirst", "push"])
+        self.assertEqual(found["push"]["choices"], found["addFirst"]["choices"])
+
     def test_these_leave_the_same_files_each_time(self):
         names = ["storedProperties", "logFile"]
         for name, (one, _, _, other) in timeouts(names, TIMEOUT, START, TIMEOUT, TIMEOUT).items():

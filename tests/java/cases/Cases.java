@@ -23,6 +23,7 @@ import java.util.Random;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
@@ -216,6 +217,14 @@ public final class Cases {
 
   public void rangeEnds() {
     seen = new Random().nextInt(150);
+  }
+
+  public void addFirst() {
+    new ConcurrentLinkedDeque<>().addFirst(++rounds);
+  }
+
+  public void push() {
+    new ConcurrentLinkedDeque<>().push(++rounds);
   }
 
   public void replacement() {

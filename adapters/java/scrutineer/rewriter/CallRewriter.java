@@ -78,7 +78,14 @@ final class CallRewriter {
           "decrementAnd",
           "updateAnd",
           "accumulateAnd",
-          "increment");
+          "increment",
+          "decrement",
+          "push",
+          "pop",
+          "drain",
+          "retain",
+          "reset",
+          "weakCompareAnd");
 
   private static final List<String> SIGNALS =
       List.of(
