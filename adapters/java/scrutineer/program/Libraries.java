@@ -26,6 +26,7 @@ public final class Libraries {
           "com.fasterxml.jackson.databind.ObjectMapper",
           "com.google.gson.Gson",
           "com.google.protobuf.Descriptors",
+          "org.apache.kafka.common.metrics.",
           "org.objenesis.");
 
   /** These have no threads, and only caches in their static fields. So they run as they are. */
