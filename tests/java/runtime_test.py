@@ -120,6 +120,11 @@ class Messages(unittest.TestCase):
                                    "body": sender["send"][0]["body"]})
         self.assertEqual(receiver["view"]["received"], sender["view"]["seen"])
 
+    def test_time_passes_while_a_node_keeps_asking_itself(self):
+        asking, later = steps("asksItself", TIMEOUT, TIMEOUT)
+        self.assertIn("messages of a node to itself", asking["bound"])
+        self.assertEqual(later["view"]["seen"], "gave up")
+
     def test_a_timestamp_stops_a_search_unless_it_is_left_out(self):
         refused, = steps("timestampInMessage", TIMEOUT)
         self.assertIn("a timestamp in Stamped.sent", refused["unsupported"])

@@ -225,6 +225,12 @@ public final class Cases {
 
   public void push() {
     new ConcurrentLinkedDeque<>().push(++rounds);
+  public void asksItself() throws IOException {
+    long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(5);
+    while (System.nanoTime() < deadline) {
+      Sim.call(Sim.me(), "who leads?");
+    }
+    seen = "gave up";
   }
 
   public void replacement() {

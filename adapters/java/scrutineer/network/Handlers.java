@@ -6,13 +6,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
+import scrutineer.clock.Clock;
 import scrutineer.json.Json;
 import scrutineer.jvm.Internals;
 import scrutineer.jvm.Methods;
+import scrutineer.program.Cluster;
 import scrutineer.sched.Failures;
 import scrutineer.sched.Fiber;
 import scrutineer.sched.Scheduler;
 import scrutineer.step.Ending;
+import scrutineer.step.Step;
 
 /** Runs each message that arrives in a thread of its own, and sends the reply. */
 public final class Handlers {
@@ -34,6 +37,9 @@ public final class Handlers {
     public int waiting;
   }
 
+  private static final int OWN_MESSAGES_MAX = 20;
+  private static final long LOOPBACK_DELAY = 10 * Clock.MILLISECOND;
+
   public static Endpoints endpoints;
 
   private Handlers() {}
@@ -54,6 +60,9 @@ public final class Handlers {
   private record Handler(String sender, Map<String, Object> body, Long id) implements Runnable {
     @Override
     public void run() {
+      if (sender.equals(Cluster.me) && ++Step.current.ownMessages > OWN_MESSAGES_MAX) {
+        letTimePass();
+      }
       Object result;
       try {
         result = dispatch(sender, Bodies.messageOf(body));
@@ -89,6 +98,15 @@ public final class Handlers {
       }
       Calls.post(sender, reply, id == null ? Map.of() : Map.of("reply_to", id));
     }
+  }
+
+  /** A node may ask itself again and again until some time has come, so that must take time. */
+  private static void letTimePass() {
+    if (!Clock.isReal) {
+      Step.abandon(
+          "after " + OWN_MESSAGES_MAX + " messages of a node to itself, the next awaits a timeout");
+    }
+    Scheduler.await(Fiber.Status.BLOCKED, LOOPBACK_DELAY);
   }
 
   private static Object dispatch(String sender, Object message) throws Throwable {

@@ -29,6 +29,9 @@ public final class Step {
 
   public int writes;
 
+  /** The node has taken so many messages from itself. */
+  public int ownMessages;
+
   /** The step has dropped a call or a thread that real code would keep. */
   public boolean abandons;
 
