@@ -83,6 +83,9 @@ class States(unittest.TestCase):
     def test_a_state_lacks_the_caches_of_the_jdk(self):
         found = timeouts(["idle", "digest"], TIMEOUT)
         self.assertEqual(found["digest"][0]["state"], found["idle"][0]["state"])
+    def test_immutable_collections_have_one_order_in_all_processes(self):
+        orders = {steps("immutableOrder", TIMEOUT)[0]["view"]["seen"] for _ in range(6)}
+        self.assertEqual(len(orders), 1, orders)
 
     def test_a_new_id_differs_from_the_one_in_use(self):
         expect(run("check", *built(cases()), *ALONE, *sets(name="newIds"),

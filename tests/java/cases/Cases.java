@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.Random;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -231,6 +232,10 @@ public final class Cases {
       Sim.call(Sim.me(), "who leads?");
     }
     seen = "gave up";
+  }
+
+  public void immutableOrder() {
+    seen = List.of(Set.of(1, 2), Set.of(1, 2, 3, 4, 5), Map.of(1, 1, 2, 2, 3, 3)).toString();
   }
 
   public void replacement() {

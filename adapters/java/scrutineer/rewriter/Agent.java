@@ -58,7 +58,9 @@ public final class Agent implements ClassFileTransformer {
     Libraries.isRewritten("");
     List<Class<?>> loaded = new ArrayList<>();
     for (Class<?> type : jvm.getAllLoadedClasses()) {
-      if (PATCHED.containsKey(type.getName())) {
+      // Compiled code has the old salt as a constant, and the JVM drops it only with its class.
+      boolean isSalted = type.getName().startsWith(immutable.getName() + "$") && !type.isHidden();
+      if (isSalted || PATCHED.containsKey(type.getName())) {
         loaded.add(type);
       }
     }
