@@ -146,6 +146,7 @@ class Endings(unittest.TestCase):
                   "sharedFile": ("which all nodes share", "resolveSibling"),
                   "sharedOpenFile": ("which all nodes share", "INSTANCE.file"),
                   "mappedFile": ("maps a file", "MapMode"),
+                  "lambdaInMessage": ("has a lambda in", "(Runnable) () -> {}"),
                   "busyLoop": ("polls without waiting", "rounds = 0"),
                   "libraryThread": ("library.Registry$Daemon", "Daemon.load")}
         for name, answer in first_timeouts(wanted).items():

@@ -325,6 +325,10 @@ public final class Cases {
         .start();
   }
 
+  public void lambdaInMessage() {
+    Sim.send("n2", (Runnable) () -> {});
+  }
+
   public void socket() throws IOException {
     new Socket("n2", 7000).close();
   }

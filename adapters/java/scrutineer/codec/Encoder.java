@@ -87,10 +87,10 @@ public final class Encoder {
       case UNSENDABLE ->
           throw Ending.refuse(
               "a message or a stored value has a "
-                  + value.getClass().getName()
+                  + (value.getClass().isHidden() ? "lambda" : value.getClass().getName())
                   + " in "
                   + nameOf(slot),
-              "send only data, or make that field transient");
+              "make that field transient, or send the message's bytes instead");
       default -> {
         return fieldsOf(value, layout, slot, depth);
       }
