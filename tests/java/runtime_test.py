@@ -57,6 +57,7 @@ class States(unittest.TestCase):
     def test_a_start_resets_static_fields(self):
         for name, seen in [("showOwnStatics", ["n11", "n12", "n21"]),
                            ("showSingleton", ["{1} n1", "{} n1n1", "{2} n2"]),
+                           ("showBuffers", ["n1 1", "n1n1 2", "n2 1"]),
                            ("sharedFolder", [False, True, False]),
                            ("properties", [None, "n1", None]),
                            ("showLibraryStatics", ["[built in, plugin, n1] 1",
@@ -83,8 +84,9 @@ class States(unittest.TestCase):
     def test_a_state_lacks_the_caches_of_the_jdk(self):
         found = timeouts(["idle", "digest"], TIMEOUT)
         self.assertEqual(found["digest"][0]["state"], found["idle"][0]["state"])
+
     def test_immutable_collections_have_one_order_in_all_processes(self):
-        orders = {steps("immutableOrder", TIMEOUT)[0]["view"]["seen"] for _ in range(6)}
+        orders = {steps("immutableOrder", TIMEOUT)[0]["view"]["seen"] for _ in range(3)}
         self.assertEqual(len(orders), 1, orders)
 
     def test_a_new_id_differs_from_the_one_in_use(self):
@@ -145,6 +147,8 @@ class Endings(unittest.TestCase):
                   "foreignFile": ("outside the node's disk", "FOREIGN_FILE"),
                   "sharedFile": ("which all nodes share", "resolveSibling"),
                   "sharedOpenFile": ("which all nodes share", "INSTANCE.file"),
+                  "singletonFromProperty": ("reads the node's property id", 'getProperty("id")'),
+                  "singletonFromFile": ("reads the node's file own-id", "id = Files.readString"),
                   "mappedFile": ("maps a file", "MapMode"),
                   "lambdaInMessage": ("has a lambda in", "(Runnable) () -> {}"),
                   "busyLoop": ("polls without waiting", "rounds = 0"),

@@ -6,6 +6,7 @@ import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -156,6 +157,48 @@ public final class Cases {
     seen = System.setProperty("mark", Sim.me() + System.getProperty("mark", ""));
   }
 
+  /** Its constructor runs once in a process, so it must not read what belongs to one node. */
+  enum FromProperty {
+    INSTANCE;
+    final String id = System.getProperty("id");
+  }
+
+  enum FromFile {
+    INSTANCE;
+    final String id;
+
+    FromFile() {
+      try {
+        id = Files.readString(Path.of("own-id"));
+      } catch (IOException failure) {
+        throw new IllegalStateException(failure);
+      }
+    }
+  }
+
+  enum Buffers {
+    INSTANCE;
+    final ByteBuffer bytes = ByteBuffer.allocate(8);
+    final StringBuffer text = new StringBuffer();
+  }
+
+  public void singletonFromProperty() {
+    System.setProperty("id", Sim.me());
+    seen = FromProperty.INSTANCE.id;
+  }
+
+  public void singletonFromFile() throws IOException {
+    Files.writeString(Path.of("own-id"), Sim.me());
+    seen = FromFile.INSTANCE.id;
+  }
+
+  public void showBuffers() {
+    seen =
+        Buffers.INSTANCE.text.append(Sim.me())
+            + " "
+            + Buffers.INSTANCE.bytes.put((byte) 1).position();
+  }
+
   public void libraryThread() {
     Registry.Daemon.load();
   }
@@ -226,6 +269,8 @@ public final class Cases {
 
   public void push() {
     new ConcurrentLinkedDeque<>().push(++rounds);
+  }
+
   public void asksItself() throws IOException {
     long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(5);
     while (System.nanoTime() < deadline) {

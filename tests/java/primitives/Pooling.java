@@ -162,6 +162,10 @@ final class Pooling {
     Primitives.attempt(
         CompletableFuture.supplyAsync(() -> Integer.parseInt("y")).exceptionally(failure -> -1)
             ::get);
+    Primitives.attempt(
+        CompletableFuture.supplyAsync(() -> Integer.parseInt("z"))
+                .exceptionallyCompose(failure -> CompletableFuture.completedFuture(-2))
+            ::get);
     Primitives.attempt(new CompletableFuture<>().orTimeout(5, MS)::get);
     Primitives.attempt(new CompletableFuture<>().completeOnTimeout("late", 5, MS)::get);
     Primitives.attempt(

@@ -54,7 +54,7 @@ final class Storing {
         random.nextInt(1),
         wide == 5 || wide == 6,
         Math.random() < 1,
-        Double.isFinite(random.nextGaussian()),
+        Math.abs(random.nextGaussian() + random.nextGaussian()) < 9,
         random.ints(50, 3, 5).allMatch(n -> n == 3 || n == 4));
     Primitives.see(UUID.randomUUID().equals(UUID.randomUUID()), UUID.randomUUID().version());
     Primitives.attempt(() -> random.nextInt(0));

@@ -1,6 +1,8 @@
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Calendar;
+import java.util.Collections;
 import java.util.Date;
 import java.util.List;
 import java.util.concurrent.ArrayBlockingQueue;
@@ -32,6 +34,7 @@ final class Waiting {
     threads(Thread.ofPlatform());
     threads(Thread.ofVirtual());
     monitors();
+    synchronizedList();
     locks();
     queues();
     clocks();
@@ -116,6 +119,21 @@ final class Waiting {
     Primitives.attempt(Waiting::fail);
     Primitives.see(Thread.holdsLock(Waiting.class));
     Primitives.attempt(() -> await(Waiting.class, 5));
+  }
+
+  /** The list's own methods take the monitor that this thread holds while it waits. */
+  private static void synchronizedList() throws InterruptedException {
+    List<String> list = Collections.synchronizedList(new ArrayList<>());
+    Thread adder;
+    synchronized (list) {
+      adder = soon(() -> list.add("late"));
+      Thread.sleep(60);
+      Runnable reference = list::notifyAll;
+      reference.run();
+      Primitives.see(list.size());
+    }
+    adder.join();
+    Primitives.see(list);
   }
 
   private static void locks() throws Exception {

@@ -155,6 +155,9 @@ public final class FilePatches {
   private static void track(FileDescriptor file, String path, boolean syncsEachWrite) {
     String inside = path == null ? null : Folder.inside(path);
     if (inside != null && !Scheduler.isInThread()) {
+      if (!Folder.IGNORED.contains(inside) && new File(path).isFile()) {
+        LibraryStatics.requireUnread("file " + inside);
+      }
       if (!LibraryStatics.isInLeftOutInitialiser()) {
         SHARED.put(file, inside);
       }

@@ -25,12 +25,18 @@ public interface Patch {
     boolean isExact() default false;
   }
 
+  /** The method gets the object of each monitor that those classes are about to enter. */
+  @Retention(RetentionPolicy.RUNTIME)
+  @interface Entering {
+    String[] in();
+  }
+
   /** A native method has no body to patch, so the classes {@code in} call this one instead. */
   @Retention(RetentionPolicy.RUNTIME)
   @interface Call {
     String to();
 
-    /** An entry that ends with a dot names all classes of a package and of those below it. */
+    /** An entry that ends with a dot or a star names all classes whose names begin so. */
     String[] in();
 
     /** If true, the patch ignores the mode. */

@@ -24,9 +24,6 @@ public final class Bodies {
   private static final String ENVELOPE = "(envelope)";
   private static final String ARGUMENTS = "args";
 
-  /** A message that has no fields, such as a number, stands in this member. */
-  private static final String PLAIN = "(value)";
-
   /** Traces do not show these members. */
   public static final List<String> HIDDEN =
       List.of(IS_CALL, REPLY_TO, METHOD, ENVELOPE, Encoder.CLASS, Encoder.BYTES);
@@ -59,7 +56,7 @@ public final class Bodies {
     if (content instanceof Map) {
       body.putAll(Json.members(content));
     } else {
-      body.put(PLAIN, content);
+      body.put(Encoder.CONTENT, content);
     }
     return body;
   }
@@ -68,7 +65,9 @@ public final class Bodies {
     boolean hasList = "".equals(body.get(Encoder.CLASS));
     Object content =
         Decoder.decode(
-            hasList ? body.get(ARGUMENTS) : body.containsKey(PLAIN) ? body.get(PLAIN) : body);
+            hasList
+                ? body.get(ARGUMENTS)
+                : body.containsKey(Encoder.CLASS) ? body : body.get(Encoder.CONTENT));
     if (!(body.get(METHOD) instanceof String method)) {
       return content;
     }

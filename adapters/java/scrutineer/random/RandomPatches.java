@@ -108,8 +108,14 @@ public final class RandomPatches {
     "java.util.random.RandomGenerator.nextDouble"
   })
   public static double nextDouble(Object generator) {
-    // The half keeps the value off 0.5, at which nextGaussian would draw again.
     return (below(generator, FRACTIONS) + 0.5) / FRACTIONS;
+  }
+
+  /** This form of the Box-Muller method gives about 0 for two numbers near the middle. */
+  @Patch.Instead("java.util.Random.nextGaussian")
+  public static double nextGaussian(Object generator) {
+    double radius = Math.sqrt(-2 * Math.log(nextDouble(generator)));
+    return radius * Math.sin(2 * Math.PI * nextDouble(generator));
   }
 
   @Patch.Instead({

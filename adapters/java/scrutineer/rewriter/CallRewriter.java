@@ -209,9 +209,10 @@ final class CallRewriter {
         LOGS, "log", MethodTypeDesc.ofDescriptor("(Ljava/lang/String;[Ljava/lang/Object;)V"));
   }
 
-  /** Redirects a method reference such as {@code System::nanoTime}. */
+  /** Redirects a method reference such as {@code System::nanoTime} or {@code this::notifyAll}. */
   static void rewrite(CodeBuilder code, InvokeDynamicInstruction lambda) {
     ConstantDesc[] arguments = lambda.bootstrapArgs().toArray(new ConstantDesc[0]);
+    MethodTypeDesc captured = lambda.typeSymbol();
     boolean isChanged = false;
     for (int i = 0; i < arguments.length; i++) {
       if (arguments[i] instanceof DirectMethodHandleDesc handle
@@ -221,15 +222,24 @@ final class CallRewriter {
             MethodHandleDesc.of(
                 handle.kind(), Emit.HOOKS, handle.methodName(), handle.lookupDescriptor());
         isChanged = true;
+      } else if (arguments[i] instanceof DirectMethodHandleDesc handle
+          && OF_OBJECT.get(handle.methodName() + handle.lookupDescriptor())
+              instanceof String hook) {
+        MethodTypeDesc type =
+            handle.invocationType().changeParameterType(0, ConstantDescs.CD_Object);
+        arguments[i] =
+            MethodHandleDesc.ofMethod(DirectMethodHandleDesc.Kind.STATIC, Emit.HOOKS, hook, type);
+        captured =
+            captured.parameterCount() == 0
+                ? captured
+                : captured.changeParameterType(0, ConstantDescs.CD_Object);
+        isChanged = true;
       }
     }
     if (isChanged) {
       code.invokedynamic(
           DynamicCallSiteDesc.of(
-              lambda.bootstrapMethod(),
-              lambda.name().stringValue(),
-              lambda.typeSymbol(),
-              arguments));
+              lambda.bootstrapMethod(), lambda.name().stringValue(), captured, arguments));
     } else {
       code.with(lambda);
     }

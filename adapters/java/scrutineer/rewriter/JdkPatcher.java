@@ -11,6 +11,7 @@ import java.lang.classfile.MethodModel;
 import java.lang.classfile.Opcode;
 import java.lang.classfile.TypeKind;
 import java.lang.classfile.instruction.InvokeInstruction;
+import java.lang.classfile.instruction.MonitorInstruction;
 import java.lang.constant.ClassDesc;
 import java.lang.constant.ConstantDescs;
 import java.lang.constant.MethodTypeDesc;
@@ -37,6 +38,7 @@ public final class JdkPatcher {
   private enum Way {
     INSTEAD,
     BEFORE,
+    ENTERING,
     CALL,
     CALL_ALWAYS
   }
@@ -44,7 +46,8 @@ public final class JdkPatcher {
   /** The scope names the classes that the rule changes, and the target names a method. */
   private record Rule(Way way, String scope, String target, Method hook, boolean isExact) {
     boolean covers(String className) {
-      return scope.endsWith(".") ? className.startsWith(scope) : scope.equals(className);
+      boolean isOpen = scope.endsWith(".") || scope.endsWith("*");
+      return isOpen ? className.startsWith(scope.replace("*", "")) : scope.equals(className);
     }
 
     MethodTypeDesc type() {
@@ -110,6 +113,10 @@ public final class JdkPatcher {
       addRules(Way.INSTEAD, instead.value(), hook, true);
     } else if (hook.getAnnotation(Patch.Before.class) instanceof Patch.Before before) {
       addRules(Way.BEFORE, before.value(), hook, before.isExact());
+    } else if (hook.getAnnotation(Patch.Entering.class) instanceof Patch.Entering entering) {
+      for (String scope : entering.in()) {
+        rules.add(new Rule(Way.ENTERING, scope, "a monitor", hook, true));
+      }
     } else if (hook.getAnnotation(Patch.Call.class) instanceof Patch.Call call) {
       for (String scope : call.in()) {
         rules.add(
@@ -207,7 +214,17 @@ public final class JdkPatcher {
 
     @Override
     public void accept(CodeBuilder code, CodeElement element) {
-      if (element instanceof InvokeInstruction call && call.opcode() != Opcode.INVOKESPECIAL) {
+      if (element instanceof MonitorInstruction monitor
+          && monitor.opcode() == Opcode.MONITORENTER) {
+        for (Rule rule : own) {
+          if (rule.way == Way.ENTERING) {
+            noteUse(rule);
+            askMode(code);
+            code.ifThen(block -> rule.call(block.dup()));
+          }
+        }
+      } else if (element instanceof InvokeInstruction call
+          && call.opcode() != Opcode.INVOKESPECIAL) {
         String callee =
             call.owner().asInternalName().replace('/', '.') + "." + call.name().stringValue();
         for (Rule rule : own) {

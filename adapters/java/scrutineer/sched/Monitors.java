@@ -6,6 +6,7 @@ import java.util.Objects;
 import java.util.function.Predicate;
 import scrutineer.choice.Choice;
 import scrutineer.clock.Alarms;
+import scrutineer.jvm.Patch;
 
 /** Implements {@code synchronized}, {@code wait} and {@code notify}. */
 public final class Monitors {
@@ -61,20 +62,26 @@ public final class Monitors {
     Preemptions.afterLock();
   }
 
-  private static void acquire(Object object, int depth) {
+  /** The JDK's synchronized collections share their monitors with the user's code. */
+  @Patch.Entering(in = "java.util.Collections$Synchronized*")
+  public static void awaitFree(Object object) {
     Fiber me = Scheduler.current;
-    while (ownerOf(object) != null && ownerOf(object) != me) {
+    while (me != null && ownerOf(object) != null && ownerOf(object) != me) {
       find(object).entering.add(me);
       me.wantedLock = object;
       Scheduler.await(Fiber.Status.BLOCKED, Alarms.FOREVER);
       me.wantedLock = null;
     }
+  }
+
+  private static void acquire(Object object, int depth) {
+    awaitFree(object);
     Monitor monitor = find(object);
     if (monitor == null) {
       monitor = new Monitor(object);
       ALL.add(monitor);
     }
-    monitor.owner = me;
+    monitor.owner = Scheduler.current;
     monitor.depth += depth;
   }
 

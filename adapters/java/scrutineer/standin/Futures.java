@@ -4,6 +4,7 @@ import java.util.Arrays;
 import java.util.concurrent.ForkJoinTask;
 import java.util.concurrent.FutureTask;
 import java.util.function.BiConsumer;
+import java.util.function.Function;
 import scrutineer.jvm.Internals;
 import scrutineer.jvm.Mode;
 import scrutineer.jvm.Patch;
@@ -33,6 +34,20 @@ public final class Futures {
   @Patch.Before(value = "java.util.concurrent.CompletableFuture.encodeThrowable", isExact = true)
   public static void swallowInStage(Throwable failure) {
     Failures.swallow(failure);
+  }
+
+  /** The callback of exceptionallyCompose gets the exception in one of two places. */
+  @Patch.Call(
+      to = "java.util.function.Function.apply",
+      in = {
+        "java.util.concurrent.CompletableFuture",
+        "java.util.concurrent.CompletableFuture$UniComposeExceptionally"
+      })
+  public static Object apply(Function<Object, Object> callback, Object argument) {
+    if (argument instanceof Throwable failure) {
+      Failures.read(failure);
+    }
+    return callback.apply(argument);
   }
 
   /** The JDK hands on the exception of a callback of whenComplete as if it were an older one. */

@@ -16,6 +16,7 @@ import scrutineer.sched.Scheduler;
 import scrutineer.state.Dump;
 import scrutineer.state.Kind;
 import scrutineer.state.Shape;
+import scrutineer.step.Ending;
 
 /**
  * Keeps the static fields of libraries, enums and interfaces apart between nodes.
@@ -51,6 +52,18 @@ public final class LibraryStatics {
   public static boolean isInLeftOutInitialiser() {
     return loggersInSetup > 0
         || RUNNING.stream().anyMatch(one -> Declarations.leavesOut(one.getName()));
+  }
+
+  /** Refuses an initialiser that would hand what one node has to all later ones. */
+  public static void requireUnread(String what) {
+    if (initialising() != null && Declarations.areFinal && !isInLeftOutInitialiser()) {
+      throw Ending.refuse(
+          "the static initialiser of "
+              + initialising().getName()
+              + ", which runs only once, reads the node's "
+              + what,
+          "read it in a method, or let the adapter set that field in each start");
+    }
   }
 
   public static void beginInitialiser(Class<?> type) {
@@ -143,8 +156,11 @@ public final class LibraryStatics {
   private static boolean isCopied(Object object) {
     Class<?> type = object.getClass();
     Kind kind = Shape.of(type).kind;
-    if (type == BitSet.class || type == StringBuilder.class) {
-      return true; // A state has these as texts, but they can change.
+    if (type == BitSet.class
+        || type == StringBuilder.class
+        || type == StringBuffer.class
+        || kind == Kind.BUFFER) {
+      return true; // A state has only their content, but they can change.
     } else if (kind == Kind.NOTHING
         || kind == Kind.THREAD
         || kind == Kind.REFERENCE

@@ -21,6 +21,13 @@ public final class SystemProperties {
     }
   }
 
+  @Patch.Before("java.lang.System.getProperty")
+  public static void beforeRead(String name) {
+    if (name != null && BEFORE.containsKey(name)) {
+      LibraryStatics.requireUnread("property " + name);
+    }
+  }
+
   public static void restart() {
     BEFORE.forEach(
         (name, old) -> System.getProperties().compute(name, (key, now) -> old.orElse(null)));
