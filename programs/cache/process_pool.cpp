@@ -21,6 +21,9 @@ constexpr milliseconds hello_timeout{30'000};
 // The imports of a large service in Python or Java may take longer still.
 constexpr milliseconds import_timeout{180'000};
 
+// A JVM loads and rewrites hundreds of classes in any step that first needs them.
+constexpr milliseconds class_loading_time{10'000};
+
 // Formats the tail of a log for an error message.
 std::string log_note(std::string log) {
   log.erase(0, log.size() - std::min<std::size_t>(log.size(), 600));
@@ -85,7 +88,8 @@ Process::Response ProcessPool::ask(Process& process, std::string_view text, std:
   const Deadline last_moment =
       Deadline(deadline.end()).not_before(Deadline::Clock::now()).with_grace();
   // Python and Java may load further code inside a step, so slow imports lengthen the timeouts.
-  const milliseconds extra = 2 * import_time_;
+  const milliseconds extra =
+      2 * import_time_ + (command.code.language == "java" ? class_loading_time : milliseconds());
   const bool is_replay = purpose == Purpose::replay;
   const auto heed_limits = [&] {
     if (purpose == Purpose::preparation) last_moment.heed(before_ready);

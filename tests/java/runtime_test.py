@@ -174,10 +174,15 @@ class Endings(unittest.TestCase):
 
     def test_these_are_not(self):
         found = first_timeouts(["intended", "readLater", "readCallback", "lostMessage",
-                                "replacement"])
+                                "replacement", "defaultMethod"])
         self.assertEqual([name for name, answer in found.items() if "state" not in answer], [])
         self.assertEqual(found["lostMessage"]["bound"], "the adapter loses each Lost")
         self.assertEqual(found["replacement"]["view"]["seen"], 11)
+        self.assertEqual(found["defaultMethod"]["view"]["seen"], 6)
+
+    def test_a_refused_initialiser_is_refused_alike_for_the_next_node(self):
+        first, _, second = steps("libraryThread", TIMEOUT, START, TIMEOUT)
+        self.assertEqual(first["unsupported"], second["unsupported"])
 
 
 class Manual(unittest.TestCase):

@@ -283,6 +283,18 @@ public final class Cases {
     seen = List.of(Set.of(1, 2), Set.of(1, 2, 3, 4, 5), Map.of(1, 1, 2, 2, 3, 3)).toString();
   }
 
+  interface Counter {
+    int next();
+
+    default int twice() {
+      return next() + next();
+    }
+  }
+
+  public void defaultMethod() {
+    seen = Sim.proxy(Counter.class, (method, arguments) -> 3).twice();
+  }
+
   public void replacement() {
     seen = replaced(1);
   }

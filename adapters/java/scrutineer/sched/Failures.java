@@ -83,7 +83,7 @@ public final class Failures {
   public static void report(String preface, Throwable failure) {
     List<Place> places = Place.allOf(failure.getStackTrace());
     if (failure instanceof LinkageError && !(failure instanceof ExceptionInInitializerError)) {
-      Ending.refuse(failure + Place.suffix(places) + "; check the class path");
+      Ending.refuseMissingClass(failure + Place.suffix(places) + "; check the class path");
     } else if (!places.isEmpty() && isSlip(failure) && places.getFirst().isInAdapter()) {
       Ending.refuse("the adapter throws " + failure + " at " + places.getFirst());
     } else {

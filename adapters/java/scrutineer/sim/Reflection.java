@@ -2,6 +2,7 @@ package scrutineer.sim;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.lang.invoke.MethodHandles;
 import java.lang.reflect.Array;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Method;
@@ -152,6 +153,16 @@ final class Reflection {
           case "hashCode" -> 1;
           default -> "a proxy";
         };
+      }
+      if (method.isDefault()) {
+        return Mode.off(
+                () ->
+                    MethodHandles.privateLookupIn(
+                            method.getDeclaringClass(), MethodHandles.lookup())
+                        .unreflectSpecial(method, method.getDeclaringClass()))
+            .asFixedArity()
+            .bindTo(proxy)
+            .invokeWithArguments(arguments);
       }
       Object result = forwarder.run(method, arguments == null ? new Object[0] : arguments);
       Class<?> type = method.getReturnType();

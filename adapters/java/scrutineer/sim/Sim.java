@@ -262,7 +262,7 @@ public final class Sim {
     return Json.object(pairs);
   }
 
-  /** Implements an interface by one function. */
+  /** Implements an interface by one function. Its default methods stay as they are. */
   public static <T> T proxy(Class<T> type, Handler handler) {
     return Reflection.proxy(type, (method, arguments) -> handler.run(method.getName(), arguments));
   }

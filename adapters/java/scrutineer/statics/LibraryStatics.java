@@ -76,6 +76,7 @@ public final class LibraryStatics {
 
   public static void endInitialiser(Class<?> type) {
     RUNNING.pop();
+    Ending.endInitialiser();
     FINISHED.add(type);
     if (RUNNING.isEmpty()) {
       // A shape depends on what the adapter leaves out, so nothing is copied before it has said so.

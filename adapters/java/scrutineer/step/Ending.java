@@ -22,7 +22,22 @@ public final class Ending {
     }
   }
 
+  /** A static initialiser has been refused for this reason, or for none if it is null. */
+  private static Map<String, Object> ofInitialiser;
+
   private Ending() {}
+
+  /** Is called at the end of an initialiser that runs only once. */
+  public static void endInitialiser() {
+    if (members != null && members.containsKey("unsupported")) {
+      ofInitialiser = members;
+    }
+  }
+
+  /** The JVM never runs a failed initialiser again, so later nodes only miss its class. */
+  public static void refuseMissingClass(String text) {
+    end(text, ofInitialiser != null ? ofInitialiser : Json.object("unsupported", text));
+  }
 
   public static void restart() {
     members = null;
