@@ -124,7 +124,8 @@ class ClassPath(Project):
     @only_with_all
     def test_list_in_a_file(self):
         self.pack_rule()
-        write(self.root, {"jars.txt": f"out put\n{self.root}/lib/rules.jar:no/resources\n"})
+        write(self.root,
+              {"jars.txt": f"\ufeffout put \r\n{self.root}/lib/rules.jar:no/resources\n"})
         self.name("@jars.txt")
         expect(self.check(), 0, "HOLDS")
 

@@ -92,7 +92,11 @@ final class Sources {
   }
 
   static String read(Path file) throws IOException {
-    return new String(Files.readAllBytes(file), StandardCharsets.UTF_8);
+    byte[] bytes = Files.readAllBytes(file);
+    // PowerShell writes UTF-16 when a command's output is sent to a file.
+    boolean isWide = bytes.length > 1 && (bytes[0] & 0xFE) == 0xFE && (bytes[1] & 0xFE) == 0xFE;
+    return new String(bytes, isWide ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8)
+        .replaceFirst("^\uFEFF", "");
   }
 
   static String packageOf(String text) {

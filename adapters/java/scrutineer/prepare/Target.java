@@ -107,7 +107,7 @@ final class Target {
           .toList();
     } else if (entry.startsWith("@")) {
       List<Path> listed = new ArrayList<>();
-      for (String one : Sources.read(path).split("[:\r\n]")) {
+      for (String one : Sources.read(path).strip().split("\\s*[:\r\n]\\s*")) {
         // Gradle lists the folders of resources even if a project has none.
         if (!one.isBlank()
             && (one.endsWith(".jar") || one.endsWith("*") || Files.exists(root.resolve(one)))) {
