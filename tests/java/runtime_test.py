@@ -89,6 +89,10 @@ class States(unittest.TestCase):
         orders = {steps("immutableOrder", TIMEOUT)[0]["view"]["seen"] for _ in range(3)}
         self.assertEqual(len(orders), 1, orders)
 
+    def test_a_class_has_one_identity_hash_in_every_process(self):
+        answer, = steps("hashOfClass", TIMEOUT)
+        self.assertIs(answer["view"]["seen"], True)
+
     def test_a_new_id_differs_from_the_one_in_use(self):
         expect(run("check", *built(cases()), *ALONE, *sets(name="newIds"),
                    "--holds", 'a.seen ~= "repeated"'), 0, "HOLDS", "a random id at Cases.java")

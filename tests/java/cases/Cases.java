@@ -442,6 +442,10 @@ public final class Cases {
     MessageDigest.getInstance("SHA-256");
   }
 
+  public void hashOfClass() {
+    seen = System.identityHashCode(Cases.class) == "Cases".hashCode();
+  }
+
   public void unsyncedRename() throws IOException {
     try (RandomAccessFile file = new RandomAccessFile("next", "rwd")) {
       file.write('1');

@@ -130,6 +130,8 @@ final class CallRewriter {
         && call.opcode() == Opcode.INVOKEVIRTUAL
         && (owner.equals("java/lang/Object") || owner.equals("java/lang/Class"))) {
       code.invokestatic(HASHES, "of", type.insertParameterTypes(0, ConstantDescs.CD_Object));
+    } else if (name.equals("identityHashCode") && owner.equals("java/lang/System")) {
+      code.invokestatic(HASHES, name, type);
     } else if (name.equals("timedWait") && owner.equals("java/util/concurrent/TimeUnit")) {
       code.invokestatic(Emit.HOOKS, name, type.insertParameterTypes(0, call.owner().asSymbol()));
     } else if (LOCKS.contains(owner)

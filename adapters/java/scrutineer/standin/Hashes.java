@@ -33,6 +33,11 @@ public final class Hashes {
     return isOfNode && hash == System.identityHashCode(key) ? 1 : hash;
   }
 
+  /** A table with weak keys, such as a cache of Guava, hashes a class in this way. */
+  public static int identityHashCode(Object key) {
+    return key instanceof Class ? of(key) : System.identityHashCode(key);
+  }
+
   @Patch.Call(to = "java.lang.System.identityHashCode", in = "java.lang.Enum", always = true)
   public static int ofEnum(Object constant) {
     boolean isOfJdk = constant.getClass().getClassLoader() == null;
