@@ -110,6 +110,16 @@ class Drafts(unittest.TestCase):
             }"""}, "Elector looks like the election, but no draft for it compiles")
 
     @only_with_all
+    def test_singleton_whose_start_throws_anything_gets_a_draft(self):
+        self.expect_compiling_draft({"Elector.java": """
+            class Elector {
+              boolean isLeader;
+              private Elector() {}
+              public static Elector getInstance() { return new Elector(); }
+              void start() throws Throwable {}
+            }"""}, "node = Elector.getInstance();", 'Sim.invoke(node, "start");')
+
+    @only_with_all
     def test_from_chooses_any_class(self):
         self.expect_compiling_draft(
             {"Server.java": SERVER, "Lock.java": "class Lock { Lock(String id) {} }"},

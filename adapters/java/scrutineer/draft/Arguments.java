@@ -36,15 +36,17 @@ final class Arguments {
     this.text = text;
   }
 
-  /** Returns the code that makes an object, or null if the adapter can call no constructor. */
+  /** Returns the code that makes an object, or null if the adapter has no way to get one. */
   String construct(Type type) {
     boolean isNear = type.packageName().equals(node.packageName());
     List<MethodModel> open =
         classes.constructors(type).stream()
             .filter(one -> isNear || one.flags().has(AccessFlag.PUBLIC))
             .toList();
-    if (!classes.isConcrete(type) || open.isEmpty() || depth == DEPTH_MAX) {
+    if (!classes.isConcrete(type) || depth == DEPTH_MAX) {
       return null;
+    } else if (open.isEmpty()) {
+      return classes.accessorOf(type).map(one -> text.nameOf(type) + "." + one + "()").orElse(null);
     }
     // A constructor without parameters would give all nodes the same id.
     MethodModel chosen =

@@ -102,6 +102,17 @@ final class Classes {
         .filter(one -> !one.methodName().equalsString("<init>"));
   }
 
+  /** Returns the name of a static method, such as getInstance, that returns the class's object. */
+  Optional<String> accessorOf(Type type) {
+    return lineage(type)
+        .limit(1)
+        .flatMap(one -> one.methods().stream())
+        .filter(one -> one.flags().has(AccessFlag.PUBLIC) && one.flags().has(AccessFlag.STATIC))
+        .filter(one -> one.methodType().equalsString("()L" + type.name().replace('.', '/') + ";"))
+        .map(one -> one.methodName().toString())
+        .findFirst();
+  }
+
   /** Returns the constructors that are not private, the one with the fewest parameters first. */
   List<MethodModel> constructors(Type type) {
     return lineage(type)

@@ -86,7 +86,11 @@ public final class Drafter {
     for (MethodModel method : Stream.concat(init.stream(), start.stream()).toList()) {
       String list = arguments.listFor(method);
       text.guessUntilTrial("start", method.methodName() + " sets the node going, and returns");
-      text.add("node." + method.methodName() + "(" + list + ");");
+      String name = method.methodName().toString();
+      text.add(
+          throwsThrowable(method)
+              ? "Sim.invoke(node, \"" + name + (list.isEmpty() ? "\"" : "\", ") + list + ");"
+              : "node." + name + "(" + list + ");");
     }
     if (start.isEmpty() && classes.isA(type, Thread.class.getName())) {
       text.add("node.start();");
@@ -100,6 +104,13 @@ public final class Drafter {
     } else if (start.isEmpty() && init.isEmpty()) {
       text.guessUntilTrial("start", "the constructor starts the node's threads and timers");
     }
+  }
+
+  /** A start may throw only an Exception, so it cannot call such a method directly. */
+  private static boolean throwsThrowable(MethodModel method) {
+    return method.findAttribute(Attributes.exceptions()).stream()
+        .flatMap(one -> one.exceptions().stream())
+        .anyMatch(one -> one.name().equalsString("java/lang/Throwable"));
   }
 
   private static void view(Text text, Map<String, String> members) {
