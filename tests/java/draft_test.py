@@ -120,6 +120,22 @@ class Drafts(unittest.TestCase):
             }"""}, "node = Elector.getInstance();", 'Sim.invoke(node, "start");')
 
     @only_with_all
+    def test_role_may_be_an_object_that_several_classes_share(self):
+        self.expect_compiling_draft({"Elector.java": """
+            enum RoleName { FOLLOWER, LEADER }
+            class Part { RoleName name; int term; }
+            class Appender { Part part; void start() {} }
+            class Elector { Part part; void start() {} }
+            """}, "new Elector()", '"role", Sim.field(node, "part.name")')
+
+    @only_with_all
+    def test_constants_of_a_role_may_have_their_own_class(self):
+        self.expect_compiling_draft({"Elector.java": """
+            interface NodeStatus { int LEADER = 2; }
+            class Elector { int status; void start() {} }
+            """}, '"status")).equals("2")')
+
+    @only_with_all
     def test_from_chooses_any_class(self):
         self.expect_compiling_draft(
             {"Server.java": SERVER, "Lock.java": "class Lock { Lock(String id) {} }"},

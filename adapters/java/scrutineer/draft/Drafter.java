@@ -29,7 +29,10 @@ public final class Drafter {
             .filter(classes::isConcrete)
             .map(type -> new Election(classes, type))
             .filter(one -> name.isEmpty() ? one.isLikely() : one.isCalled(name))
-            .sorted(Comparator.comparing(Election::score).reversed())
+            .sorted(
+                Comparator.comparing(Election::score)
+                    .thenComparing(Election::isNamedLikeOne)
+                    .reversed())
             .toList();
   }
 

@@ -80,14 +80,18 @@ final class Election {
     Type content = source.variable.type().content();
     if (content.is("[bB]oolean")) {
       return source.variable.isNamed("(is|am|iAm|has)?" + LEADER + "(ship)?") ? source.code : null;
-    } else if (!source.variable.isNamed(".*(role|state|status|mode)")) {
+    } else if (!source.variable.isNamed(".*(role|state|status|mode)")
+        && !content.simpleName().contains("Role")) {
       return null;
     } else if (content.is("String")) {
       return classes.mentions(type, "(?i)leader") ? source.code : null;
     }
     boolean isEnum = classes.has(content, AccessFlag.ENUM);
-    return classes
-        .fields(isEnum ? content : type, true)
+    // A role that is a number may have its constants in a class of their own.
+    Stream<Type> others =
+        classes.all().filter(one -> one.simpleName().matches(".*(Role|State|Status)s?"));
+    return (isEnum ? Stream.of(content) : Stream.concat(Stream.of(type), others))
+        .flatMap(one -> classes.fields(one, true))
         .filter(one -> Classes.variableOf(one).isNamed("(state|role|status)?" + LEADER))
         .flatMap(
             one ->
@@ -145,6 +149,11 @@ final class Election {
   int score() {
     int depth = used.stream().mapToInt(Source::depth).min().orElse(0);
     return 2 * view.size() + (view.containsKey("role") ? 2 : 0) + (isActive() ? 3 : 0) - depth;
+  }
+
+  /** Many classes may share one object with the role, and then only their names differ. */
+  boolean isNamedLikeOne() {
+    return type.simpleName().matches(".*(Elect|Node).*");
   }
 
   String shape() {
