@@ -35,7 +35,8 @@ def resident_mib(root: int) -> float:
 
 def sweep(program: str, target: list[str], status: int) -> tuple[float, float]:
     """Returns the seconds and the peak of memory, without the first build."""
-    subprocess.run([program, "list", "settings", *target], stdout=subprocess.DEVNULL, check=True)
+    subprocess.run([program, "list", "settings", *target[:2]], stdout=subprocess.DEVNULL,
+                   check=True)
     calls = CALLS_IF_MENDED if status == 0 else ""
     begin, peak = time.monotonic(), 0.0
     with subprocess.Popen([program, "sweep", *target, "--threads", "2"],
