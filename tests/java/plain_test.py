@@ -27,7 +27,7 @@ class AgainstPlainJava(unittest.TestCase):
             questions = [word for one in real for word in ("--reaches", f'a.outcome == "{one}"')]
             with self.subTest(seed=seed):
                 result = result_of("check", *built(folder), *ALONE, *questions,
-                                   *sets(program=seed, max_preemptions=5))
+                                   *sets(program=seed, max_preemptions=7))
                 verdicts = {one["name"]: one["verdict"] for one in result["properties"]}
                 self.assertEqual(len(verdicts), len(real) + 1)
                 missing = [name for name, verdict in verdicts.items() if verdict != "holds"]

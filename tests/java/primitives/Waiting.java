@@ -56,6 +56,7 @@ final class Waiting {
   private static void threads(Thread.Builder builder) throws Exception {
     INHERITED.set("inherited");
     LOCAL.set("of the parent");
+    CountDownLatch begun = new CountDownLatch(1);
     Thread sleeper =
         builder
             .name("sleeper")
@@ -63,12 +64,14 @@ final class Waiting {
                 () -> {
                   Thread me = Thread.currentThread();
                   Primitives.see(me.getName(), me.isVirtual(), INHERITED.get(), LOCAL.get());
+                  begun.countDown();
                   Primitives.attempt(() -> sleep(60_000));
                   Primitives.see(me.isInterrupted());
                 });
     Primitives.see(sleeper.isAlive(), sleeper.getState());
     sleeper.start();
-    sleeper.join(100);
+    begun.await();
+    sleeper.join(10);
     Primitives.see(sleeper.isAlive());
     sleeper.interrupt();
     Primitives.see(sleeper.join(Duration.ofSeconds(20)), sleeper.getState(), LOCAL.get());
