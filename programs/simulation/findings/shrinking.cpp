@@ -46,6 +46,7 @@ class ScriptShrinker final : Shrinker {
   }
 
   bool drop_if(FunctionRef<bool(std::size_t, const Step&)> is_meant) {
+    if (is_over()) return false;  // Even the copies take minutes if a run is long.
     Steps fewer;
     for (std::size_t k = 0; k < steps_.size(); ++k) {
       if (k < starts_ || !is_meant(k - starts_, steps_[k])) fewer.push_back(steps_[k]);
@@ -77,7 +78,7 @@ class ScriptShrinker final : Shrinker {
   }
 
   void drop_twists() {
-    for (std::size_t k = 0; k < steps_.size(); ++k) {
+    for (std::size_t k = 0; k < steps_.size() && !is_over(); ++k) {
       if (steps_[k].twist == Twist()) continue;
       Steps plain = steps_;
       plain[k].twist = {};
