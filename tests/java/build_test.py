@@ -4,7 +4,8 @@ import shutil
 import time
 import unittest
 
-from projects import HERE, INCIDENT, edit, pom, snapshot, tool, write
+from nodes import tool
+from projects import HERE, INCIDENT, edit, pom, snapshot, write
 from running import expect, folder_of, only_with_all, run
 
 RULE, NODE, ADAPTER = ((HERE / "rule" / f"{name}.java").read_text()

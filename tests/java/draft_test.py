@@ -4,7 +4,8 @@ import pathlib
 import shutil
 import unittest
 
-from projects import HERE, INCIDENT, pom, snapshot, tool, write
+from nodes import tool
+from projects import HERE, INCIDENT, pom, snapshot, write
 from running import expect, folder_of, only_with_all, run
 
 SERVER = (HERE / "drafts/Server.java").read_text()

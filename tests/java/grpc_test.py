@@ -7,6 +7,7 @@ import subprocess
 import tempfile
 import unittest
 
+from nodes import command_of, tool
 from running import ROOT, expect, folder_of, only_with_all, run, sets
 
 PROJECT = ROOT / "tests/java/grpc"
@@ -31,19 +32,11 @@ def line_of(file, text):
     return f"{file}:{number}"
 
 
-def command_of(project):
-    return json.loads(subprocess.check_output([ROOT / "adapters/java/run", "build", project]))
-
-
 def real_lines(command):
     """Runs the script on a plain JVM, with Maven's classes instead of the rewritten ones."""
     options = [json.loads(one) for one in pathlib.Path(command[-1][1:]).read_text().splitlines()]
     _rewritten, _clients, *path = options[options.index("-cp") + 1].split(":")
-    done = subprocess.run([f"{os.environ['JDK']}/bin/java", "-XX:TieredStopAtLevel=1", "-cp",
-                           ":".join(path), "Script"], text=True, capture_output=True, timeout=120,
-                          check=False)
-    assert done.returncode == 0, done.stdout + done.stderr
-    return done.stdout.splitlines()
+    return tool("java", "-cp", ":".join(path), "Script")
 
 
 def imitated_lines(command, host):

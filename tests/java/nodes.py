@@ -14,20 +14,23 @@ START = {"type": "start", "node": "n1", "disk": None}
 TIMEOUT = {"type": "input", "name": "timeout"}
 
 
-def tool(name):
-    return f"{os.environ['JDK']}/bin/{name}"
+def tool(name, *words, folder=None):
+    """Runs a tool of JDK 25, which must succeed, and returns the lines that it prints."""
+    quick = ("" if name == "java" else "-J") + "-XX:TieredStopAtLevel=1"
+    done = subprocess.run([f"{os.environ['JDK']}/bin/{name}", quick, *map(str, words)], cwd=folder,
+                          text=True, capture_output=True, timeout=600, check=False)
+    assert done.returncode == 0, done.stdout + done.stderr
+    return done.stdout.splitlines()
 
 
 def compile_plainly(sources, output):
-    subprocess.run([tool("javac"), "-d", output,
-                    *(one for one in sources if one.name != "ScrutineerAdapter.java")], check=True)
+    tool("javac", "-d", output, *(one for one in sources if one.name != "ScrutineerAdapter.java"))
 
 
 def plain_output(source_folder, main_class, scratch):
     """Returns the lines that a class prints on a plain JVM."""
     compile_plainly(source_folder.glob("*.java"), scratch / "plain")
-    return subprocess.check_output([tool("java"), "-cp", "plain", main_class], cwd=scratch,
-                                   text=True).splitlines()
+    return tool("java", "-cp", "plain", main_class, folder=scratch)
 
 
 @functools.cache
@@ -35,7 +38,7 @@ def command_of(folder):
     """Builds an adapter once, and returns the words that run it."""
     run = pathlib.Path(HERE.parent.parent, "adapters/java/run")
     return json.loads(subprocess.check_output([run, "build", folder], env={
-        **os.environ, "SCRUTINEER_JAVA_BUILD": cache_of_tree()}))
+        "SCRUTINEER_JAVA_BUILD": cache_of_tree(), **os.environ}))
 
 
 @functools.cache

@@ -1,7 +1,5 @@
 """Lays out small projects of Java for the tests of the build and of init."""
-import os
 import pathlib
-import subprocess
 
 from running import ROOT
 
@@ -26,13 +24,6 @@ def edit(path, old, new):
 def snapshot(folder):
     """Returns all that a write into this folder would change."""
     return {path: path.stat().st_mtime_ns for path in [folder, *folder.rglob("*")]}
-
-
-def tool(name, *words):
-    """Runs a tool of JDK 25, which must succeed."""
-    done = subprocess.run([f"{os.environ['JDK']}/bin/{name}", "-J-XX:TieredStopAtLevel=1",
-                           *map(str, words)], text=True, capture_output=True, check=False)
-    assert done.returncode == 0, done.stdout + done.stderr
 
 
 def pom(name, *, modules=(), needs=()):

@@ -5,7 +5,6 @@ import os
 import pathlib
 import re
 import shutil
-import subprocess
 import tempfile
 import unittest
 
@@ -23,7 +22,7 @@ def cases():
     shutil.copytree(HERE / "cases", folder, ignore=shutil.ignore_patterns("library"))
     classes = folder.with_name("classes")
     compile_plainly([HERE / "cases/library/Registry.java"], classes)
-    subprocess.run([tool("jar"), "cf", folder / "library.jar", "-C", classes, "."], check=True)
+    tool("jar", "cf", folder / "library.jar", "-C", classes, ".")
     return folder
 
 
