@@ -238,7 +238,8 @@ void Scheduler::conclude(std::size_t planned) {
   for (std::size_t k = 0; k < result_.tables.size(); ++k) {
     ResultTable& table = result_.tables[k];
     if (!can_search() && !table.simulation_obstacle.empty()) {
-      table.reason = "no search can run, and " + table.simulation_obstacle;
+      table.reason = fmt::format("no search can run, and {}. The search has stopped because {}",
+                                 table.simulation_obstacle, result_.search_obstacle);
     } else if (!can_search()) {
       table.reason = "nothing is proved, because no search can run: " + result_.search_obstacle;
     }

@@ -70,12 +70,13 @@ std::string history_text(std::span<const Request> requests) {
     while (k + times < requests.size() && requests[k + times] == one) ++times;
     const kit::Datum& what = kit::datum_of(one.what);
     std::string& text = texts.emplace_back(what.text);
-    if (one.kind == Request::Kind::deliver)
-      text = fmt::format("from {} {}", one.party(), what.json);
+    // The messages and disks of real code may have kilobytes.
+    const std::string json = beginning_of(what.json, 200);
+    if (one.kind == Request::Kind::deliver) text = fmt::format("from {} {}", one.party(), json);
     if (one.kind == Request::Kind::tick) text = "a tick";
     if (one.kind == Request::Kind::start) {
       text = "start " + one.party();
-      if (one.what != 0) text += " with the disk " + what.json;
+      if (one.what != 0) text += " with the disk " + json;
     }
     if (one.choice > 0 && one.step_variant == kit::StepVariant::delay) {
       text += fmt::format(" with choice {}", one.choice);

@@ -93,7 +93,8 @@ class WithoutSearch(Case):
     def test_more_time_is_no_advice_if_nothing_can_run(self):
         self.write(PEERS, NOT_RUN)
         done = self.call("sweep", *self.spoiled("start"))
-        expect(done, 2, "INCOMPLETE: no search can run, and", "elect nobody even without faults")
+        expect(done, 2, "INCOMPLETE: no search can run, and", "elect nobody even without faults",
+               "The search has stopped because no dump")
         self.assertNotIn("--time-limit", done.stdout)
 
     def test_a_search_is_refused_with_each_obstacle_on_a_line(self):
