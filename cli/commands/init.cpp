@@ -31,6 +31,8 @@ constexpr CommandHelp init_help = {
   {0} init node --language python > node.py
   {0} init node --language go --into my-node)"};
 
+constexpr std::string_view drafting_commands = "init go DIR, init python FILE, init java DIR";
+
 struct StarterFile {
   std::string name;
   std::string text;
@@ -140,18 +142,16 @@ class InitCommand final : public Command {
     if ((name_ == "node") == language_.empty()) {
       throw UsageError("'init node' and --language go together; accepted: go, python, c, js");
     }
-    if (name_ == "python" && code_.empty())
-      throw UsageError("'init python' and a file go together; accepted: init python FILE");
-    if (name_ == "java" && code_.empty())
-      throw UsageError("'init java' and a folder go together; accepted: init java DIR");
-    if ((node::find_language(name_) != nullptr) == code_.empty())
-      throw UsageError("'init go' and a folder go together; accepted: init go DIR");
+    if ((node::find_language(name_) != nullptr) == code_.empty()) {
+      throw UsageError(fmt::format("'init {}' {}; accepted: {}", name_,
+                                   code_.empty() ? "needs the path of your code" : "takes no path",
+                                   drafting_commands));
+    }
     if (!code_.empty())
       return write_and_try_draft({{name_, code_}, election_, skips_trial_}, streams);
     if (!election_.empty() || skips_trial_)
       throw UsageError(
-          "--from and --dry-run are for adapters; accepted: init go DIR, init python FILE, "
-          "init java DIR");
+          fmt::format("--from and --dry-run are for adapters; accepted: {}", drafting_commands));
     for (const NodeTemplate& one : node_templates()) {
       if (one.language == language_) return start_node(one, streams.out);
     }

@@ -5,6 +5,7 @@
 
 #include "cli/commands/check.h"
 #include "cli/commands/commands.h"
+#include "cli/files/node_programs.h"
 #include "cli/system/errors.h"
 #include "properties/liveness.h"
 #include "traces/formats/text/line.h"
@@ -115,10 +116,9 @@ class SettleCommand final : public LivenessCommand {
     add_start_options(*this, arguments.target, start_of_question_help);
     add_search_options(*this, arguments, SearchKind::liveness);
     // Only a model can answer this question.
-    for (const char* name :
-         {"--node", "--go", "--python", "--java", "--node-timeout", "--coverage"}) {
-      hide(name);
-    }
+    for (const std::string_view key : program_keys) hide(fmt::format("--{}", key));
+    hide("--node-timeout");
+    hide("--coverage");
   }
 
  private:

@@ -32,11 +32,11 @@ SavedCheck check_of(const Checkpoint& checkpoint) {
         saved_check_of(checkpoint.subject(), [&](std::string_view name) -> const Subject* {
           const bool is_typed = node_options().is_typed();
           if (is_typed != (name == node::program_reference)) {
-            throw UsageError(
-                is_typed ? node_options().words()[0] + " goes with the checkpoint of a node program"
-                         : "this checkpoint is of a node program, and never starts one; "
-                           "accepted: --node with its command, --go DIR, --python FILE or "
-                           "--java PATH");
+            throw UsageError(is_typed ? node_options().words()[0] +
+                                            " goes with the checkpoint of a node program"
+                                      : fmt::format("this checkpoint is of a node program, and "
+                                                    "never starts one; accepted: {}",
+                                                    program_options));
           }
           if (!is_typed) return find_protocol(name);
           return &typed_program(node::setting_keys(nlohmann::json::parse(checkpoint.subject())));

@@ -254,8 +254,9 @@ class SweepCommand final : public Command {
     const Check& check = finding.attempt.check;
     const RenderOptions view = view_of(check, streams);
     if (is_brief_) {
-      report((finding.needs.empty() ? "" : needs_text(finding)) +
-                 "see also     show --full; replay --debug" +
+      const node::Language* const language = node::find_language(check.protocol->origin().key);
+      report((finding.needs.empty() ? "" : needs_text(finding)) + "see also     show --full" +
+                 (language == nullptr || language->has_debugger ? "; replay --debug" : "") +
                  (gate_file_.empty() ? "; sweep --add-to-suite FILE\n" : "\n"),
              check, streams);
     }

@@ -24,8 +24,6 @@
 namespace scrutineer::cli {
 namespace {
 
-constexpr std::array program_keys = {"go", "python", "java", "node"};
-
 struct Programs {
   std::deque<node::ProgramSubject> subjects;
   std::map<node::Command, std::shared_ptr<node::ProcessPool>> pools;
@@ -143,7 +141,7 @@ node::Command command_under(std::string_view key, const std::string& path, const
 // Returns the key by which the table names a program; empty if it names none.
 std::string_view program_key_in(const std::string& path, const toml::table& table) {
   std::string_view found;
-  for (const char* key : program_keys) {
+  for (const std::string_view key : program_keys) {
     if (!table.contains(key)) continue;
     if (!found.empty())
       reject_node(path, *table.get(found), fmt::format("{} and {} cannot go together", found, key));
@@ -203,7 +201,8 @@ const node::ProgramSubject& program_on_trial(const node::Code& code) {
 }
 
 bool names_program(const toml::table& table) {
-  return std::ranges::any_of(program_keys, [&](const char* key) { return table.contains(key); });
+  return std::ranges::any_of(program_keys,
+                             [&](std::string_view key) { return table.contains(key); });
 }
 
 const Subject* program_in(const std::string& path, std::initializer_list<const toml::table*> tables,

@@ -4,11 +4,13 @@
 // Only these start a program. A trace, a result or a checkpoint never does.
 #pragma once
 
+#include <algorithm>
 #include <array>
 #include <chrono>
 #include <optional>
 #include <set>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include <toml++/toml.h>
@@ -17,6 +19,17 @@
 #include "programs/subject/program_subject.h"
 
 namespace scrutineer::cli {
+
+/// Each of these keys of a file names a program, and so does the option of the same name.
+inline constexpr auto program_keys = [] {
+  std::array<std::string_view, node::languages.size() + 1> keys;
+  std::ranges::transform(node::languages, keys.begin(), &node::Language::name);
+  keys.back() = "node";
+  return keys;
+}();
+/// An error lists these options if a command needs a program and has none.
+inline constexpr std::string_view program_options =
+    "--node with its command, --go DIR, --python FILE or --java PATH";
 
 /// The values of --node, --node-timeout and the languages' options. They last for one command.
 struct NodeOptions {

@@ -23,10 +23,11 @@
 namespace scrutineer::cli {
 namespace {
 
-// Those that are no settings.
-constexpr std::array<std::string_view, 11> other_keys = {
-    "node",  "go",         "python",    "java",   "protocol", "variant",
-    "allow", "properties", "questions", "within", "show"};
+bool is_setting(std::string_view key) {
+  constexpr std::array<std::string_view, 7> other_keys = {
+      "protocol", "variant", "allow", "properties", "questions", "within", "show"};
+  return std::ranges::count(other_keys, key) + std::ranges::count(program_keys, key) == 0;
+}
 
 // Whether a table of this name may stand in a file: some key begins with it and a dot.
 bool is_prefix_of_a_key(SettingTable table, const std::string& name) {
@@ -75,7 +76,7 @@ void apply_all(FileSettings& result, const std::string& path, const std::string&
                const toml::table& table, std::set<std::string>& given) {
   for (auto&& [name, node] : table) {
     const std::string key = prefix + std::string(std::string_view(name));
-    if (std::find(other_keys.begin(), other_keys.end(), key) != other_keys.end()) continue;
+    if (!is_setting(key)) continue;
     if (const toml::table* inner = node.as_table();
         inner != nullptr && is_prefix_of_a_key(table_of(result), key)) {
       apply_all(result, path, key + ".", *inner, given);

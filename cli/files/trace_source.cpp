@@ -121,10 +121,11 @@ node::Run recorded_run(const OpenTrace& trace) {
 const node::ProgramSubject* live_program(const OpenTrace& trace, std::set<std::string> keys) {
   const bool is_typed = node_options().is_typed();
   if (is_typed != (trace.node_program != nullptr)) {
-    throw UsageError(is_typed ? node_options().words()[0] + " goes with the trace of a node program"
-                              : "this needs the node program, and a trace never starts one; "
-                                "accepted: --node with its command, --go DIR, --python FILE or "
-                                "--java PATH");
+    throw UsageError(
+        is_typed
+            ? node_options().words()[0] + " goes with the trace of a node program"
+            : fmt::format("this needs the node program, and a trace never starts one; accepted: {}",
+                          program_options));
   }
   for (const Setting& row : trace.model->settings.table()) keys.emplace(row.key);
   if (!is_typed) return nullptr;

@@ -23,10 +23,14 @@
 namespace scrutineer::cli {
 namespace {
 
-const std::vector<std::string_view> keys_of_any = {
-    "protocol",    "properties", "continue",   "reductions", "budget", "allow",      "guards",
-    "mitigations", "within",     "show",       "search",     "node",   "max_inputs", "leave_out",
-    "go",          "seed",       "situations", "python",     "runs",   "keeps",      "java"};
+const std::vector<std::string_view> keys_of_any = [] {
+  std::vector<std::string_view> keys = {
+      "protocol",  "properties",  "continue",   "reductions", "budget", "allow",
+      "guards",    "mitigations", "within",     "show",       "search", "max_inputs",
+      "leave_out", "seed",        "situations", "runs",       "keeps"};
+  keys.insert(keys.end(), program_keys.begin(), program_keys.end());
+  return keys;
+}();
 const std::vector<std::string_view> keys_of_run = {"name", "about", "variant",
                                                    "file", "trace", "expect"};
 

@@ -14,13 +14,14 @@ struct Language {
   std::string_view comment;       // This begins a comment.
   std::string_view fill_in;       // A draft calls this where it could not guess.
   std::string_view path_rule;     // This says what the key's value must be.
+  bool has_debugger = true;
 };
 
 inline constexpr std::array<Language, 3> languages = {{
     {"go", "scrutineer.go", "//", "sim.FillIn", R"(the folder of a package: "election")"},
     {"python", "", "#", "sim.fill_in", R"(the file of an adapter: "scrutineer_adapter.py")"},
     {"java", "ScrutineerAdapter.java", "//", "Sim.fillIn",
-     R"(the folder of a project, or the file of an adapter: ".")"},
+     R"(the folder of a project, or the file of an adapter: ".")", false},
 }};
 
 /// Returns null if no language has this name.

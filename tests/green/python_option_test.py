@@ -73,7 +73,8 @@ class Project(unittest.TestCase):
     def test_what_is_wrong_is_named(self):
         expect(self.call(*CHECK), 65, f"{ADAPTER} cannot be read")
         expect(self.call(*CHECK, "--go", "."), 64, "--go", "--python")
-        expect(self.call("init", "python"), 64, "init python FILE")
+        expect(self.call("init", "python"), 64, "needs the path of your code", "init python FILE")
+        expect(self.call("init", "raft", "."), 64, "'init raft' takes no path")
         self.write("both.toml", "python = 'a.py'\nnode = ['a']")
         expect(self.call("check", "both.toml"), 65, "python and node cannot go together")
         self.write(ADAPTER, "import sim\nimport absent")

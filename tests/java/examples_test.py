@@ -33,6 +33,11 @@ class Incident(unittest.TestCase):
         source.write_text(source.read_text().replace("if (!waitsForVotes)", "if (false)"))
         expect(run("replay", "found.json", *java, cwd=folder), 1)
 
+    @only_with_all
+    def test_a_sweep_offers_no_debugger(self):
+        done = run("sweep", "--java", INCIDENT, "--no-recovery", calls="2k")
+        expect(done, 1, "see also     show --full; sweep")
+
     def test_a_simulation_is_the_same_for_any_number_of_threads(self):
         words = ["simulate", "--java", INCIDENT, *sets(fixed="true"), "--walks", 12, "--seed", 1]
         reports = [run(*words, "--threads", threads) for threads in (1, 2)]
