@@ -75,6 +75,9 @@ class Drafts(unittest.TestCase):
         write(self.root, {"build.gradle": "", source: SERVER})
         expect(self.init(), 0, "build the project first")
         self.expect_draft("\n// scrutineer:classpath build/classes/java/main\n", "@build/jars.txt")
+        self.adapter.unlink()
+        (self.root / "build/classes/java/main").mkdir(parents=True)  # A failed build leaves this.
+        expect(self.init(), 2, "Server")
         tool("javac", "-g", "-d", self.root / "build/classes/java/main", self.root / source)
         self.adapter.unlink()
         expect(self.init(), 0, "n1 leads after")

@@ -86,6 +86,11 @@ class Atomix(unittest.TestCase):
         expect(run("sweep", *ATOMIX, "--time-limit", "3m"), 1, "VIOLATED: election_safety",
                ERASED_VOTE)
 
+    @only_with_all
+    def test_two_leaders_follow_from_it(self):
+        expect(run("check", *ATOMIX, "--search", "cover", "--max-term", 1, "--property",
+                   "election_safety"), 1, "voted twice in term 1", "erased its vote", ERASED_VOTE)
+
 
 if __name__ == "__main__":
     unittest.main()

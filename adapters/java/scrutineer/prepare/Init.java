@@ -70,7 +70,12 @@ final class Init {
     } else if (Target.isOfGradle(target.root)) {
       List<Path> folders = gradleFolders();
       heading = GRADLE_ADVICE + lineFor(folders.stream().map(target.root::relativize).toList());
-      folders.stream().filter(Files::isDirectory).forEach(classPath::add);
+      for (Path folder : folders) {
+        // A build that has failed leaves an empty folder.
+        if (Files.isDirectory(folder) && !Tree.classesOf(folder).isEmpty()) {
+          classPath.add(folder);
+        }
+      }
       if (classPath.isEmpty()) {
         compileSources(output, "run 'gradle classes' first, so that init can read its classes");
       }
