@@ -140,13 +140,13 @@ class ClassPath(Project):
     def test_missing_entry(self):
         self.name("lib/rules.jar")
         expect(self.check(), REFUSED, "ScrutineerAdapter.java has lib/rules.jar in its class path",
-               "does not exist")
+               "missing or empty")
 
     @only_with_all
     def test_missing_jar_in_a_list(self):
         write(self.root, {"jars.txt": "lib/gone.jar"})
         self.name("@jars.txt")
-        expect(self.check(), REFUSED, "lib/gone.jar in its class path", "does not exist")
+        expect(self.check(), REFUSED, "lib/gone.jar in its class path", "missing or empty")
 
 
 class Suites(Project):

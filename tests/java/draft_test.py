@@ -77,7 +77,7 @@ class Drafts(unittest.TestCase):
         self.expect_draft("\n// scrutineer:classpath build/classes/java/main\n", "@build/jars.txt")
         self.adapter.unlink()
         (self.root / "build/classes/java/main").mkdir(parents=True)  # A failed build leaves this.
-        expect(self.init(), 2, "Server")
+        expect(self.init(), 0, "acme.Server", "build the project first")
         tool("javac", "-g", "-d", self.root / "build/classes/java/main", self.root / source)
         self.adapter.unlink()
         expect(self.init(), 0, "n1 leads after")

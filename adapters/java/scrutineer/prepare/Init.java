@@ -71,8 +71,7 @@ final class Init {
       List<Path> folders = gradleFolders();
       heading = GRADLE_ADVICE + lineFor(folders.stream().map(target.root::relativize).toList());
       for (Path folder : folders) {
-        // A build that has failed leaves an empty folder.
-        if (Files.isDirectory(folder) && !Tree.classesOf(folder).isEmpty()) {
+        if (Target.hasContent(folder)) {
           classPath.add(folder);
         }
       }

@@ -90,17 +90,22 @@ final class Target {
     return entries;
   }
 
+  /** A build that has failed leaves an empty folder. */
+  static boolean hasContent(Path path) throws IOException {
+    return Files.isDirectory(path) ? !Tree.filesOf(path).isEmpty() : Files.exists(path);
+  }
+
   /** An entry is a folder, a jar, {@code lib/*} for all jars there, or {@code @file} for a list. */
   private List<Path> expand(String entry) throws IOException {
     Path path = root.resolve(entry.replaceAll("^@|[*]$", "")).normalize();
-    if (!Files.exists(path)) {
+    if (!hasContent(path)) {
       throw new Mistake(
           shown
               + " has "
               + entry
               + " in its class path, but "
               + path
-              + " does not exist; build the project first");
+              + " is missing or empty; build the project first");
     } else if (entry.endsWith("*")) {
       return Tree.filesOf(path, folder -> false).stream()
           .filter(one -> one.toString().endsWith(".jar"))
@@ -110,7 +115,7 @@ final class Target {
       for (String one : Sources.read(path).strip().split("\\s*[:\r\n]\\s*")) {
         // Gradle lists the folders of resources even if a project has none.
         if (!one.isBlank()
-            && (one.endsWith(".jar") || one.endsWith("*") || Files.exists(root.resolve(one)))) {
+            && (one.endsWith(".jar") || one.endsWith("*") || hasContent(root.resolve(one)))) {
           listed.addAll(expand(one.replaceFirst("^@", "./@")));
         }
       }
