@@ -5,12 +5,15 @@
 #include <cstdint>
 #include <span>
 
+#include "model/kit/renaming.h"
 #include "model/servers.h"
 
 namespace scrutineer::kit {
 
 /// By a server's name in a representative: which one it was. Slot 0 is nobody.
 using ServerOrder = std::array<std::uint8_t, servers_max + 1>;
+
+inline constexpr ServerOrder unchanged_order = {0, 1, 2, 3, 4, 5, 6, 7};
 
 /// See R7 of `model/transition_system.h`. Immutable; any thread.
 class Representatives {
@@ -23,6 +26,18 @@ class Representatives {
   /// Replaces a packed state by that which stands for it. Returns the order of its servers there:
   /// their own where none has another name.
   virtual ServerOrder represent(std::span<std::uint64_t> words) const = 0;
+
+  // The rest only makes a search faster.
+
+  /// May set some messages that a step could add to this representative without changing its own.
+  virtual void find_needless(std::span<const std::uint64_t> /*state*/,
+                             std::span<std::uint64_t> /*messages*/) const {}
+  /// Says whether a message that is both in a state and, renamed, in its representative, leads to
+  /// the same representative in both. Only then can steps sleep (`sleep_lists.h`).
+  [[nodiscard]] virtual bool keeps_meanings() const { return false; }
+  /// Replaces the bits of some messages by those that they have under these names.
+  virtual void rename_messages(std::span<std::uint16_t> /*bits*/, const NewNames& /*names*/) const {
+  }
 };
 
 }  // namespace scrutineer::kit

@@ -2,8 +2,7 @@
 #pragma once
 
 #include <array>
-#include <cstdint>
-#include <vector>
+#include <cstddef>
 
 #include "model/raft/reduction/normal_form.h"
 #include "model/raft/reduction/reduction_list.h"
@@ -55,56 +54,17 @@ namespace scrutineer::raft {
 // Rejected: finding dead messages by enumerating what a receiver may become (a table a message,
 // thousands of times slower to build, and it does not see that a candidacy is hopeless).
 
-/// What is known of a candidate's election. Sets of servers, bit i for server i.
-struct Candidacy {
-  std::uint8_t on_the_way = 0;  // whose votes are in flight and not counted yet
-  std::uint8_t may_grant = 0;   // whom a request in flight may still make vote for it
-};
-
 /// What facts need to know of the live parts of a state.
 struct LiveParts {
-  /// The messages that are probes, by word. Only the first `word_count()` entries are set.
-  std::array<std::uint64_t, 16> probes;
-  /// By server; zero unless it is a candidate whose votes are a number (see Premises).
-  std::array<Candidacy, servers_max + 1> candidacy{};
+  /// These requests and heartbeats are probes, by term.
+  std::array<PairSet, terms_max + 1> probing_requests, probing_heartbeats;
+  // These two have rows only for hopeful candidates whose votes are a number (see Premises).
+  PairSet on_the_way;  // The column's vote is in flight, and not counted yet.
+  PairSet may_grant;   // A request in flight may still make the column vote for the row.
 };
 
-/// REQUIRES: Premises::terms_only_rise. Immutable; any thread.
-class DeadParts {
- public:
-  DeadParts(const SnapshotCodec& codec, const Premises& premises);
-
-  /// Clears the dead parts of `words` and `snapshot`, which is that state taken apart.
-  LiveParts remove(StateWords words, Snapshot& snapshot) const;
-
- private:
-  // What the servers' roles, terms and votes tell of the messages.
-  struct Told {
-    std::array<std::uint64_t, 16> alive;   // none of these is dead for its receiver's sake
-    std::array<std::uint64_t, 16> probes;  // these are probes for their receiver's sake
-    std::array<std::uint64_t, 16> closed;  // these are dead if they are probes
-  };
-
-  void build_masks();
-  template <std::size_t Stride>
-  void add_masks(const Snapshot& snapshot, Told& told) const;
-  [[nodiscard]] Told told_by_servers(const Snapshot& snapshot) const;
-  [[nodiscard]] bool is_alive(const Edge& edge, const ServerPart& receiver) const;
-  [[nodiscard]] bool is_probe(const Edge& edge, const ServerPart& receiver) const;
-  [[nodiscard]] bool is_closed(const Edge& edge, const ServerPart& sender) const;
-
-  void weigh_candidacy(StateWords words, Snapshot& snapshot, ServerId i, LiveParts& live) const;
-  void drop_votes(StateWords words, ServerId to, int term, std::uint32_t voters) const;
-  void find_idle_requests(StateWords words, const Snapshot& snapshot, LiveParts& live) const;
-  void drop_dead_votes_gathered(StateWords words, Snapshot& snapshot, ServerId i) const;
-
-  const SnapshotCodec& codec_;
-  Premises premises_;
-  // By server, role, term, vote: three runs of `stride_` words, for the members of Told; of
-  // messages to the server the first two, from it the third.
-  std::vector<std::uint64_t> masks_;
-  std::size_t stride_;
-};
+/// Clears the dead parts of a state. REQUIRES: Premises::terms_only_rise.
+[[nodiscard]] LiveParts remove_dead_parts(Snapshot& snapshot, const Premises& premises);
 
 // -------------------------------------------------------------------------------------------------
 // Facts: messages in flight that amount to the same are one.
@@ -160,37 +120,13 @@ class DeadParts {
 // Rejected: counting probes up to the number of terms they can still tell (delivered at most once,
 // a wasted probe leads to a state that the equivalent one reaches in no single step).
 
-/// REQUIRES: Premises::terms_only_rise. Immutable; any thread.
-class Facts {
- public:
-  Facts(const SnapshotCodec& codec, const Premises& premises)
-      : codec_(codec), premises_(premises) {}
+/// Replaces the messages of a form without dead parts by what they amount to. REQUIRES:
+/// Premises::terms_only_rise.
+void gather_facts(NormalForm& form, LiveParts& live, const Premises& premises);
 
-  /// Adds the messages of a state without dead parts to `form`, whose snapshot is that state's,
-  /// as what they amount to.
-  void gather(StateWords words, LiveParts& live, NormalForm& form) const;
-
- private:
-  // What is found on the way through the messages.
-  struct Found {
-    PairSet asked = 0;                                // a live request or heartbeat
-    PairSet probed = 0;                               // a probe
-    std::array<PairSet, terms_max + 1> news{};        // by term
-    std::array<PairSet, terms_max + 1> heartbeats{};  // by term, those that carry news
-    std::array<std::uint8_t, 64> probes;              // by pair in `probed`: how many
-  };
-
-  void tally_votes(StateWords words, LiveParts& live, NormalForm& form) const;
-  void ignore_repeated_votes(StateWords words, ServerId i, LiveParts& live,
-                             const NormalForm& form) const;
-  void take(const Edge& edge, bool is_probe, NormalForm& form, Found& found) const;
-  void take_probe(const Edge& edge, NormalForm& form, Found& found) const;
-  void add_probes(const Found& found, NormalForm& form) const;
-  void add_probes_delivered_once(int from, int to, int count, NormalForm& form) const;
-  void add_news(const Found& found, NormalForm& form) const;
-
-  const SnapshotCodec& codec_;
-  Premises premises_;
-};
+/// Returns the links on which a denial or a rejection of this term would add nothing to a
+/// representative, because it is dead or no news. Each row is a receiver. REQUIRES: facts are in
+/// force, the network duplicates, and Premises::denials_only_tell.
+[[nodiscard]] PairSet needless_replies(const Snapshot& snapshot, std::size_t term);
 
 }  // namespace scrutineer::raft

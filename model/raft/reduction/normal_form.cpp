@@ -2,17 +2,31 @@
 
 #include <algorithm>
 #include <bit>
+#include <utility>
 
 namespace scrutineer::raft {
 namespace {
 
-// Renumbers a set of servers; `place_of` is the inverse of an order.
-std::uint8_t renumbered(std::uint32_t set, const ServerOrder& place_of) {
-  std::uint32_t result = 0;
-  for (; set != 0; set &= set - 1) {
-    result |= 1U << place_of[static_cast<std::size_t>(std::countr_zero(set))];
-  }
-  return static_cast<std::uint8_t>(result);
+// `place_of` is the inverse of an order.
+PairSet renumbered(PairSet pairs, const ServerOrder& place_of) {
+  PairSet result = 0;
+  for_each_pair(pairs, [&](std::size_t row, std::size_t column) {
+    result |= pair_bit(place_of[row], place_of[column]);
+  });
+  return result;
+}
+
+// Returns the first `count` servers of a set, or all if it has fewer.
+ServerBits first_of(int servers, std::size_t count) {
+  static constexpr auto table = [] {
+    std::array<std::array<ServerBits, servers_max + 1>, 256> all{};
+    for (std::size_t set = 1; set < all.size(); ++set) {
+      for (std::size_t k = 1; k <= servers_max; ++k)
+        all[set][k] = static_cast<ServerBits>((set & (~set + 1)) | all[set & (set - 1)][k - 1]);
+    }
+    return all;
+  }();
+  return table[static_cast<ServerBits>(servers)][std::min<std::size_t>(count, servers_max)];
 }
 
 // A counter of votes in the place of a set stands for its size. The set has the form that counting
@@ -35,9 +49,34 @@ std::size_t radix_index(const std::array<std::uint8_t, 8>& least, int servers) {
 
 }  // namespace
 
+void NormalForm::list_edges(std::size_t max_term) {
+  std::size_t count = 0;
+  // A whole batch is written even if fewer messages are left, since that spares most branches.
+  const auto add = [&](std::size_t slot, PairSet rest) __attribute__((always_inline)) {
+    do {
+      Edge* const next = &edges_[count];
+      for (std::size_t k = 0; k < batch; ++k, rest &= rest - 1) {
+        next[k] = {static_cast<std::uint16_t>(slot * 64 + at(std::countr_zero(rest)))};
+        count += std::size_t{rest != 0};
+      }
+    } while (rest != 0);
+  };
+  using enum MessageKind;
+  for (std::size_t t = 1; t <= max_term; ++t) {
+    add(slot_of(request, t), snapshot.in_flight.of(request, t));
+    add(slot_of(heartbeat, t), snapshot.in_flight.of(heartbeat, t));
+    for (const MessageKind kind : {denial, grant, reject}) {
+      if (const PairSet replies = snapshot.in_flight.of(kind, t))
+        add(slot_of(kind, t), transposed(replies));
+    }
+  }
+  edge_count_ = count;
+}
+
 NormalFormWriter::NormalFormWriter(const SnapshotCodec& codec, const Premises& premises)
     : codec_(codec),
       servers_(premises.servers),
+      max_term_(at(premises.max_term)),
       votes_are_a_set_(premises.voters_are_a_set),
       are_cleared_(premises.votes_are_cleared) {
   const Settings& settings = codec.layout().settings;
@@ -100,10 +139,10 @@ std::uint64_t NormalFormWriter::renumbered_cut(std::uint64_t cut, const ServerOr
   return result;
 }
 
-void NormalFormWriter::read_elected(StateWords words, NormalForm& form) const {
-  const PackedLayout& layout = codec_.layout();
-  for (std::size_t t = 1; t <= static_cast<std::size_t>(layout.settings.max_term); ++t) {
-    form.elected[t] = static_cast<std::uint8_t>(layout.elected(t).read(words) << 1U);
+void NormalFormWriter::read_elected(ConstWords words, NormalForm& form) const {
+  for (std::size_t t = 1; t <= max_term_; ++t) {
+    const auto leaders = static_cast<int>(codec_.layout().elected(t).read(words) << 1U);
+    form.elected |= rows(leaders) & each_byte << t;
   }
 }
 
@@ -111,34 +150,33 @@ void NormalFormWriter::write(const NormalForm& form, const ServerOrder& order,
                              StateWords words) const {
   const PackedLayout& layout = codec_.layout();
   ServerOrder place_of{};
-  for (std::size_t k = 1; k <= static_cast<std::size_t>(servers_); ++k) {
+  ServerBytes elected = 0;
+  for (std::size_t k = 1; k <= at(servers_); ++k) {
     place_of[order[k]] = static_cast<std::uint8_t>(k);
+    elected |= ServerBytes{byte_of(form.elected, order[k])} << 8 * k;
   }
-  for (int e = 0; e < form.edge_count; ++e) {
-    const Edge& edge = form.edges[static_cast<std::size_t>(e)];
-    codec_.put(words, edge.slot, place_of[edge.from], place_of[edge.to]);
-  }
+  for (const Edge edge : form.edges())
+    codec_.put(words, edge.slot(), place_of[edge.from()], place_of[edge.to()]);
   for (std::size_t q = 0; q < form.queue_count; ++q) {
     const auto& [from, to, content] = form.queues[q];
     codec_.write_queue(words, place_of[from], place_of[to], content);
   }
-  for (ServerId k = 1; k <= servers_; ++k) {
-    const std::size_t old = order[static_cast<std::size_t>(k)];
-    ServerPart part = form.snapshot.server[old];
+  for_each_pair(form.news, [&](std::size_t server, std::size_t term) {
+    const std::size_t k = place_of[server];
+    codec_.put(words, slot_of(MessageKind::denial, term), k == 1 ? 2 : 1, k);
+  });
+  const PairSet gathered =
+      renumbered(form.snapshot.gathered, place_of) | write_tallies(form, order, place_of, words);
+  for (std::size_t k = 1; k <= at(servers_); ++k) {
+    ServerPart part = form.snapshot.server[order[k]];
     part.voted_for = place_of[part.voted_for];
-    part.votes = votes_are_a_set_ ? renumbered(part.votes, place_of)
-                                  : counter(std::popcount(part.votes), are_cleared_ ? k : 1);
-    if (form.tally[old].is_kept) write_tally(form, order, k, part, words);
+    part.votes = byte_of(gathered, k);
+    if (!votes_are_a_set_)
+      part.votes = counter(std::popcount(part.votes), are_cleared_ ? static_cast<ServerId>(k) : 1);
     codec_.write(words, k, part);
-    const int teller = k == 1 ? 2 : 1;
-    for (std::uint32_t rest = form.news[old]; rest != 0; rest &= rest - 1) {
-      codec_.put(words, slot_of(MessageKind::denial, std::countr_zero(rest)), teller, k);
-    }
   }
-  for (std::size_t t = 1; t <= static_cast<std::size_t>(layout.settings.max_term); ++t) {
-    if (form.elected[t] == 0) continue;
-    layout.elected(t).write(words, renumbered(form.elected[t], place_of) >> 1U);
-  }
+  for (std::size_t t = 1; t <= max_term_; ++t)
+    layout.elected(t).write(words, with_bit(elected, t) >> 1U);
   const kit::Layout& places = layout.tables->layout();
   if (layout.settings.max_crashes > 0) places.crashes.write(words, form.snapshot.crashes);
   if (layout.settings.max_cuts == 0) return;
@@ -147,34 +185,33 @@ void NormalFormWriter::write(const NormalForm& form, const ServerOrder& order,
   places.cut.write(words, renumbered_cut(form.snapshot.cut, order));
 }
 
-// Votes again: of the voters the first are counted, the others' votes are on the way.
-void NormalFormWriter::write_tally(const NormalForm& form, const ServerOrder& order, ServerId place,
-                                   ServerPart& part, StateWords words) const {
-  const Tally& tally = form.tally[order[static_cast<std::size_t>(place)]];
-  int anonymous = tally.anonymous;
-  int counted = tally.counted;
-  int on_the_way = tally.on_the_way;
-  part.votes = static_cast<std::uint8_t>(1U << place);
-  for (ServerId k = 1; k <= servers_; ++k) {
-    if (k == place) continue;
-    const std::uint32_t bit = 1U << order[static_cast<std::size_t>(k)];
-    if (!tally.is_enough && (tally.known & bit) == 0) {
-      if ((tally.asked & bit) != 0 || anonymous == 0) continue;
-      --anonymous;
-    }
-    if (counted > 0) {
-      --counted;
-      part.votes |= static_cast<std::uint8_t>(1U << k);
-    } else if (on_the_way > 0) {
-      --on_the_way;
-      codec_.put(words, slot_of(MessageKind::grant, part.term), k, place);
-    }
+// Turns the tallies into votes again. The first voters are counted, and returned. The votes of the
+// others are on the way.
+PairSet NormalFormWriter::write_tallies(const NormalForm& form, const ServerOrder& order,
+                                        const ServerOrder& place_of, StateWords words) const {
+  const Tallies& tallies = form.tallies;
+  const PairSet known = renumbered(tallies.known, place_of);
+  const PairSet asked = renumbered(tallies.asked, place_of);
+  PairSet gathered = 0, on_the_way = 0;
+  for (unsigned rest = tallies.kept; rest != 0; rest &= rest - 1) {
+    const auto old = at(std::countr_zero(rest));
+    const std::size_t k = place_of[old];
+    const int others = (2 << servers_) - 2 - (1 << k);
+    const int voters = (others & byte_of(tallies.enough, old)) | byte_of(known, k) |
+                       first_of(others & ~byte_of(asked, k), byte_of(tallies.anonymous, old));
+    const ServerBits counted = first_of(voters, byte_of(tallies.counted, old));
+    gathered |= (PairSet{counted} | 1U << k) << 8 * k;
+    on_the_way |= PairSet{first_of(voters & ~counted, byte_of(tallies.on_the_way, old))} << 8 * k;
   }
+  for_each_pair(on_the_way, [&](std::size_t k, std::size_t voter) {
+    codec_.put(words, slot_of(MessageKind::grant, form.snapshot.server[order[k]].term), voter, k);
+  });
+  return gathered;
 }
 
 namespace {
 
-constexpr int old_term = least_relative_term - 1;
+constexpr std::size_t old_term = least_relative_term - 1;
 
 // Whether such a message does something once it is older than every server. (None of term 1 may be
 // there to stand for those that do nothing.)
@@ -185,40 +222,29 @@ bool has_use_when_old(MessageKind kind, const Premises& premises) {
 }
 
 // Messages that were of different terms can be the same now.
-void lower_terms_of_messages(NormalForm& form, const Premises& premises, int by) {
-  std::array<PairSet, slot_count> known{};
-  int count = 0;
-  for (int e = 0; e < form.edge_count; ++e) {
-    Edge edge = form.edges[static_cast<std::size_t>(e)];
-    const MessageKind kind = kind_of_slot(edge.slot);
-    const int term = std::max(term_of_slot(edge.slot) - by, old_term);
-    if (term == old_term && !has_use_when_old(kind, premises)) continue;
-    edge.slot = static_cast<std::uint8_t>(slot_of(kind, term));
-    const PairSet pair = pair_bit(edge.from, edge.to);
-    if ((known[edge.slot] & pair) != 0) continue;
-    known[edge.slot] |= pair;
-    form.edges[static_cast<std::size_t>(count++)] = edge;
+void lower_terms_of_messages(MessagePairs& messages, const Premises& premises, std::size_t by) {
+  using enum MessageKind;
+  for (const MessageKind kind : {request, denial, grant, heartbeat, reject}) {
+    for (std::size_t t = 1; t <= at(premises.max_term); ++t) {
+      const PairSet pairs = std::exchange(messages.of(kind, t), 0);
+      const std::size_t lower = std::max(t, by + old_term) - by;
+      if (lower > old_term || has_use_when_old(kind, premises)) messages.of(kind, lower) |= pairs;
+    }
   }
-  form.edge_count = count;
 }
 
 }  // namespace
 
 void lower_terms(NormalForm& form, const Premises& premises) {
-  const auto first = form.snapshot.server.begin() + 1;
-  const auto last = first + premises.servers;
-  const int least = std::min_element(first, last, [](const ServerPart& a, const ServerPart& b) {
-                      return a.term < b.term;
-                    })->term;
+  const int least = std::countr_zero(form.snapshot.sets.by_term) / 8;
   if (least < least_relative_term) return;
   const int by = least - least_relative_term;
-  std::fill_n(form.elected.begin(), least, std::uint8_t{0});
-  for (auto server = first; server != last; ++server) {
-    server->term = static_cast<std::uint8_t>(server->term - by);
-  }
-  std::fill_n(std::shift_left(form.elected.begin(), form.elected.end(), by), by, std::uint8_t{0});
-  for (std::uint8_t& news : form.news) news = static_cast<std::uint8_t>(news >> by);
-  lower_terms_of_messages(form, premises, by);
+  for (std::size_t i = 1; i <= at(premises.servers); ++i)
+    form.snapshot.server[i].term -= static_cast<std::uint8_t>(by);
+  form.snapshot.sets.by_term >>= 8 * by;
+  form.elected = (form.elected & columns(0xff << least)) >> by;
+  form.news >>= by;  // All news is of later terms than `least`.
+  lower_terms_of_messages(form.snapshot.in_flight, premises, at(by));
 }
 
 }  // namespace scrutineer::raft

@@ -8,6 +8,7 @@
 
 #include <array>
 #include <cstdint>
+#include <span>
 #include <vector>
 
 #include "model/kit/renaming.h"
@@ -17,16 +18,25 @@
 
 namespace scrutineer::raft {
 
-/// The votes for a candidate where nothing but their number matters. `voters` are all that have
-/// voted for it, `counted` how many of these votes have arrived (its own not among them).
-struct Tally {
-  bool is_kept = false;    // false: the votes are in `Snapshot` and `NormalForm::edges`
-  bool is_enough = false;  // those on the way make a quorum: who else votes does not matter
-  std::uint8_t counted = 0;
-  std::uint8_t on_the_way = 0;  // if is_enough: as many as are needed
-  std::uint8_t anonymous = 0;   // voters that will not be asked again
-  std::uint8_t known = 0;       // the other voters, as a set
-  std::uint8_t asked = 0;       // whom a request may still make vote, as a set
+/// The votes for the candidates, where nothing but their number matters. A candidate's own vote is
+/// not among them.
+struct Tallies {
+  ServerBits kept = 0;  // The snapshot has the votes for all other servers.
+  PairSet enough = 0;   // In these rows the votes make a quorum, so further voters do not matter.
+  ServerBytes counted = 0;
+  ServerBytes on_the_way = 0;  // If they are enough, this is as many as are needed.
+  ServerBytes anonymous = 0;   // So many voters will not be asked again.
+  PairSet known = 0;           // These are the other voters.
+  PairSet asked = 0;           // A request may still make these vote.
+};
+
+/// An edge is one message in flight.
+struct Edge {
+  std::uint16_t code;
+
+  [[nodiscard]] std::size_t slot() const { return code / 64U; }
+  [[nodiscard]] std::size_t from() const { return code / 8U % 8U; }
+  [[nodiscard]] std::size_t to() const { return code % 8U; }
 };
 
 /// A link that is a queue, and what it carries, as a number.
@@ -38,22 +48,24 @@ struct QueueContent {
 
 struct NormalForm {
   Snapshot snapshot;
-  std::array<std::uint8_t, terms_max + 1> elected{};  // by term; sets, bit i for server i
-  std::array<std::uint8_t, servers_max + 1> news{};   // by receiver: bit t if t is on its way
-  std::array<Tally, servers_max + 1> tally{};         // by candidate
+  ServerBytes elected = 0;  // A server has bit t if it was elected in term t.
+  ServerBytes news = 0;     // A server has bit t if the news of term t is on its way there.
+  Tallies tallies;
   /// By server: a number for what it has to do with its surroundings; 0 for nothing. Symmetry looks
   /// at it.
   std::array<std::uint64_t, servers_max + 1> belongings{};
-  int edge_count = 0;
-  std::array<Edge, 1024> edges;  // all other messages
   std::size_t queue_count = 0;
   std::array<QueueContent, std::size_t{servers_max} * (servers_max - 1)> queues;  // not empty
 
-  void add(int slot, int from, int to) {
-    edges[static_cast<std::size_t>(edge_count++)] = {static_cast<std::uint8_t>(slot),
-                                                     static_cast<std::uint8_t>(from),
-                                                     static_cast<std::uint8_t>(to)};
-  }
+  /// Lists the messages of the snapshot, once these are final.
+  void list_edges(std::size_t max_term);
+  [[nodiscard]] std::span<const Edge> edges() const { return {edges_.data(), edge_count_}; }
+
+ private:
+  static constexpr std::size_t batch = 4;
+
+  std::size_t edge_count_ = 0;
+  std::array<Edge, kit::state_words_max * 64 + batch> edges_;
 };
 
 using kit::ServerOrder;
@@ -64,7 +76,7 @@ class NormalFormWriter {
   NormalFormWriter(const SnapshotCodec& codec, const Premises& premises);
 
   /// The history of a state, which every form keeps.
-  void read_elected(StateWords words, NormalForm& form) const;
+  void read_elected(ConstWords words, NormalForm& form) const;
   /// Writes the form, its servers in this order. REQUIRES: `words` are all zero.
   void write(const NormalForm& form, const ServerOrder& order, StateWords words) const;
 
@@ -72,12 +84,13 @@ class NormalFormWriter {
   [[nodiscard]] bool is_cut(const Snapshot& snapshot, ServerId from, ServerId to) const;
 
  private:
-  void write_tally(const NormalForm& form, const ServerOrder& order, ServerId place,
-                   ServerPart& part, StateWords words) const;
+  [[nodiscard]] PairSet write_tallies(const NormalForm& form, const ServerOrder& order,
+                                      const ServerOrder& place_of, StateWords words) const;
   [[nodiscard]] std::uint64_t renumbered_cut(std::uint64_t cut, const ServerOrder& order) const;
 
   const SnapshotCodec& codec_;
   int servers_;
+  std::size_t max_term_;
   bool votes_are_a_set_;                            // else a counter
   bool are_cleared_;                                // votes, before each candidacy
   std::vector<PairSet> cut_pairs_;                  // by code (groups) or by link (links)

@@ -1,44 +1,42 @@
 #include "model/raft/reduction/reducer.h"
 
 #include <algorithm>
-#include <bit>
 
 #include "model/raft/reduction/normal_form.h"
 
 namespace scrutineer::raft {
 
 Reducer::Reducer(const PackedLayout& layout, const ReductionNames& in_force)
-    : codec_(layout), premises_(layout.settings), writer_(codec_, premises_) {
-  const bool has_facts = has_reduction(in_force, "facts");
-  if (has_facts || has_reduction(in_force, "dead-parts")) dead_parts_.emplace(codec_, premises_);
-  if (has_facts) facts_.emplace(codec_, premises_);
+    : codec_(layout),
+      premises_(layout.settings),
+      writer_(codec_, premises_),
+      has_facts_(has_reduction(in_force, "facts")),
+      has_dead_parts_(has_facts_ || has_reduction(in_force, "dead-parts")) {
   if (has_reduction(in_force, "symmetry")) symmetry_.emplace(writer_, premises_);
   if (!layout.is_alone()) around_.emplace(layout);
-  for (std::size_t k = 0; k < unchanged_order_.size(); ++k) {
-    unchanged_order_[k] = static_cast<std::uint8_t>(k);
-  }
 }
 
 ServerOrder Reducer::represent(StateWords words) const {
   NormalForm form;
-  form.snapshot = codec_.read(words);
-  LiveParts live;
-  if (dead_parts_) live = dead_parts_->remove(words, form.snapshot);
-  if (!facts_ && !symmetry_ && !premises_.terms_go_on) return unchanged_order_;
+  codec_.read(words, form.snapshot);
+  codec_.for_each_queue(words, [&](ServerId from, ServerId to, std::uint64_t content) {
+    form.queues[form.queue_count++] = {static_cast<std::uint8_t>(from),
+                                       static_cast<std::uint8_t>(to), content};
+  });
   writer_.read_elected(words, form);
-  if (facts_) {
-    facts_->gather(words, live, form);
-  } else {
-    add_all_messages(words, form);
+  if (has_dead_parts_) {
+    LiveParts live = remove_dead_parts(form.snapshot, premises_);
+    if (has_facts_) gather_facts(form, live, premises_);
   }
   if (premises_.terms_go_on) lower_terms(form, premises_);
+  form.list_edges(at(premises_.max_term));
   SurroundingsWriter::Surroundings surroundings;
   if (around_) {
     surroundings = around_->read(words);
     around_->gather(surroundings, form);
   }
   std::fill(words.begin(), words.end(), 0);
-  ServerOrder order = unchanged_order_;
+  ServerOrder order = kit::unchanged_order;
   if (symmetry_) {
     order = symmetry_->write_least(form, words);
   } else {
@@ -48,18 +46,25 @@ ServerOrder Reducer::represent(StateWords words) const {
   return order;
 }
 
-void Reducer::add_all_messages(StateWords words, NormalForm& form) const {
-  codec_.for_each_queue(words, [&](ServerId from, ServerId to, std::uint64_t content) {
-    form.queues[form.queue_count++] = {static_cast<std::uint8_t>(from),
-                                       static_cast<std::uint8_t>(to), content};
-  });
-  for (std::size_t w = 0; w < codec_.word_count(); ++w) {
-    for (std::uint64_t rest = words[w] & codec_.messages(w); rest != 0; rest &= rest - 1) {
-      const auto bit = static_cast<std::size_t>(std::countr_zero(rest));
-      const Edge& edge = codec_.edge_at(w * 64 + bit);
-      form.add(edge.slot, edge.from, edge.to);
-    }
+// Only the answers to the messages in flight can come next, and each has its sender's term.
+void Reducer::find_needless(ConstWords state, StateWords messages) const {
+  if (!has_facts_ || !premises_.is_duplicating || !premises_.denials_only_tell) return;
+  using enum MessageKind;
+  Snapshot snapshot;
+  codec_.read(state, snapshot);
+  PairSet asked = 0, needless = 0;
+  for (std::size_t t = 1; t <= at(premises_.max_term); ++t) {
+    asked |= snapshot.in_flight.of(request, t) | snapshot.in_flight.of(heartbeat, t);
+    needless |= needless_replies(snapshot, t) & columns(snapshot.sets.at(t));
   }
+  for_each_pair(asked & needless, [&](std::size_t to, std::size_t from) {
+    for (const MessageKind kind : {denial, reject})
+      codec_.put(messages, slot_of(kind, snapshot.server[from].term), from, to);
+  });
+}
+
+void Reducer::rename_messages(std::span<std::uint16_t> bits, const kit::NewNames& names) const {
+  for (std::uint16_t& bit : bits) bit = codec_.renamed(bit, names);
 }
 
 }  // namespace scrutineer::raft

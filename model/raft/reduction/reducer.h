@@ -4,11 +4,10 @@
 //
 // What stands around the election goes with it (`symmetry.h`).
 //
-// Each has an essay above its code, which includes its proof. The first works on the words
-// of a state; the others on its `NormalForm`, which is then written as a state.
+// Each has an essay above its code, which includes its proof. They work on the `NormalForm` of a
+// state, which is then written as a state again.
 #pragma once
 
-#include <array>
 #include <cstdint>
 #include <optional>
 
@@ -28,18 +27,19 @@ class Reducer final : public kit::Representatives {
 
   /// REQUIRES: bits beyond the layout's are zero.
   ServerOrder represent(StateWords words) const override;
+  void find_needless(ConstWords state, StateWords messages) const override;
+  /// Relative terms give a message another meaning.
+  [[nodiscard]] bool keeps_meanings() const override { return !premises_.terms_go_on; }
+  void rename_messages(std::span<std::uint16_t> bits, const kit::NewNames& names) const override;
 
  private:
-  void add_all_messages(StateWords words, NormalForm& form) const;
-
   SnapshotCodec codec_;
   Premises premises_;
   NormalFormWriter writer_;
-  std::optional<DeadParts> dead_parts_;
-  std::optional<Facts> facts_;
+  bool has_facts_;
+  bool has_dead_parts_;
   std::optional<Symmetry> symmetry_;
   std::optional<SurroundingsWriter> around_;
-  ServerOrder unchanged_order_{};
 };
 
 }  // namespace scrutineer::raft

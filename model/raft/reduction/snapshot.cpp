@@ -23,14 +23,11 @@ constexpr std::uint32_t no_local = ~std::uint32_t{0};
 
 SnapshotCodec::SnapshotCodec(const PackedLayout& layout)
     : layout_(layout),
-      word_count_(layout.bits().word_count()),
       term_bits_(bits_for(static_cast<std::uint64_t>(layout.settings.max_term))),
       server_bits_(bits_for(static_cast<std::uint64_t>(layout.settings.servers))),
-      messages_(word_count_, 0),
-      edges_(word_count_ * 64, Edge{}),
-      bits_(std::size_t{slot_count} * 64, -1),
-      to_(std::size_t{slot_count} * 8),
-      from_(std::size_t{slot_count} * 8) {
+      messages_(layout.bits().word_count()),
+      message_at_(messages_.size() * 64),
+      places_(std::size_t{slot_count} * 64) {
   index_servers();
   if (surroundings_of(layout.settings).has_queues()) {
     queues_ = all_links(layout.settings.servers);
@@ -39,12 +36,12 @@ SnapshotCodec::SnapshotCodec(const PackedLayout& layout)
   for (std::size_t id = 0; id < layout.messages.size(); ++id) {
     const Message& m = layout.messages[id];
     const std::uint16_t bit = layout.tables->layout().message_bit[id];
-    const int slot = slot_of(kind_of(m), m.term);
+    const std::size_t slot = slot_of(kind_of(m), m.term);
+    const int pair = is_reply(kind_of(m)) ? m.to * 8 + m.from : m.from * 8 + m.to;
     messages_[bit / 64] |= std::uint64_t{1} << (bit % 64);
-    edges_[bit] = {static_cast<std::uint8_t>(slot), m.from, m.to};
-    bits_[row(slot, m.from) * 8 + m.to] = static_cast<std::int16_t>(bit);
-    add_to(to_[row(slot, m.to)], bit);
-    add_to(from_[row(slot, m.from)], bit);
+    message_at_[bit] = {static_cast<std::uint8_t>(slot), static_cast<std::uint8_t>(pair)};
+    places_[slot * 64 + m.from * std::size_t{8} + m.to] = {static_cast<std::uint8_t>(bit / 64),
+                                                           static_cast<std::uint8_t>(bit % 64), 1};
   }
 }
 
@@ -82,18 +79,29 @@ void SnapshotCodec::index_servers() {
   }
 }
 
-void SnapshotCodec::add_to(Row& row, std::size_t bit) {
-  if (row.empty() || row.back().word != bit / 64) row.push_back({bit / 64, 0});
-  row.back().mask |= std::uint64_t{1} << (bit % 64);
-}
-
-Snapshot SnapshotCodec::read(StateWords words) const {
-  Snapshot snapshot;
+void SnapshotCodec::read(ConstWords words, Snapshot& snapshot) const {
+  snapshot.in_flight = {};
+  for (std::size_t w = 0; w < messages_.size(); ++w) {
+    const SlotAndPair* const message_at = &message_at_[w * 64];
+    for (std::uint64_t rest = words[w] & messages_[w]; rest != 0; rest &= rest - 1) {
+      const auto [slot, pair] = message_at[std::countr_zero(rest)];
+      snapshot.in_flight.by_slot[slot] |= PairSet{1} << pair;
+    }
+  }
   const Settings& settings = layout_.settings;
   const kit::Layout& places = layout_.tables->layout();
-  for (std::size_t i = 1; i <= static_cast<std::size_t>(settings.servers); ++i) {
-    snapshot.server[i] = parts_[i][places.node[i].read(words)];
+  std::uint64_t by_term = 0, by_role = 0, by_vote = 0, gathered = 0;
+  for (std::size_t i = 1; i <= at(settings.servers); ++i) {
+    const ServerPart& part = snapshot.server[i] = parts_[i][places.node[i].read(words)];
+    const std::uint64_t me = std::uint64_t{1} << i;
+    by_term |= me << 8 * part.term;
+    by_role |= me << 8 * part.role;
+    by_vote |= me << 8 * part.voted_for;
+    gathered |= PairSet{part.votes} << 8 * i;
   }
+  snapshot.sets = {by_term, byte_of(by_role, static_cast<std::size_t>(Role::candidate)),
+                   byte_of(by_role, static_cast<std::size_t>(Role::follower)), by_vote & ~rows(1)};
+  snapshot.gathered = gathered;
   if (settings.max_crashes > 0) snapshot.crashes = places.crashes.read(words);
   if (settings.max_cuts > 0) {
     snapshot.cut = places.cut.read(words);
@@ -101,20 +109,18 @@ Snapshot SnapshotCodec::read(StateWords words) const {
     snapshot.are_links_settled =
         snapshot.cut == 0 && snapshot.cuts == static_cast<std::uint64_t>(settings.max_cuts);
   }
-  return snapshot;
 }
 
-void SnapshotCodec::write(StateWords words, ServerId i, const ServerPart& part) const {
-  const auto at = static_cast<std::size_t>(i);
+void SnapshotCodec::write(StateWords words, std::size_t i, const ServerPart& part) const {
   std::uint32_t local = no_local;
   if (part.own == 0) {
-    local = locals_[at][key_of(part)];
-  } else if (const auto found = owners_[at].find(std::uint64_t{part.own} << 32U | key_of(part));
-             found != owners_[at].end()) {
+    local = locals_[i][key_of(part)];
+  } else if (const auto found = owners_[i].find(std::uint64_t{part.own} << 32U | key_of(part));
+             found != owners_[i].end()) {
     local = found->second;
   }
   if (local == no_local) throw PackedOverflow("a representative has a server that no state has");
-  layout_.tables->layout().node[at].write(words, local);
+  layout_.tables->layout().node[i].write(words, local);
 }
 
 }  // namespace scrutineer::raft

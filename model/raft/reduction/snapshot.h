@@ -10,33 +10,34 @@
 #include <unordered_map>
 #include <vector>
 
+#include "model/kit/renaming.h"
 #include "model/raft/packed_layout.h"
+#include "model/raft/reduction/pair_set.h"
 
 namespace scrutineer::raft {
 
 /// Messages by what they are; granted and denied votes apart. A slot is a kind and a term.
 enum class MessageKind : std::uint8_t { request, denial, grant, heartbeat, reject };
 inline constexpr int slot_count = 5 * (terms_max + 1);
-[[nodiscard]] constexpr int slot_of(MessageKind kind, int term) {
-  return static_cast<int>(kind) * (terms_max + 1) + term;
+[[nodiscard]] constexpr std::size_t slot_of(MessageKind kind, std::size_t term) {
+  return static_cast<std::size_t>(kind) * (terms_max + 1) + term;
 }
-[[nodiscard]] constexpr MessageKind kind_of_slot(int slot) {
-  return static_cast<MessageKind>(slot / (terms_max + 1));
+[[nodiscard]] constexpr bool is_reply(MessageKind kind) {
+  return kind != MessageKind::request && kind != MessageKind::heartbeat;
 }
-[[nodiscard]] constexpr int term_of_slot(int slot) { return slot % (terms_max + 1); }
 
-/// One message in flight.
-struct Edge {
-  std::uint8_t slot;
-  std::uint8_t from;
-  std::uint8_t to;
+/// The messages in flight. A row is the sender of a request or a heartbeat, but the receiver of a
+/// reply. So a reply has the same pair as its question.
+struct MessagePairs {
+  std::array<PairSet, slot_count> by_slot;
+
+  [[nodiscard]] PairSet& of(MessageKind kind, std::size_t term) {
+    return by_slot[slot_of(kind, term)];
+  }
+  [[nodiscard]] PairSet of(MessageKind kind, std::size_t term) const {
+    return by_slot[slot_of(kind, term)];
+  }
 };
-
-/// A set of ordered pairs of servers: bit from * 8 + to.
-using PairSet = std::uint64_t;
-[[nodiscard]] constexpr PairSet pair_bit(int from, int to) {
-  return PairSet{1} << static_cast<unsigned>(from * 8 + to);
-}
 
 /// A server's fields as numbers; sets of servers with bit i for server i.
 struct ServerPart {
@@ -46,13 +47,29 @@ struct ServerPart {
   std::uint8_t votes = 0;
   std::uint8_t down = 0;
   std::uint16_t own = 0;  // a number for what it has of its surroundings; 0 for nothing
+};
 
-  [[nodiscard]] bool is_follower() const { return role == static_cast<int>(Role::follower); }
-  [[nodiscard]] bool is_candidate() const { return role == static_cast<int>(Role::candidate); }
+/// The servers by their terms, roles and votes.
+struct ServerSets {
+  std::uint64_t by_term = 0;  // Byte t has the servers of term t.
+  ServerBits candidates = 0;
+  ServerBits followers = 0;
+  PairSet chosen = 0;  // A column has voted for its row.
+
+  [[nodiscard]] ServerBits at(std::size_t term) const { return byte_of(by_term, term); }
+  [[nodiscard]] ServerBits below(std::size_t term) const {
+    return byte_of(by_term * (each_byte << 8U), term);
+  }
+  [[nodiscard]] int above(std::size_t term) const { return ~byte_of(by_term * each_byte, term); }
+  /// Returns the pairs whose column has voted, but not for the row.
+  [[nodiscard]] PairSet refused() const { return columns(used_columns(chosen)) & ~chosen; }
 };
 
 struct Snapshot {
-  std::array<ServerPart, servers_max + 1> server;
+  std::array<ServerPart, servers_max + 1> server;  // Only `gathered` has the current votes.
+  ServerSets sets;
+  PairSet gathered = 0;  // A row has counted the vote of a column.
+  MessagePairs in_flight;
   std::uint64_t cut = 0;  // a CutCode
   std::uint64_t crashes = 0;
   std::uint64_t cuts = 0;
@@ -62,27 +79,23 @@ struct Snapshot {
 
 /// A state's words, however many.
 using StateWords = std::span<std::uint64_t>;
+using ConstWords = std::span<const std::uint64_t>;
 
 /// Reads and writes snapshots and messages. Immutable; any thread.
 class SnapshotCodec {
  public:
   explicit SnapshotCodec(const PackedLayout& layout);
 
-  [[nodiscard]] Snapshot read(StateWords words) const;
+  void read(ConstWords words, Snapshot& snapshot) const;
   /// Writes one server.
-  void write(StateWords words, ServerId i, const ServerPart& part) const;
+  void write(StateWords words, std::size_t i, const ServerPart& part) const;
 
-  /// Words that the layout uses; those beyond are always zero.
-  [[nodiscard]] std::size_t word_count() const { return word_count_; }
   [[nodiscard]] const PackedLayout& layout() const { return layout_; }
-  /// The bits of all messages, by word.
-  [[nodiscard]] std::uint64_t messages(std::size_t word) const { return messages_[word]; }
-  [[nodiscard]] const Edge& edge_at(std::size_t bit) const { return edges_[bit]; }
 
   /// f(from, to, content) for each queue that is not empty, where links are queues. Content is
   /// numbered alike for all links.
   template <class F>
-  void for_each_queue(StateWords words, const F& f) const {
+  void for_each_queue(ConstWords words, const F& f) const {
     for (std::size_t k = 0; k < queues_.size(); ++k) {
       const std::uint64_t content = layout_.tables->layout().queue[k].place.read(words);
       if (content != 0) f(queues_[k].first, queues_[k].second, content);
@@ -93,52 +106,31 @@ class SnapshotCodec {
     layout_.tables->layout().queue[static_cast<std::size_t>(link)].place.write(words, content);
   }
 
-  /// The bit of a message, or -1 if this configuration cannot send it.
-  [[nodiscard]] int bit_of(int slot, int from, int to) const {
-    return bits_[row(slot, from) * 8 + static_cast<std::size_t>(to)];
+  /// Does nothing if this configuration cannot send the message.
+  void put(StateWords words, std::size_t slot, std::size_t from, std::size_t to) const {
+    const Place place = places_[slot * 64 + from * 8 + to];
+    words[place.word] |= std::uint64_t{place.is_sent} << place.shift;
   }
-  [[nodiscard]] bool is_in_flight(StateWords words, int slot, int from, int to) const {
-    const int bit = bit_of(slot, from, to);
-    return bit >= 0 && ((words[static_cast<std::size_t>(bit) / 64] >> (bit % 64)) & 1U) != 0;
-  }
-  /// Who has sent a message of this slot to a server, and to whom a server has sent one, as a set.
-  [[nodiscard]] std::uint32_t senders(StateWords words, int slot, int to) const {
-    std::uint32_t set = 0;
-    for_each_bit(words, to_[row(slot, to)],
-                 [&](std::size_t bit) { set |= 1U << edges_[bit].from; });
-    return set;
-  }
-  [[nodiscard]] std::uint32_t receivers(StateWords words, int slot, int from) const {
-    std::uint32_t set = 0;
-    for_each_bit(words, from_[row(slot, from)],
-                 [&](std::size_t bit) { set |= 1U << edges_[bit].to; });
-    return set;
-  }
-  void put(StateWords words, int slot, int from, int to) const {
-    const auto bit = static_cast<std::size_t>(bit_of(slot, from, to));
-    words[bit / 64] |= std::uint64_t{1} << (bit % 64);
+
+  /// Returns the bit that a message has under other names.
+  [[nodiscard]] std::uint16_t renamed(std::uint16_t bit, const kit::NewNames& names) const {
+    const auto [slot, pair] = message_at_[bit];
+    std::size_t from = names[pair / 8U], to = names[pair % 8U];
+    if (is_reply(static_cast<MessageKind>(slot / (terms_max + 1)))) std::swap(from, to);
+    const Place place = places_[slot * 64U + from * 8 + to];
+    return static_cast<std::uint16_t>(place.word * 64 + place.shift);
   }
 
  private:
-  // Bits of one word; a row is all messages of a slot to, or from, one server.
-  struct WordMask {
-    std::size_t word;
-    std::uint64_t mask;
+  struct alignas(4) Place {
+    std::uint8_t word = 0;
+    std::uint8_t shift = 0;
+    std::uint8_t is_sent = 0;
   };
-  using Row = std::vector<WordMask>;
-
-  [[nodiscard]] static std::size_t row(int slot, int server) {
-    return static_cast<std::size_t>(slot) * 8 + static_cast<std::size_t>(server);
-  }
-  static void add_to(Row& row, std::size_t bit);
-  template <class Visit>
-  static void for_each_bit(StateWords words, const Row& row, Visit&& visit) {
-    for (const WordMask& part : row) {
-      for (std::uint64_t rest = words[part.word] & part.mask; rest != 0; rest &= rest - 1) {
-        visit(part.word * 64 + static_cast<std::size_t>(std::countr_zero(rest)));
-      }
-    }
-  }
+  struct SlotAndPair {
+    std::uint8_t slot = 0;
+    std::uint8_t pair = 0;
+  };
 
   [[nodiscard]] std::size_t key_of(const ServerPart& part) const {
     return ((std::size_t{part.role} << term_bits_ | part.term) << server_bits_ | part.voted_for)
@@ -149,15 +141,13 @@ class SnapshotCodec {
   void index_servers();
 
   const PackedLayout& layout_;
-  std::size_t word_count_;
   int term_bits_, server_bits_;
   std::array<std::vector<ServerPart>, servers_max + 1> parts_;      // by local state
   std::array<std::vector<std::uint32_t>, servers_max + 1> locals_;  // by `key_of`, without own
   std::array<std::unordered_map<std::uint64_t, std::uint32_t>, servers_max + 1> owners_;  // with it
   std::vector<std::uint64_t> messages_;                                                   // by word
-  std::vector<Edge> edges_;                                                               // by bit
-  std::vector<std::int16_t> bits_;                     // by slot, from, to
-  std::vector<Row> to_, from_;                         // by slot and server
+  std::vector<SlotAndPair> message_at_;                                                   // by bit
+  std::vector<Place> places_;                          // by slot, from, to
   std::vector<std::pair<ServerId, ServerId>> queues_;  // their links
 };
 

@@ -24,7 +24,6 @@ constexpr std::uint64_t queue_weight = mixed(1005);
 Symmetry::Symmetry(const NormalFormWriter& writer, const Premises& premises)
     : writer_(writer),
       servers_(static_cast<std::size_t>(premises.servers)),
-      max_term_(static_cast<std::size_t>(premises.max_term)),
       votes_are_a_set_(premises.voters_are_a_set) {
   for (std::size_t slot = 0; slot < slot_weight_.size(); ++slot) {
     slot_weight_[slot] = mixed(slot + 1);
@@ -33,26 +32,22 @@ Symmetry::Symmetry(const NormalFormWriter& writer, const Premises& premises)
 
 // A server by itself: its variables, and how much it has to do with others.
 Symmetry::Colours Symmetry::own_colours(const NormalForm& form) const {
-  Colours colour;
-  for (std::size_t a = 1; a <= servers_; ++a) colour[a] = 0;
+  Colours colour{};
   const auto relate = [&](std::size_t a, std::size_t b, std::uint64_t weight) {
     colour[a] += weight;
     colour[b] += weight * receiver_factor;
   };
   for_each_relation(form, relate);
+  const Tallies& tallies = form.tallies;
+  const ServerBytes counters = votes_are_a_set_ ? 0 : row_sizes(form.snapshot.gathered);
   for (std::size_t a = 1; a <= servers_; ++a) {
     const ServerPart& part = form.snapshot.server[a];
-    const Tally& tally = form.tally[a];
-    std::uint64_t own =
-        part.role | std::uint64_t{part.term} << 2U | std::uint64_t{part.down} << 5U |
-        std::uint64_t{form.news[a]} << 8U | std::uint64_t{tally.counted} << 16U |
-        std::uint64_t{tally.on_the_way} << 20U | std::uint64_t{tally.anonymous} << 24U |
-        std::uint64_t{tally.is_enough} << 28U;
-    if (!votes_are_a_set_) own |= static_cast<std::uint64_t>(std::popcount(part.votes)) << 40U;
-    for (std::size_t t = 1; t <= max_term_; ++t) {
-      const auto was_elected = static_cast<std::uint64_t>((form.elected[t] >> a) & 1);
-      own |= was_elected << (32 + t);
-    }
+    const auto its = [a](ServerBytes bytes) { return std::uint64_t{byte_of(bytes, a)}; };
+    const std::uint64_t own = part.role | std::uint64_t{part.term} << 2U |
+                              std::uint64_t{part.down} << 5U | its(form.news) << 8U |
+                              its(tallies.counted) << 16U | its(tallies.on_the_way) << 20U |
+                              its(tallies.anonymous) << 24U | (its(tallies.enough) & 1U) << 28U |
+                              its(form.elected) << 32U | its(counters) << 40U;
     colour[a] = mixed(colour[a] + mixed(own) + form.belongings[a]);
   }
   return colour;
@@ -61,25 +56,20 @@ Symmetry::Colours Symmetry::own_colours(const NormalForm& form) const {
 // relate(a, b, weight) for all that server a has to do with server b.
 template <class Relate>
 void Symmetry::for_each_relation(const NormalForm& form, Relate&& relate) const {
-  for (int e = 0; e < form.edge_count; ++e) {
-    const Edge& edge = form.edges[static_cast<std::size_t>(e)];
-    relate(edge.from, edge.to, slot_weight_[edge.slot]);
-  }
+  for (const Edge edge : form.edges()) relate(edge.from(), edge.to(), slot_weight_[edge.slot()]);
   for (std::size_t q = 0; q < form.queue_count; ++q) {
     const auto& [from, to, content] = form.queues[q];
     relate(from, to, mixed(content + queue_weight));
   }
-  const auto relate_all = [&](std::size_t a, std::uint32_t set, std::uint64_t weight) {
-    for (; set != 0; set &= set - 1) {
-      relate(a, static_cast<std::size_t>(std::countr_zero(set)), weight);
-    }
+  const auto relate_all = [&](PairSet pairs, std::uint64_t weight) {
+    for_each_pair(pairs, [&](std::size_t a, std::size_t b) { relate(a, b, weight); });
   };
   for (std::size_t a = 1; a <= servers_; ++a) {
-    const ServerPart& part = form.snapshot.server[a];
-    if (part.voted_for != no_server) relate(a, part.voted_for, vote_weight);
-    if (votes_are_a_set_) relate_all(a, part.votes, gathered_weight);
-    relate_all(a, form.tally[a].known, known_weight);
+    const std::size_t chosen = form.snapshot.server[a].voted_for;
+    relate(a, chosen, vote_weight * std::uint64_t{chosen != no_server});
   }
+  if (votes_are_a_set_) relate_all(form.snapshot.gathered, gathered_weight);
+  relate_all(form.tallies.known, known_weight);
   if (form.snapshot.cut == 0) return;
   for (std::size_t a = 1; a <= servers_; ++a) {
     for (std::size_t b = 1; b <= servers_; ++b) {
@@ -119,12 +109,18 @@ bool Symmetry::are_twins(const Matrix& matrix, std::size_t a, std::size_t b) con
 ServerOrder Symmetry::write_least(const NormalForm& form, StateWords words) const {
   const Colours colour = own_colours(form);
   ServerOrder order{};
-  for (std::size_t k = 1; k <= servers_; ++k) order[k] = static_cast<std::uint8_t>(k);
-  sort(order, colour, 1, servers_ + 1);
+  // Colours are random, so counting the lesser ones is faster than any sort with branches.
+  bool has_equals = false;
+  for (std::size_t a = 1; a <= servers_; ++a) {
+    std::size_t place = 1;
+    for (std::size_t b = 1; b <= servers_; ++b) place += std::size_t{colour[b] < colour[a]};
+    for (; order[place] != no_server; ++place) has_equals = true;
+    order[place] = static_cast<std::uint8_t>(a);
+  }
   Ties ties;
   std::size_t tie_count = 0;
   std::optional<Matrix> matrix;
-  for (std::size_t begin = 1; begin <= servers_;) {
+  for (std::size_t begin = 1; has_equals && begin <= servers_;) {
     std::size_t end = begin + 1;
     while (end <= servers_ && colour[order[end]] == colour[order[begin]]) ++end;
     if (end - begin > 1) {
@@ -154,6 +150,10 @@ void Symmetry::sort(ServerOrder& order, const Colours& colour, std::size_t begin
 // Refines a run of servers of one colour, and finds what remains of it. Returns how many ties.
 std::size_t Symmetry::find_ties(ServerOrder& order, const Colours& colour, const Matrix& matrix,
                                 Tie run, Tie* ties) const {
+  std::size_t twins_end = run.begin + 1;
+  while (twins_end < run.end && are_twins(matrix, order[twins_end - 1], order[twins_end]))
+    ++twins_end;
+  if (twins_end == run.end) return 0;
   Colours finer{};
   for (std::size_t k = run.begin; k < run.end; ++k) {
     finer[order[k]] = refined(colour, matrix, order[k]);
@@ -227,7 +227,7 @@ SurroundingsWriter::SurroundingsWriter(const PackedLayout& layout) : layout_(lay
   }
 }
 
-SurroundingsWriter::Surroundings SurroundingsWriter::read(StateWords words) const {
+SurroundingsWriter::Surroundings SurroundingsWriter::read(ConstWords words) const {
   const kit::Layout& places = layout_.tables->layout();
   Surroundings all;
   for (std::size_t k = 0; k < all.service.size(); ++k) {

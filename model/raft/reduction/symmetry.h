@@ -68,7 +68,6 @@ class Symmetry {
 
   const NormalFormWriter& writer_;
   std::size_t servers_;
-  std::size_t max_term_;
   bool votes_are_a_set_;
   std::array<std::uint64_t, slot_count> slot_weight_;
 };
@@ -99,7 +98,7 @@ class SurroundingsWriter {
     std::uint64_t seen = 0;
     boost::container::small_vector<std::uint16_t, 8> writes;  // by their places in the layout
   };
-  [[nodiscard]] Surroundings read(StateWords words) const;
+  [[nodiscard]] Surroundings read(ConstWords words) const;
   /// What is beside a server, in `form.belongings`.
   void gather(const Surroundings& surroundings, NormalForm& form) const;
   /// REQUIRES: all that this writes is zero.
