@@ -296,13 +296,31 @@ std::string name_dependence(const kit::Machine& machine, const kit::Symmetry& sy
   return found;
 }
 
+// The plan of a check finds its reductions, and the search would find the same ones again.
+struct Planned {
+  std::weak_ptr<const kit::Tables> tables;
+  kit::Reductions reductions;
+};
+Planned& last_planned() {
+  thread_local Planned last;
+  return last;
+}
+
+template <class Reduction>
+std::shared_ptr<const Reduction> known_or_new(std::shared_ptr<const Reduction> known,
+                                              const auto&... arguments) {
+  return known ? known : std::make_shared<const Reduction>(arguments...);
+}
+
 }  // namespace
 
 kit::Reductions find_reductions(const std::shared_ptr<const kit::Tables>& tables,
                                 const ReductionNames& names,
                                 const std::vector<Property<Cluster>>& properties,
                                 const kit::Withheld& withheld) {
-  kit::Reductions found;
+  kit::Reductions found, known;
+  if (Planned last = std::exchange(last_planned(), {}); !withheld && last.tables.lock() == tables)
+    known = std::move(last.reductions);
   const std::string watched = why_messages_stay(properties);
   const auto decide = [&](const ReductionText& text, auto& reduction, std::string obstacle) {
     if (obstacle.empty()) return;
@@ -311,15 +329,16 @@ kit::Reductions find_reductions(const std::shared_ptr<const kit::Tables>& tables
   };
   if (has_reduction(names, reduction_texts[0].name)) {
     auto& dead = found.dead_messages;
-    if (watched.empty()) dead = std::make_shared<const kit::DeadMessages>(*tables, withheld);
+    if (watched.empty()) dead = known_or_new(known.dead_messages, *tables, withheld);
     decide(reduction_texts[0], dead, !dead || dead->is_any() ? watched : "no message ever dies");
   }
   if (has_reduction(names, reduction_texts[1].name)) {
-    if (watched.empty()) found.facts = std::make_shared<const kit::Facts>(*tables, withheld);
+    if (watched.empty()) found.facts = known_or_new(known.facts, *tables, withheld);
     decide(reduction_texts[1], found.facts, found.facts ? found.facts->obstacle() : watched);
   }
   if (has_reduction(names, reduction_texts[2].name)) {
-    found.symmetry = std::make_shared<const kit::Symmetry>(tables, found.facts);
+    found.symmetry =
+        known_or_new(known.facts == found.facts ? known.symmetry : nullptr, tables, found.facts);
     std::string obstacle = found.symmetry->obstacle();
     if (obstacle.empty())
       obstacle = name_dependence(tables->machine(), *found.symmetry, properties);
@@ -344,7 +363,8 @@ ReductionPlan plan_reductions(const kit::Machine& machine,
   std::shared_ptr<const kit::Tables> tables;
   // The search tells of a protocol that fails in its initial state.
   if (!names.empty() && !kit::fails([&] { tables = quick_closure(machine); }) && tables) {
-    plan.switch_off(find_reductions(tables, names, properties).switched_off);
+    last_planned() = {tables, find_reductions(tables, names, properties)};
+    plan.switch_off(last_planned().reductions.switched_off);
   }
   return plan;
 }

@@ -163,10 +163,16 @@ std::uint64_t least_limit(const std::string& root, const std::string& controller
 }  // namespace
 
 ControlGroupLimits control_group_limits(const std::string& root) {
-  return {std::min(least_limit(root, "", "memory.max"),
-                   least_limit(root, "memory", "memory.limit_in_bytes")),
-          std::min(least_limit(root, "", "cpu.max"),
-                   least_limit(root, "cpu", "cpu.cfs_quota_us", "cpu.cfs_period_us"))};
+  const auto read = [&]() -> ControlGroupLimits {
+    return {std::min(least_limit(root, "", "memory.max"),
+                     least_limit(root, "memory", "memory.limit_in_bytes")),
+            std::min(least_limit(root, "", "cpu.max"),
+                     least_limit(root, "cpu", "cpu.cfs_quota_us", "cpu.cfs_period_us"))};
+  };
+  if (!root.empty()) return read();
+  // A small check asks several times, and would spend a tenth of its time on these files.
+  static const ControlGroupLimits own = read();
+  return own;
 }
 
 unsigned default_threads(unsigned sharers, const std::string& root) {

@@ -40,9 +40,15 @@ bool is_surrounded(const Settings& settings, const mitigations::History& history
 
 std::shared_ptr<const kit::Protocol> protocol_of(const Settings& settings,
                                                  const mitigations::History& history) {
-  if (!is_surrounded(settings, history)) return kit::serve(Raft(settings), bounds_of(settings, 0));
-  return kit::serve(mitigations::Surrounded(settings, history),
-                    bounds_of(settings, part::surrounded));
+  // A check's plan and its search share their tables only if they get the same object.
+  thread_local std::pair<Settings, mitigations::History> last_asked;
+  thread_local std::shared_ptr<const kit::Protocol> last;
+  if (last != nullptr && last_asked == std::pair(settings, history)) return last;
+  last = is_surrounded(settings, history) ? kit::serve(mitigations::Surrounded(settings, history),
+                                                       bounds_of(settings, part::surrounded))
+                                          : kit::serve(Raft(settings), bounds_of(settings, 0));
+  last_asked = {settings, history};
+  return last;
 }
 
 std::shared_ptr<const kit::Protocol> full_protocol_of(const Settings& settings) {
