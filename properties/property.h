@@ -57,6 +57,8 @@ struct Property {
   /// Of a step invariant: whether it only compares each node with what that node was before, and
   /// holds if all nodes pass. It may then be asked about moves that no behaviour has.
   bool judges_nodes_alone = false;
+  /// Of a step invariant: whether it is known to hold in this model, so that no search has to ask.
+  bool holds_on_all_steps = false;
 };
 
 // -------------------------------------------------------------------------------------------------

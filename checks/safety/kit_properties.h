@@ -240,6 +240,7 @@ template <std::size_t Count>
     }
     if (one.judges_nodes_alone && names_variables) {
       kit::SuspectSteps found(*tables, one.reads, properties[k].holds_on_step);
+      one.holds_on_all_steps = found.is_empty();
       one.holds_on_step = [suspects = std::move(found), holds = std::move(one.holds_on_step)](
                               const State& before, const State& after) {
         return !suspects.contains(before, after) || holds(before, after);

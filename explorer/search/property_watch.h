@@ -33,7 +33,7 @@ class PropertyWatch {
     step_properties_.clear();
     found_.assign(properties.size(), std::nullopt);
     for (std::size_t p = 0; p < properties.size(); ++p) {
-      if (results[p].finding) continue;
+      if (results[p].finding || properties[p].holds_on_all_steps) continue;
       const bool is_step = properties[p].kind == PropertyKind::step_invariant;
       (is_step ? step_properties_ : state_properties_).push_back({p, &properties[p]});
     }

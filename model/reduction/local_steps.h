@@ -39,6 +39,8 @@ class SuspectSteps {
   SuspectSteps(const Tables& tables, std::span<const std::string_view> reads,
                const Invariant& holds);
 
+  /// Says whether the invariant holds on every step of the model.
+  [[nodiscard]] bool is_empty() const { return nodes_.empty(); }
   /// False only if the invariant holds. REQUIRES: it is a step of the model.
   [[nodiscard]] bool contains(std::span<const std::uint64_t> before,
                               std::span<const std::uint64_t> after) const {
