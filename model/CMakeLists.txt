@@ -6,7 +6,7 @@ target_sources(scrutineer_engine PRIVATE
   raft/reduction/messages.cpp raft/reduction/normal_form.cpp raft/reduction/reducer.cpp
   raft/reduction/reduction_list.cpp raft/reduction/snapshot.cpp raft/reduction/symmetry.cpp
   reduction/local_steps.cpp reduction/messages.cpp reduction/relative_terms.cpp
-  reduction/symmetry.cpp)
+  reduction/sleep_lists.cpp reduction/symmetry.cpp)
 
 target_sources(scrutineer_models PRIVATE
   bit_layout.cpp settings.cpp user_text.cpp

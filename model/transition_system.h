@@ -28,7 +28,8 @@
 //       not in `asleep` and lead to another state. `asleep` must be empty, or what such a call gave
 //       with x. For an action b that leads from x to next, each a in asleep_next is in `asleep` or
 //       comes before b in x, and commutes with it: a is enabled in next, b is enabled in the state
-//       that a leads to from x, and both lead from there to the same state.
+//       that a leads to from x, and both lead from there to the same state. A reduced model passes
+//       its sets on by other functions (HasSimplifier in `explorer/search/round.h`).
 //
 // The names are those of the literature (Stateright, TLA+): state, action, successor,
 // representative.

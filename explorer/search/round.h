@@ -41,13 +41,16 @@ namespace scrutineer {
 
 /// A packed model that finds a representative in two parts. The first is cheap, and a `simplifier`
 /// of one thread does it for the successors of one state:
-///   begin(parent)             comes first;
-///   is_idle(parent, next)     true only if `parent` represents `next`, and no property can tell
-///                             the two apart;
-///   simplified(parent, next)  a state with the same representative as `next`.
+///   begin(parent)           comes first;
+///   is_idle(next)           true only if `parent` represents `next`, and no property can tell the
+///                           two apart;
+///   simplify(next, simple)  writes a state with the same representative as `next`, and returns
+///                           false if that state is idle.
+/// The second part is `represent_simplified`, which returns how it has renamed the state. If such a
+/// model is reduced and has sleep sets, `sleep_lists()` and `asleep_in` pass them on.
 template <class Model>
 concept HasSimplifier = requires(const Model& model, typename Model::State state) {
-  { model.simplifier().is_idle(state, state) } -> std::same_as<bool>;
+  { model.simplifier().is_idle(state) } -> std::same_as<bool>;
   model.represent_simplified(state);
 };
 
@@ -55,26 +58,34 @@ concept HasSimplifier = requires(const Model& model, typename Model::State state
 template <class T>
 class Selection {
  public:
-  __attribute__((always_inline)) void add_if(bool is_wanted, const T& value) {
-    if (size_ == room_.size()) [[unlikely]]
+  /// Returns the place of the next value. Only `keep_if` adds what is written there.
+  [[nodiscard]] __attribute__((always_inline)) T& spare() {
+    if (size_ == capacity_) [[unlikely]]
       grow();
-    room_[size_].value = value;
-    size_ += std::size_t{is_wanted};
+    return room_[size_].value;
+  }
+  void keep_if(bool is_wanted) { size_ += std::size_t{is_wanted}; }
+  __attribute__((always_inline)) void add_if(bool is_wanted, const T& value) {
+    spare() = value;
+    keep_if(is_wanted);
   }
   /// Drops the states that the filter knows, and notes the others. The first loop fetches all of
-  /// their entries at once.
+  /// their entries at once. Any lists `beside` lose the values at the same places.
   template <class Filter>
-  void drop_known(Filter& recent) {
+  void drop_known(Filter& recent, auto&... beside) {
     places_.resize(room_.size());
     for (std::size_t k = 0, end = size_; k < end; ++k) places_[k] = recent.ask_for(room_[k].value);
     std::size_t kept = 0;
     for (std::size_t k = 0, end = size_; k < end; ++k) {
       const bool is_known = recent.note(room_[k].value, places_[k]);
       room_[kept] = room_[k];
+      ((beside[kept] = beside[k]), ...);
       kept += std::size_t{!is_known};
     }
     size_ = kept;
+    (beside.cut_to(kept), ...);
   }
+  void cut_to(std::size_t size) { size_ = size; }
   void clear() { size_ = 0; }
   [[nodiscard]] std::size_t size() const { return size_; }
   [[nodiscard]] T& operator[](std::size_t k) { return room_[k].value; }
@@ -83,11 +94,12 @@ class Selection {
   struct alignas(std::min<std::size_t>(std::bit_ceil(sizeof(T)), 64)) Slot {  // in few cache lines
     T value;
   };
-  __attribute__((noinline)) void grow() { room_.resize(2 * size_ + 16); }
+  __attribute__((noinline)) void grow() { room_.resize(capacity_ = 2 * size_ + 16); }
 
   std::vector<Slot> room_;
   std::vector<std::size_t> places_;
   std::size_t size_ = 0;
+  std::size_t capacity_ = 0;
 };
 
 /// Expands the states of a level with ordinals [from, to) into `slab`.
@@ -99,53 +111,82 @@ void expand_in_passes(const Model& model, const StateStore<typename Model::State
   constexpr std::size_t waiting_max = 64;  // they stay in the first-level cache
   const bool watches_steps = slab.watch.watches_steps();
   const bool has_representatives = is_reduced(model);
+  const bool sleeps = store.keeps_sleep();
   auto& recent = recent_states<State, RecentUse::candidates>();
   auto& recent_successors = recent_states<State, RecentUse::successors>();
   recent.clear(to - from);
   if (has_representatives) recent_successors.clear(to - from);
   auto simplifier = model.simplifier();
+  auto lists = model.sleep_lists();
+  using Note = typename decltype(lists)::Note;
   Selection<Action> actions;
   Selection<State> steps;       // of one state; of several where they need no more than the filter
   Selection<State> simplified;  // of several
-  Selection<State>& waiting = has_representatives ? simplified : steps;
+  Selection<Note> notes;        // one for each of those
 
-  const auto send_waiting = [&] {
-    if (has_representatives) {
-      waiting.drop_known(recent_successors);
-      for (std::size_t k = 0; k < waiting.size(); ++k) model.represent_simplified(waiting[k]);
+  const auto send_steps = [&] {
+    steps.drop_known(recent);
+    for (std::size_t k = 0; k < steps.size(); ++k) store.push(slab.successors, steps[k]);
+    steps.clear();
+  };
+  const auto send_simplified = [&] {
+    simplified.drop_known(recent_successors, notes);
+    for (std::size_t k = 0; k < simplified.size(); ++k)
+      notes[k].order = model.represent_simplified(simplified[k]);
+    simplified.drop_known(recent, notes);
+    for (std::size_t k = 0; k < simplified.size(); ++k) {
+      if (sleeps) {
+        store.push(slab.successors, simplified[k], model.asleep_in(simplified[k], lists, notes[k]));
+      } else {
+        store.push(slab.successors, simplified[k]);
+      }
     }
-    waiting.drop_known(recent);
-    for (std::size_t k = 0; k < waiting.size(); ++k) store.push(slab.successors, waiting[k]);
-    waiting.clear();
+    simplified.clear();
+    notes.clear();
+    lists.forget_notes();
+  };
+  const auto simplify = [&](std::size_t k) __attribute__((always_inline)) {
+    State& simple = simplified.spare();
+    const bool is_step = simplifier.simplify(steps[k], simple);
+    lists.note_step(k, notes.spare());
+    simplified.keep_if(is_step);
+    notes.keep_if(is_step);
   };
   std::uint64_t place = from;
-  store.for_each_of_level(level, from, to, [&](const State& state) {
+  store.for_each_with_sleep(level, from, to, [&](const State& state, const State& list) {
     // The one hot call of the program: inlined wherever the model has a successor.
     const auto see = [&](const Action& action, const State& next) __attribute__((always_inline)) {
       ++slab.actions.at(model.kind(action));
-      const bool is_step = !simplifier.is_idle(state, next);
-      if (watches_steps) actions.add_if(is_step, action);
+      const bool is_step = !simplifier.is_idle(next);
+      if (watches_steps || sleeps) actions.add_if(is_step, action);
       steps.add_if(is_step, next);
     };
     actions.clear();
     const std::size_t first = steps.size();
     simplifier.begin(state);
     model.for_each_successor(state, see);
-    for (std::size_t k = 0; k < actions.size(); ++k) {
+    for (std::size_t k = 0; watches_steps && k < actions.size(); ++k) {
       slab.watch.see_step(state, place, actions[k], steps[first + k]);
     }
-    if (has_representatives) {
-      for (std::size_t k = 0; k < steps.size(); ++k) {
-        const State simple = simplifier.simplified(state, steps[k]);
-        simplified.add_if(!simplifier.is_idle(state, simple), simple);
-      }
-      steps.clear();
-    }
-    if (waiting.size() >= waiting_max) send_waiting();
     ++slab.expanded;
     ++place;
+    if (!has_representatives) {
+      if (steps.size() >= waiting_max) send_steps();
+      return;
+    }
+    // Only as many steps can sleep as a word has bits.
+    const std::size_t masked = sleeps ? std::min<std::size_t>(steps.size(), 64) : 0;
+    if (masked > 0) {
+      const std::uint64_t all = ~std::uint64_t{0} >> (64 - masked);
+      const std::uint64_t asleep = lists.begin(state, list, {&actions[0], masked});
+      for (std::uint64_t rest = all & ~asleep; rest != 0; rest &= rest - 1)
+        simplify(static_cast<std::size_t>(std::countr_zero(rest)));
+    }
+    for (std::size_t k = masked; k < steps.size(); ++k) simplify(k);
+    steps.clear();
+    if (simplified.size() >= waiting_max) send_simplified();
   });
-  send_waiting();
+  has_representatives ? send_simplified() : send_steps();
 }
 
 /// Expands the states of a level with ordinals [from, to) into `slab`. A self-loop is counted and
@@ -183,7 +224,8 @@ template <class Model>
 void expand(const Model& model, const StateStore<typename Model::State>& store, std::size_t level,
             std::uint64_t from, std::uint64_t to, Slab<Model>& slab) {
   if constexpr (HasSleepSets<Model>) {
-    if (store.keeps_sleep()) return expand_awake(model, store, level, from, to, slab);
+    if (store.keeps_sleep() && !(HasSimplifier<Model> && is_reduced(model)))
+      return expand_awake(model, store, level, from, to, slab);
   }
   if constexpr (HasSimplifier<Model>) {
     expand_in_passes(model, store, level, from, to, slab);

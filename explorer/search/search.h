@@ -14,7 +14,8 @@
 // 2. Sleep sets. Without reductions, three quarters of all steps only repeat others in another
 //    order. The search counts those steps but does not take them. No state, count or order changes;
 //    `explorer/search/sleep_sets.h` has the proof, and `--no-sleep-sets` takes every step. Without
-//    sleep sets, or with crashes, a small filter drops successors that were generated a moment ago.
+//    sleep sets, with crashes or with reductions, a small filter drops successors that were
+//    generated a moment ago.
 // 3. Representatives. If reductions are on, each successor is replaced by its representative.
 // 4. Keys. A state of up to 82 bits is its own key. A wider state is *folded*: dictionaries number
 //    the values of its parts, and three such numbers form the key. That takes some 60 bits for a

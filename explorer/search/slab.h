@@ -73,12 +73,16 @@ class RecentStates {
   static constexpr std::size_t bytes = std::size_t{1} << 17U;
   static constexpr std::uint64_t entries_max = std::bit_floor(bytes / sizeof(Words<Count>));
 
-  // The products do not wait for each other, as those of `state_hash` do.
+  // Wide states have few bits set, so adding their words loses little and saves most products.
   [[nodiscard]] __attribute__((always_inline)) std::size_t place_of(
       const Words<Count>& state) const {
+    constexpr std::size_t lanes = std::min<std::size_t>(Count, 4);
+    std::array<std::uint64_t, lanes> folded{};
+    for (std::size_t w = 0; w < Count; ++w)
+      folded[w % lanes] += std::rotl(state[w], static_cast<int>(w / lanes * 19));
     std::uint64_t sum = 0;
-    for (std::size_t w = 0; w < Count; ++w) {
-      sum += detail::fold_multiply(state[w], detail::hash_factor + 2 * w * detail::hash_seed);
+    for (std::size_t w = 0; w < lanes; ++w) {
+      sum += detail::fold_multiply(folded[w], detail::hash_factor + 2 * w * detail::hash_seed);
     }
     return static_cast<std::size_t>(sum >> 24U) & mask_;
   }

@@ -33,9 +33,8 @@
 // the time on an election of three servers. Source: Godefroid, "Partial-Order Methods for the
 // Verification of Concurrent Systems", LNCS 1032, 1996, chapter 5; that a search which stores
 // states must mind by which way a state was found: Godefroid, Holzmann, Pirottin, "State-Space
-// Caching Revisited", Formal Methods in System Design 7, 1995. Rejected: the same up to
-// representatives (a set would have to be renamed with its state, and few steps are left);
-// persistent sets (they lose states).
+// Caching Revisited", Formal Methods in System Design 7, 1995. Rejected: persistent sets (they
+// lose states). `model/reduction/sleep_lists.h` does the same for a search with reductions.
 #pragma once
 
 #include <cstddef>

@@ -7,6 +7,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <span>
+#include <utility>
 #include <vector>
 
 #include "explorer/store/object_store.h"
@@ -77,17 +78,18 @@ class WordStore : public RecordStore {
          [&](Records records, const char*) { for_each(records, f); });
   }
 
-  /// The same, f(state, asleep). REQUIRES: keeps_sleep(), and states that are not retired.
+  /// The same, f(state, asleep). Nothing is asleep unless keeps_sleep(). REQUIRES: states that are
+  /// not retired.
   template <class F>
   void for_each_with_sleep(std::size_t level, std::uint64_t from, std::uint64_t to,
                            const F& f) const {
     const auto for_all = [&](Records records, const char* asleep) {
       for_each(records, [&](const State& state) {
-        f(state, sleep_.state_of(asleep));
-        asleep += sleep_.bytes();
+        f(state, keeps_sleep() ? sleep_.state_of(std::exchange(asleep, asleep + sleep_.bytes()))
+                               : State{});
       });
     };
-    read(level_begin(level) + from, level_begin(level) + to, true, for_all);
+    read(level_begin(level) + from, level_begin(level) + to, keeps_sleep(), for_all);
   }
 
   [[nodiscard]] const State& significant() const { return states_.significant(); }

@@ -25,6 +25,7 @@
 #include <utility>
 #include <vector>
 
+#include <boost/align/aligned_allocator.hpp>
 #include <boost/container/small_vector.hpp>
 
 #include "model/kit/texts.h"
@@ -81,9 +82,10 @@ class PackedModel {
   };
   // What successors of one state share.
   struct Parent {
+    alignas(std::gcd(sizeof(State),
+                     std::size_t{64})) State failed{};  // the messages whose link has failed
+    State lost{};  // those among them that cannot be sent: all or none
     std::array<std::uint32_t, servers_max + 1> local;
-    State failed{};  // the messages whose link has failed
-    State lost{};    // those among them that cannot be sent: all or none
   };
 
   [[nodiscard]] static ServerId id(std::size_t i) { return static_cast<ServerId>(i); }
@@ -238,7 +240,7 @@ class PackedModel {
   bool has_posts_ = tables_->kinds().first_post < tables_->kinds().torn;
   std::size_t services_ = tables_->protocol().services().size();
   std::array<NodePlace, servers_max + 1> places_{};
-  std::vector<State> gains_;
+  std::vector<State, boost::alignment::aligned_allocator<State, 64>> gains_;
   std::vector<std::array<const Effect*, servers_max + 1>> inputs_;
   std::span<const InputText> input_texts_ = tables_->protocol().inputs();
   std::vector<Delivery> delivery_at_bit_;

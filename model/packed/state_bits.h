@@ -14,6 +14,10 @@
 #include <numeric>
 #include <span>
 
+#if defined(__AVX2__)
+#include <immintrin.h>
+#endif
+
 #include "model/packed/tables.h"
 #include "model/transition_system.h"
 
@@ -74,6 +78,9 @@ class StateBits {
     Vector any{};
 #pragma GCC unroll 8
     for (const Vector& vector : vectors_) any |= vector;
+#if defined(__AVX512F__)
+    if constexpr (Width == 8) return filled_lanes(any) == 0;
+#endif
     if constexpr (Width == 8) any |= __builtin_shufflevector(any, any, 4, 5, 6, 7, 4, 5, 6, 7);
     if constexpr (Width >= 4) {
       const auto half =
@@ -84,25 +91,59 @@ class StateBits {
     }
   }
 
-  StateBits& keep(std::span<const std::uint64_t> words) {
+  /// Returns a bit for each word that is not zero.
+  [[nodiscard]] unsigned filled_words() const {
+    unsigned filled = 0;
+#pragma GCC unroll 16
+    for (std::size_t k = 0; k < Count / Width; ++k)
+      filled |= filled_lanes(vectors_[k]) << Width * k;
+    return filled;
+  }
+  /// Calls f(bit) for each bit, ascending. For more than a few bits, a BitList is faster.
+  template <class F>
+  __attribute__((always_inline)) void for_each(const F& f) const {
+    const Words<Count> all = words();
+    for (unsigned filled = filled_words(); filled != 0; filled &= filled - 1) {
+      const auto w = static_cast<std::size_t>(std::countr_zero(filled));
+      for (std::uint64_t rest = all[w]; rest != 0; rest &= rest - 1)
+        f(w * 64 + static_cast<std::size_t>(std::countr_zero(rest)));
+    }
+  }
+
+  __attribute__((always_inline)) StateBits& keep(std::span<const std::uint64_t> words) {
     return with(words, [](Vector& own, const Vector& other) { own &= other; });
   }
-  StateBits& remove(std::span<const std::uint64_t> words) {
+  __attribute__((always_inline)) StateBits& remove(std::span<const std::uint64_t> words) {
     return with(words, [](Vector& own, const Vector& other) { own &= ~other; });
   }
-  StateBits& flip(std::span<const std::uint64_t> words) {
+  __attribute__((always_inline)) StateBits& flip(std::span<const std::uint64_t> words) {
     return with(words, [](Vector& own, const Vector& other) { own ^= other; });
   }
-  StateBits& add(std::span<const std::uint64_t> words) {
+  __attribute__((always_inline)) StateBits& add(std::span<const std::uint64_t> words) {
     return with(words, [](Vector& own, const Vector& other) { own |= other; });
   }
-  StateBits& flip_in(std::size_t word, std::uint64_t bits) {
+  __attribute__((always_inline)) StateBits& flip_in(std::size_t word, std::uint64_t bits) {
     return with(word_masks[word], [bits](Vector& own, const Vector& mask) { own ^= mask & bits; });
   }
-  StateBits& flip_bit(std::size_t bit) { return flip_in(bit / 64, std::uint64_t{1} << (bit % 64)); }
+  __attribute__((always_inline)) StateBits& flip_bit(std::size_t bit) {
+    return flip_in(bit / 64, std::uint64_t{1} << (bit % 64));
+  }
 
  private:
   using Vector = typename VectorOf<Width>::Type;
+
+  [[nodiscard]] static unsigned filled_lanes(const Vector& vector) {
+#if defined(__AVX512F__)
+    if constexpr (Width == 8) return _mm512_test_epi64_mask(__m512i(vector), __m512i(vector));
+#endif
+#if defined(__AVX2__)
+    if constexpr (Width == 4)
+      return static_cast<unsigned>(_mm256_movemask_pd(__m256d(vector != 0)));
+#endif
+    unsigned filled = 0;
+    for (std::size_t w = 0; w < Width; ++w) filled |= unsigned{vector[w] != 0} << w;
+    return filled;
+  }
 
   template <class F>
   __attribute__((always_inline)) StateBits& with(std::span<const std::uint64_t> words, const F& f) {
@@ -124,10 +165,7 @@ class BitList {
  public:
   template <std::size_t Count>
   explicit BitList(const Words<Count>& words) {
-    unsigned filled = 0;
-#pragma GCC unroll 16
-    for (std::size_t w = 0; w < Count; ++w)
-      filled = 2 * filled + unsigned{words[Count - 1 - w] != 0};
+    unsigned filled = StateBits<Count>(words).filled_words();
     std::size_t size = 0;
     for (; filled != 0; filled &= filled - 1) {
       const int w = std::countr_zero(filled);

@@ -375,7 +375,7 @@ Facts::Facts(const Tables& tables, const Withheld& withheld)
   MaskNumbers numbers;
   for (std::size_t bit = 0; bit < tables.layout().bits.word_count() * 64; ++bit) {
     column_.push_back({0, static_cast<std::uint16_t>(bit)});
-    add_cell(bit, {}, numbers);
+    add_cell(bit, bit, {}, numbers);
   }
   for (std::size_t i = 1; i <= servers_; ++i) {
     const auto covered = finding.covered(static_cast<ServerId>(i));
@@ -387,7 +387,6 @@ Facts::Facts(const Tables& tables, const Withheld& withheld)
     std::vector<std::size_t> bits;
     for (const std::size_t m : inbox) {
       bits.push_back(tables.layout().message_bit[m]);
-      set_bit(inbox_[i], bits.back());
       set_bit(all_inboxes_, bits.back());
       column_[bits.back()] = {static_cast<std::uint16_t>(i),
                               static_cast<std::uint16_t>(bits.size())};
@@ -418,7 +417,7 @@ void Facts::add_row(const std::vector<std::uint64_t>& relation, std::span<const 
       alive.push_back(a);
     }
   }
-  add_cell(0, dead, numbers);
+  add_cell(0, 0, dead, numbers);
   for (std::size_t a = 0; a < bits.size(); ++a) {
     WideState dropped{};
     std::size_t first = a;
@@ -430,14 +429,16 @@ void Facts::add_row(const std::vector<std::uint64_t>& relation, std::span<const 
         set_bit(dropped, bits[b]);
       }
     }
-    add_cell(bits[first], dropped, numbers);
+    add_cell(bits[a], bits[first], dropped, numbers);
   }
 }
 
-void Facts::add_cell(std::size_t first, const WideState& dropped, MaskNumbers& numbers) {
+void Facts::add_cell(std::size_t own, std::size_t first, const WideState& dropped,
+                     MaskNumbers& numbers) {
   const auto [place, is_new] =
       numbers.try_emplace(dropped, static_cast<std::uint32_t>(masks_.size()));
-  cells_.push_back({place->second, static_cast<std::uint16_t>(first)});
+  cells_.push_back(
+      {place->second, static_cast<std::uint16_t>(first), static_cast<std::uint16_t>(own)});
   if (!is_new) return;
   masks_.push_back({dropped});
   for (std::uint64_t& word : masks_.back().words) word = ~word;

@@ -111,7 +111,8 @@ class Facts {
   [[nodiscard]] std::uint32_t row_of(std::size_t i, std::uint64_t local) const {
     return row_of_[i][local];
   }
-  [[nodiscard]] Rows rows_of(std::span<const std::uint64_t> words) const {
+  [[nodiscard]] __attribute__((always_inline)) Rows
+  rows_of(std::span<const std::uint64_t> words) const {
     Rows rows{};
     for (std::size_t i = 1; i <= servers_; ++i) rows[i] = row_of(i, node_[i].read(words));
     return rows;
@@ -126,51 +127,80 @@ class Facts {
     return cells_[cell_of(rows, bit)].first;
   }
 
+  /// The messages of a merged state, sorted by their receivers.
+  struct Inboxes {
+    Rows rows{};
+    std::array<std::size_t, servers_max + 1> size{};
+    /// Each is the place of a message in the row of its receiver.
+    std::array<std::array<std::uint16_t, state_words_max * 64>, servers_max + 1> places;
+  };
+
   /// The state with those messages that represent all of its own.
   template <std::size_t Count>
   [[nodiscard]] Words<Count> merged(const Words<Count>& state) const {
-    return merged(state, state, {});  // no node has row 0, so all are looked at
+    const Rows rows = rows_of(state);
+    StateBits<Count> bits(state);
+    for (std::size_t i = 1; i <= servers_; ++i) bits.keep(kept_by(rows[i]));
+    const BitList list(StateBits<Count>(bits).keep(all_inboxes_).words());
+    for (const std::uint16_t bit : list) bits.keep(kept_by(cell_of(rows, bit)));
+    const Words<Count> kept = bits.words();
+    for (const std::uint16_t bit : list) {
+      if (has_bit(kept, bit)) bits.flip_bit(bit).flip_bit(first_of(rows, bit));
+    }
+    return bits.words();
   }
-  /// The same after a step from `parent`, which is merged and has these rows. It looks only at new
-  /// messages, and at those to a node with a new row. REQUIRES: all new ones are in
-  /// `news_for(parent)`.
+  /// The same after a step from `parent`. It looks only at new messages, and at those to a node
+  /// with a new row. REQUIRES: `news_for(parent, inboxes)` has all new ones.
   template <std::size_t Count>
-  [[nodiscard]] Words<Count> merged(const Words<Count>& state, const Words<Count>& parent,
-                                    const Rows& before) const {
+  [[nodiscard]] __attribute__((always_inline)) Words<Count> merged(const Words<Count>& state,
+                                                                   const Words<Count>& parent,
+                                                                   const Inboxes& inboxes) const {
     const Rows rows = rows_of(state);
     unsigned moved = 0;
-    for (std::size_t i = 1; i <= servers_; ++i) moved |= unsigned{rows[i] != before[i]} << i;
-    StateBits<Count> open(all_inboxes_);
+    for (std::size_t i = 1; i <= servers_; ++i) moved |= unsigned{rows[i] != inboxes.rows[i]} << i;
     StateBits<Count> bits(state);
-    open.remove(parent);
+    // Only these cells have a message that is not the first of its kind.
+    std::array<std::uint32_t, state_words_max * 64 + 1> others;
+    std::size_t other_count = 0;
+    const auto see = [&](std::size_t cell) __attribute__((always_inline)) {
+      bits.keep(kept_by(cell));
+      others[other_count] = static_cast<std::uint32_t>(cell);
+      other_count += std::size_t{cells_[cell].first != cells_[cell].own};
+    };
     for (; moved != 0; moved &= moved - 1) {
       const auto i = static_cast<std::size_t>(std::countr_zero(moved));
-      open.add(inbox_[i]);
       bits.keep(kept_by(rows[i]));
+      for (std::size_t k = 0; k < inboxes.size[i]; ++k) see(rows[i] + inboxes.places[i][k]);
     }
-    const BitList list(open.keep(bits.words()).words());
-    bool has_other_first = false;
-    for (const std::uint16_t bit : list) {
-      bits.keep(kept_by(cell_of(rows, bit)));
-      has_other_first |= first_of(rows, bit) != bit;
-    }
-    if (has_other_first) {
-      const Words<Count> kept = bits.words();
-      for (const std::uint16_t bit : list) {
-        const std::uint16_t first = first_of(rows, bit);
-        if (first != bit && has_bit(kept, bit)) bits.flip_bit(bit).flip_bit(first);
-      }
+    StateBits<Count> sent(state);
+    sent.remove(parent)
+        .keep(all_inboxes_)
+        .for_each([&](std::size_t bit) __attribute__((always_inline)) { see(cell_of(rows, bit)); });
+    if (other_count == 0) return bits.words();
+    const Words<Count> kept = bits.words();
+    for (std::size_t k = 0; k < other_count; ++k) {
+      const Cell& cell = cells_[others[k]];
+      const std::uint64_t is_kept = has_bit(kept, cell.own);
+      bits.flip_in(cell.own / 64U, is_kept << cell.own % 64U)
+          .flip_in(cell.first / 64U, is_kept << cell.first % 64U);
     }
     return bits.words();
   }
   /// All bits but the messages that would add nothing to a merged state: the dead ones, and those
   /// that another one covers. They add nothing after any step either, unless it loses messages.
+  /// It also fills `inboxes`.
   template <std::size_t Count>
-  [[nodiscard]] Words<Count> news_for(const Words<Count>& state, const Rows& rows) const {
+  [[nodiscard]] Words<Count> news_for(const Words<Count>& state, Inboxes& inboxes) const {
+    const Rows& rows = inboxes.rows = rows_of(state);
+    inboxes.size = {};
     const BitList list(StateBits<Count>(state).keep(all_inboxes_).words());
     StateBits<Count> bits(kept_by(rows[1]));
     for (std::size_t i = 2; i <= servers_; ++i) bits.keep(kept_by(rows[i]));
-    for (const std::uint16_t bit : list) bits.keep(kept_by(cell_of(rows, bit)));
+    for (const std::uint16_t bit : list) {
+      const auto [to, place] = column_[bit];
+      bits.keep(kept_by(rows[to] + place));
+      inboxes.places[to][inboxes.size[to]++] = place;
+    }
     return bits.words();
   }
   /// Whether a step takes a message to a node out of flight.
@@ -184,7 +214,7 @@ class Facts {
   using MaskNumbers = std::map<WideState, std::uint32_t>;
   void add_row(const std::vector<std::uint64_t>& relation, std::span<const std::size_t> bits,
                MaskNumbers& numbers);
-  void add_cell(std::size_t first, const WideState& dropped, MaskNumbers& numbers);
+  void add_cell(std::size_t own, std::size_t first, const WideState& dropped, MaskNumbers& numbers);
 
   [[nodiscard]] const WideState& kept_by(std::size_t cell) const {
     return masks_[cells_[cell].kept].words;
@@ -194,6 +224,7 @@ class Facts {
     // Of `masks_`: all but what the message covers. Of two that cover each other the earlier stays.
     std::uint32_t kept;
     std::uint16_t first;
+    std::uint16_t own;  // The cell is about the message with this bit.
   };
   struct Column {
     std::uint16_t to = 0;
@@ -208,8 +239,7 @@ class Facts {
   std::array<BitField, servers_max + 1> node_;
   std::array<std::vector<std::uint32_t>, servers_max + 1> row_of_;  // by local state
   std::vector<Column> column_;                                      // by bit of a state
-  std::array<WideState, servers_max + 1> inbox_{};                  // the messages to a node
-  WideState all_inboxes_{};
+  alignas(64) WideState all_inboxes_{};
   std::vector<Cell> cells_;  // a node's row begins with one for no message, which drops the dead
   std::vector<Mask> masks_;
 };

@@ -10,6 +10,7 @@
 
 #include "model/reduction/messages.h"
 #include "model/reduction/representatives.h"
+#include "model/reduction/sleep_lists.h"
 #include "model/reduction/sleeping.h"
 #include "model/reduction/symmetry.h"
 #include "model/reductions.h"
@@ -39,11 +40,11 @@ struct Reductions {
     rename(simple);
     return simple;
   }
-  /// Replaces a simplified state by its representative.
+  /// Replaces a simplified state by its representative, and returns the order of its servers.
   template <class State>
-  void rename(State& state) const {
-    if (own) own->represent(state);
-    if (symmetry) symmetry->represent(state);
+  ServerOrder rename(State& state) const {
+    if (own) return own->represent(state);
+    return symmetry ? symmetry->represent(state) : unchanged_order;
   }
 };
 
@@ -61,35 +62,43 @@ class Simplifier {
 
   /// The following calls are about successors of this state. REQUIRES: it is simplified.
   void begin(const State& parent) {
+    parent_ = parent;
     if (reductions_.facts) {
-      rows_ = reductions_.facts->rows_of(parent);
-      relevant_ = reductions_.facts->news_for(parent, rows_);
+      relevant_ = reductions_.facts->news_for(parent, inboxes_);
+    } else if (reductions_.own) {
+      State needless{};
+      reductions_.own->find_needless(parent, needless);
+      for (std::size_t w = 0; w < Count; ++w) relevant_[w] = ~needless[w] | parent[w];
     }
   }
   /// True only if the step adds at most messages that make no difference.
-  [[nodiscard]] __attribute__((always_inline)) bool is_idle(const State& parent,
-                                                            const State& next) const {
+  [[nodiscard]] __attribute__((always_inline)) bool is_idle(const State& next) const {
     if constexpr (Count == 2) {  // these are not in vectors
-      return (((parent[0] ^ next[0]) & relevant_[0]) | ((parent[1] ^ next[1]) & relevant_[1])) == 0;
+      const auto changed = [&](std::size_t w) { return (parent_[w] ^ next[w]) & relevant_[w]; };
+      return (changed(0) | changed(1)) == 0;
     }
-    return StateBits<Count>(next).flip(parent).keep(relevant_).is_empty();
+    return StateBits<Count>(next).flip(parent_).keep(relevant_).is_empty();
   }
-  /// The same as Reductions::simplified(next).
-  [[nodiscard]] __attribute__((noinline)) State simplified(const State& parent,
-                                                           const State& next) const {
+  /// Writes Reductions::simplified(next), and returns false if that is idle.
+  [[nodiscard]] __attribute__((noinline)) bool simplify(const State& next, State& simple) const {
     const Facts* const facts = reductions_.facts.get();
-    if (facts == nullptr || facts->loses_any(parent, next)) return reductions_.simplified(next);
-    return facts->merged(StateBits<Count>(next).keep(relevant_).words(), parent, rows_);
+    if (facts == nullptr || facts->loses_any(parent_, next)) {
+      simple = reductions_.simplified(next);
+    } else {
+      simple = facts->merged(StateBits<Count>(next).keep(relevant_).words(), parent_, inboxes_);
+    }
+    return !is_idle(simple);
   }
 
  private:
+  alignas(64) State parent_{};
+  alignas(64) State relevant_;
   const Reductions& reductions_;
-  State relevant_;
-  Facts::Rows rows_{};
+  Facts::Inboxes inboxes_;
 };
 
-/// A TransitionSystem with representatives (see HasRepresentative and R7), or where nothing is in
-/// force one with sleep sets. Immutable; any thread.
+/// A TransitionSystem with representatives (see HasRepresentative and R7), and with sleep sets.
+/// Those of `Sleeping` serve if no reduction is in force. Immutable; any thread.
 template <std::size_t Count>
 class RepresentedModel : public Sleeping<PackedModel<Count>> {
  public:
@@ -101,6 +110,9 @@ class RepresentedModel : public Sleeping<PackedModel<Count>> {
                    std::function<bool(const State&)> within = nullptr)
       : Sleeping<PackedModel<Count>>(SetUse{!reductions.is_any() && within == nullptr}, tables),
         reductions_(std::move(reductions)) {
+    if (is_reduced() && within == nullptr && this->are_events_apart(*tables) &&
+        (!reductions_.own || reductions_.own->keeps_meanings()))
+      codes_.emplace(*tables);
     this->constrain(std::move(within));
   }
 
@@ -119,10 +131,31 @@ class RepresentedModel : public Sleeping<PackedModel<Count>> {
   }
   /// For the cheap part of the way there. It must not outlive the model.
   [[nodiscard]] Simplifier<Count> simplifier() const { return Simplifier<Count>(reductions_); }
-  void represent_simplified(State& state) const { reductions_.rename(state); }
+  ServerOrder represent_simplified(State& state) const { return reductions_.rename(state); }
+
+  [[nodiscard]] State sleep_bits() const {
+    State bits = Sleeping<PackedModel<Count>>::sleep_bits();
+    if (codes_)
+      std::fill_n(bits.begin(), std::min(Count, SleepLists::words_max), ~std::uint64_t{0});
+    return bits;
+  }
+  /// It must not outlive the model.
+  [[nodiscard]] SleepLists sleep_lists() const { return SleepLists(codes_ ? &*codes_ : nullptr); }
+  /// Returns what is asleep in the representative that a note is about.
+  [[nodiscard]] State asleep_in(const State& state, const SleepLists& lists,
+                                const SleepLists::Note& note) const {
+    const auto rename = [&](std::span<std::uint16_t> bits, const NewNames& names) {
+      if (reductions_.own) reductions_.own->rename_messages(bits, names);
+      if (reductions_.symmetry) reductions_.symmetry->rename_messages(bits, names, state);
+    };
+    State list{};
+    lists.write(note, rename, list);
+    return list;
+  }
 
  private:
   Reductions reductions_;
+  std::optional<StepCodes> codes_;
 };
 
 }  // namespace scrutineer::kit

@@ -585,6 +585,14 @@ ServerOrder Symmetry::rename_least(std::span<std::uint64_t> words) const {
   return renamings_[chosen].at;
 }
 
+void Symmetry::rename_messages(std::span<std::uint16_t> bits, const NewNames& names,
+                               std::span<const std::uint64_t> representative) const {
+  const Renaming& renaming = renamings_[by_rank_[sorting_rank(names)]];
+  const Facts::Rows rows = facts_ ? facts_->rows_of(representative) : Facts::Rows{};
+  for (std::uint16_t& bit : bits)
+    bit = facts_ ? facts_->first_of(rows, renaming.bit[bit]) : renaming.bit[bit];
+}
+
 void Symmetry::rename(std::size_t k, std::span<const std::uint64_t> from,
                       std::span<std::uint64_t> to) const {
   const WideState state = widened(from);

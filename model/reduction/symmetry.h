@@ -46,11 +46,15 @@ class Symmetry {
   [[nodiscard]] const std::string& obstacle() const { return obstacle_; }
 
   /// Replaces a state by the representative of its orbit. REQUIRES: no obstacle; the facts have
-  /// merged its messages; `Count` is 2, 4, 8 or 16.
+  /// merged its messages; `Count` is 2, 4, 8 or 16. Returns the order of its servers.
   template <std::size_t Count>
-  void represent(Words<Count>& state) const {
-    (void)find_least(state, facts_.get());
+  ServerOrder represent(Words<Count>& state) const {
+    return renamings_[find_least(state, facts_.get())].at;
   }
+  /// Replaces the bits of some messages by those that stand for them in a representative, which has
+  /// these new names.
+  void rename_messages(std::span<std::uint16_t> bits, const NewNames& names,
+                       std::span<const std::uint64_t> representative) const;
   /// Replaces a state by the least of its orbit, without merging any messages. Returns the order of
   /// its servers.
   ServerOrder rename_least(std::span<std::uint64_t> words) const;

@@ -133,8 +133,10 @@ void expect_same_shortcuts(const Packed& model, const kit::Reductions& reduction
   simplifier.begin(parent);
   model.for_each_successor(parent, [&](const auto&, const Packed::State& next) {
     const Packed::State simple = reductions.simplified(next);
-    REQUIRE(simplifier.simplified(parent, next) == simple);
-    if (simplifier.is_idle(parent, next)) REQUIRE(simple == parent);
+    Packed::State quick;
+    REQUIRE(simplifier.simplify(next, quick) == (simple != parent));
+    REQUIRE(quick == simple);
+    if (simplifier.is_idle(next)) REQUIRE(simple == parent);
   });
 }
 

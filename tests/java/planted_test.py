@@ -42,7 +42,7 @@ class Planted(unittest.TestCase):
     def test_a_sweep_finds_each_bug(self):
         for bug, (_, texts) in BUGS.items():
             with self.subTest(bug):
-                expect(run("sweep", *PLANTED, "--no-recovery", "--servers", 3, *sets(bug=bug),
+                expect(run("sweep", *PLANTED, "--no-recovery", *sets(bug=bug),
                            SCRUTINEER_SWEEP_CALLS="200k"), 1, texts[0])
 
 

@@ -3,7 +3,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import scrutineer.sim.Sim;
 
-/** This election has three nodes and one term. It is correct if its ballot allows only one vote. */
+/** This election has one term, and is correct if its ballot gives each node only one vote. */
 final class Election {
   record Ask(String candidate) {}
 

@@ -38,6 +38,10 @@ TEST_CASE_TEMPLATE("state bits: vectors do what words do", Width, WordsInVector<
     Bits bits(all[0]);
     REQUIRE(bits.keep(all[1]).add(all[2]).remove(all[3]).flip(all[4]).flip_bit(bit).words() ==
             expected);
+    const WideState few = with_some_bits(random, bit % 20);
+    WideState listed{};
+    Bits(few).for_each([&](std::size_t one) { listed[one / 64] ^= std::uint64_t{1} << one % 64; });
+    REQUIRE(listed == few);
   }
 }
 
