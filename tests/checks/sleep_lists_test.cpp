@@ -61,8 +61,9 @@ TEST_CASE("sleep lists: a search with derived reductions is the same without the
       settings.servers = 3;
     }
     CAPTURE(raft::differences_from_default(settings));
-    const kit::ReadableModel model(raft::protocol_of(settings, {}),
-                                   raft::surroundings_of(settings));
+    const kit::ReadableModel model(
+        seed % 2 == 0 ? raft::protocol_of(settings, {}) : raft::full_protocol_of(settings),
+        raft::surroundings_of(settings));
     const ReductionNames names = plan_reductions(model.machine(), {}, each_reduction).in_force;
     expect_same_without_sleep(
         [&](const CheckOptions& options) { return check(model, {}, options, names); });
