@@ -83,6 +83,21 @@ TEST_CASE("peers: a scrutineer with other counts is refused by name") {
   }
 }
 
+TEST_CASE("peers: the packaged program has its own row, and must count the same") {
+  if (!has_peers()) return;
+  const TemporaryFolder folder;
+  const auto beside = [&](const std::string& change) {
+    const std::string packaged =
+        write_script(folder, "'" + test_paths::program() + "' \"$@\" | sed '" + change + "'");
+    return compare("--quick --allow-missing --packaged '" + packaged + "'" + program,
+                   "RUMUR=no-such-rumur SPIN=no-such-spin");
+  };
+  CHECK(std::regex_search(beside("").out, std::regex("packaged --no-reduction +2 +" + counts)));
+  const ProgramResult refused = beside("s/2143/2142/");
+  CHECK(refused.exit_status == 1);
+  CHECK(contains(refused.err, "REFUSED: packaged --no-reduction (threads: 1) counts"));
+}
+
 TEST_CASE("peers: a peer that checks another model is refused by name") {
   if (!has_peers()) return;
   const TemporaryFolder folder;
