@@ -68,6 +68,11 @@ void LevelLog::forget_below(std::uint64_t end) {
   }
 }
 
+void LevelLog::clear() {
+  chunks_.clear();
+  end_ = bytes_ = 0;
+}
+
 void LevelLog::move_to_file() {
   if (std::exchange(is_in_file_, true)) return;
   for (Chunk& chunk : chunks_) {

@@ -84,6 +84,8 @@ class LevelLog {
 
   /// The bytes below `end` are not read again; their room serves for later ones.
   void forget_below(std::uint64_t end);
+  /// Forgets all bytes, and frees their memory.
+  void clear();
   /// Moves all bytes to the file, later ones too. Those that the file refuses stay in memory.
   void move_to_file();
 

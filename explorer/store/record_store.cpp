@@ -59,6 +59,10 @@ RoundEnd RecordStore::add(Workers& workers, const Round& round, Batches batches,
     asleep_.move_to_file();
   }
   RoundEnd end = find_new(workers, round, batches);
+  if (end.limit == StopReason::memory_limit && keeps_sleep() && ranks_.is_alone()) {
+    forget_sleep(batches);
+    end = find_new(workers, round, batches);
+  }
   if (end != RoundEnd{}) return end;
 
   const bool is_parallel = is_new_.size() >= candidates_worth_threads;
@@ -109,6 +113,13 @@ RoundEnd RecordStore::find_new(Workers& workers, const Round& round, Batches bat
   end = ranks_.any(end);
   if (end == RoundEnd{} && !ranks_.is_alone()) take_answers(workers, batches);
   return end;
+}
+
+// A step may always stay awake, so the search only gets slower, and has more room for states.
+void RecordStore::forget_sleep(Batches batches) {
+  sleep_bytes_ = 0;
+  asleep_.clear();
+  for (RecordBatch* batch : batches) batch->asleep = Bytes();
 }
 
 // `is_new_` is about the candidates that this rank owns; afterwards, about those that it made.

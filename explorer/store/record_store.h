@@ -65,7 +65,7 @@ class RecordStore {
   [[nodiscard]] Ranks& ranks() const { return ranks_; }
   [[nodiscard]] const Placement& placement() const { return placement_; }
   [[nodiscard]] std::size_t record_bytes() const { return record_bytes_; }
-  /// Whether it keeps what is asleep in a state.
+  /// Whether it keeps what is asleep in a state. A single rank stops that if memory gets short.
   [[nodiscard]] bool keeps_sleep() const { return sleep_bytes_ > 0; }
 
   /// Everything added from now on belongs to the next level; the first call begins level 0.
@@ -98,6 +98,7 @@ class RecordStore {
     return {batch.states.data(), batch.states.size() / record_bytes_};
   }
   [[nodiscard]] RoundEnd find_new(Workers& workers, const Round& round, Batches batches);
+  void forget_sleep(Batches batches);
   void take_answers(Workers& workers, Batches batches);
   [[nodiscard]] std::vector<std::uint64_t> positions_of(const Round& round,
                                                         std::vector<std::uint64_t> counts) const;

@@ -70,6 +70,23 @@ TEST_CASE("sleep lists: a search with derived reductions is the same without the
   }
 }
 
+TEST_CASE("sleep lists: a search gives them up before it stops at a memory limit") {
+  const raft::Settings settings = test::settings_of("max_term=3 max_crashes=1 max_cuts=1");
+  const auto search = [&](std::uint64_t bytes, bool uses_sleep_sets) {
+    CheckOptions options;
+    options.has_traces = false;
+    options.search.limits.memory_bytes_max = bytes;
+    options.search.uses_sleep_sets = uses_sleep_sets;
+    return raft::search(settings, raft::choose_properties({}), options, each_reduction);
+  };
+  std::uint64_t bytes = 3 << 20;
+  REQUIRE(search(bytes, false).stop == StopReason::memory_limit);
+  while (search(bytes, false).stop == StopReason::memory_limit) bytes += 1 << 19;
+  const auto with = search(bytes, true);
+  CHECK(with.stop == StopReason::exhausted);
+  CHECK(with.levels == search(bytes, false).levels);
+}
+
 TEST_CASE("sleep lists: two thirds of the steps of five servers sleep, and idle ones are idle") {
   using Model = kit::RepresentedModel<4>;
   const raft::PackedLayout layout(test::settings_of("servers=5 max_term=2"));
