@@ -298,7 +298,7 @@ std::string name_dependence(const kit::Machine& machine, const kit::Symmetry& sy
 
 // The plan of a check finds its reductions, and the search would find the same ones again.
 struct Planned {
-  std::weak_ptr<const kit::Tables> tables;
+  std::shared_ptr<const kit::Tables> tables;
   kit::Reductions reductions;
 };
 Planned& last_planned() {
@@ -319,7 +319,7 @@ kit::Reductions find_reductions(const std::shared_ptr<const kit::Tables>& tables
                                 const std::vector<Property<Cluster>>& properties,
                                 const kit::Withheld& withheld) {
   kit::Reductions found, known;
-  if (Planned last = std::exchange(last_planned(), {}); !withheld && last.tables.lock() == tables)
+  if (Planned last = std::exchange(last_planned(), {}); !withheld && last.tables == tables)
     known = std::move(last.reductions);
   const std::string watched = why_messages_stay(properties);
   const auto decide = [&](const ReductionText& text, auto& reduction, std::string obstacle) {

@@ -20,7 +20,7 @@ namespace scrutineer {
 
 /// Searches all states of `model`, up to those of these reductions that its tables allow, and
 /// tells, for each property, the verdict and the tidiest of the shortest traces. The search runs on
-/// packed states, with sleep sets where nothing is reduced; the judge replays each trace with the
+/// packed states, with sleep sets where they apply; the judge replays each trace with the
 /// handlers. Throws kit::RuleFault, with a shortest way there, for a handler's failure that a run
 /// reaches; TellsServersApart, std::invalid_argument for a property without its function,
 /// TraceRejected, and what properties throw. States of which one of `within` is false are not

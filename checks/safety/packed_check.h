@@ -40,7 +40,7 @@ struct PackedCheck {
 };
 
 /// Searches and tells, for each property, the verdict and the tidiest of the shortest traces. With
-/// sleep sets where nothing is reduced. It ends as `outgrown` with the first level that meets a
+/// sleep sets where they apply. It ends as `outgrown` with the first level that meets a
 /// marked row, or without tables a handler's failure. REQUIRES without tables: one rank and no
 /// checkpoint. Throws TraceRejected on a fault of this program, and what properties throw.
 [[nodiscard]] Outcome<kit::ReadableModel> run(const PackedCheck& check,

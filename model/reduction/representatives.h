@@ -29,11 +29,11 @@ class Representatives {
 
   // The rest only makes a search faster.
 
-  /// May set some messages that a step could add to this representative without changing its own.
+  /// `state` is a representative. May set messages whose addition gives a state that it represents.
   virtual void find_needless(std::span<const std::uint64_t> /*state*/,
                              std::span<std::uint64_t> /*messages*/) const {}
-  /// Says whether a message that is both in a state and, renamed, in its representative, leads to
-  /// the same representative in both. Only then can steps sleep (`sleep_lists.h`).
+  /// Suppose that a message is in a state and, renamed, in its representative. Says whether its
+  /// delivery always leads from both to one representative. Only then can steps sleep.
   [[nodiscard]] virtual bool keeps_meanings() const { return false; }
   /// Replaces the bits of some messages by those that they have under these names.
   virtual void rename_messages(std::span<std::uint16_t> /*bits*/, const NewNames& /*names*/) const {

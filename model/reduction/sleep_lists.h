@@ -10,9 +10,11 @@
 // it comes to x. That state has a step like b, or needs none (R7 of `model/transition_system.h`).
 // So the representative of the state after both is known already.
 //
-// A step commutes with nothing if it involves a service, the links or all nodes. Two crashes share
-// a budget. If a delivery takes its message away, then a step that sends a message again may not
-// commute with that delivery, so it commutes with nothing either.
+// A step commutes with nothing if it involves a service, the links, all nodes or an amount. The
+// same goes for a torn delivery, and for a crash or restart where crashes lose messages. Two
+// crashes do not commute, since they share a budget. If a delivery takes its message away, then a
+// step that sends this message again may not commute with that delivery. So such a step commutes
+// with nothing, and neither does an input with a peer, whose messages are not looked at.
 //
 // A step may always stay awake. That happens if the list is full, or if the representative has
 // another message in the place of the sleeping one.

@@ -59,7 +59,7 @@ void Reducer::find_needless(ConstWords state, StateWords messages) const {
   }
   for_each_pair(asked & needless, [&](std::size_t to, std::size_t from) {
     for (const MessageKind kind : {denial, reject})
-      codec_.put(messages, slot_of(kind, snapshot.server[from].term), from, to);
+      codec_.put_if_sent(messages, slot_of(kind, snapshot.server[from].term), from, to);
   });
 }
 

@@ -106,10 +106,15 @@ class SnapshotCodec {
     layout_.tables->layout().queue[static_cast<std::size_t>(link)].place.write(words, content);
   }
 
-  /// Does nothing if this configuration cannot send the message.
   void put(StateWords words, std::size_t slot, std::size_t from, std::size_t to) const {
+    if (!put_if_sent(words, slot, from, to)) [[unlikely]]
+      throw PackedOverflow("a representative has a message that no state has");
+  }
+  /// Returns false, and does nothing, if this configuration cannot send the message.
+  bool put_if_sent(StateWords words, std::size_t slot, std::size_t from, std::size_t to) const {
     const Place place = places_[slot * 64 + from * 8 + to];
     words[place.word] |= std::uint64_t{place.is_sent} << place.shift;
+    return place.is_sent != 0;
   }
 
   /// Returns the bit that a message has under other names.
