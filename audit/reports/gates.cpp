@@ -4,6 +4,7 @@
 #include <nlohmann/json.hpp>
 
 #include "audit/reports/report.h"
+#include "checks/suite/reports/sarif_parts.h"
 #include "checks/suite/reports/source_place.h"
 #include "traces/text/escaping.h"
 #include "traces/text/junit.h"
@@ -12,8 +13,6 @@ namespace scrutineer::audit {
 namespace {
 
 using GateJson = nlohmann::ordered_json;
-
-GateJson message_json(const std::string& text) { return {{"text", sarif_text(text)}}; }
 
 GateJson place_json(const Audit& audit, const Place& place) {
   return {{"physicalLocation",
@@ -43,16 +42,12 @@ std::string audit_sarif(const Audit& audit) {
   GateJson notifications = GateJson::array();
   for (std::size_t k = 0; k < audit.judgements.size(); ++k) {
     const Judgement& judgement = audit.judgements[k];
-    const std::string sentence(judgement.sentence);
-    rules.push_back({{"id", judgement.property},
-                     {"shortDescription", message_json(sentence)},
-                     {"help", message_json("docs/audit.md")},
-                     {"defaultConfiguration", {{"level", "error"}}}});
+    rules.push_back(sarif_rule(judgement.property, judgement.sentence, "docs/audit.md"));
     if (judgement.standing == Standing::unchecked) {
       notifications.push_back(
           {{"level", "warning"},
-           {"message", message_json(fmt::format("{} cannot be checked: {}.", judgement.property,
-                                                judgement.reason))}});
+           {"message", sarif_message(fmt::format("{} cannot be checked: {}.", judgement.property,
+                                                 judgement.reason))}});
     }
     if (judgement.standing != Standing::violated) continue;
     GateJson places = GateJson::array();
@@ -62,7 +57,7 @@ std::string audit_sarif(const Audit& audit) {
     results.push_back({{"ruleId", judgement.property},
                        {"ruleIndex", k},
                        {"level", "error"},
-                       {"message", message_json(judgement.reason + ".")},
+                       {"message", sarif_message(judgement.reason + ".")},
                        {"locations", std::move(places)}});
   }
   return sarif_document(std::move(rules), std::move(notifications), true, std::move(results));

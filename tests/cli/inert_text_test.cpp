@@ -224,6 +224,7 @@ TEST_CASE("inert text: each escaper") {
   CHECK(mermaid_text("a;\n#<") == "a#59;\\n#35;#60;");
   CHECK(graphviz_text("\"\\N\n&\xFF") == "\\\"\\\\N\\\\n&amp;\xEF\xBF\xBD");
   CHECK(sarif_text("a[1] [b](c)") == "a[1] [b]\\(c)");
+  CHECK(sarif_text("votes {n1} {0}") == "votes {{n1}} {{0}}");
   CHECK(workflow_text("a\x1b\n") == "a\\x1b%0A");
 }
 

@@ -100,8 +100,10 @@ std::string shiviz_text(std::string_view text) {
 
 std::string sarif_text(std::string_view text) {
   const std::string line = printable(text);
-  return with_escapes(line, "]",
-                      [&](char, std::size_t at) { return line[at + 1] == '(' ? "]\\" : "]"; });
+  return with_escapes(line, "]{}", [&](char c, std::size_t at) -> std::string {
+    if (c != ']') return {c, c};
+    return line[at + 1] == '(' ? "]\\" : "]";
+  });
 }
 
 std::string workflow_text(std::string_view text) { return with_percents(text, "%\r\n"); }

@@ -32,7 +32,7 @@ namespace scrutineer {
 /// For a line of a log for ShiViz, where === separates executions.
 [[nodiscard]] std::string shiviz_text(std::string_view text);
 
-/// For a message of SARIF, where [text](address) is a link.
+/// For a message of SARIF, where [text](address) is a link and {0} is a placeholder.
 [[nodiscard]] std::string sarif_text(std::string_view text);
 
 /// For the data of a GitHub workflow command, and for one of its properties.

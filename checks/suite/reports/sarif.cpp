@@ -12,10 +12,10 @@
 
 #include "checks/subject/subject.h"
 #include "checks/suite/baseline.h"
+#include "checks/suite/reports/sarif_parts.h"
 #include "checks/suite/reports/source_place.h"
 #include "checks/suite/reports/suite_report.h"
 #include "traces/text/amounts.h"
-#include "traces/text/escaping.h"
 
 namespace scrutineer {
 namespace {
@@ -24,8 +24,6 @@ using Json = nlohmann::ordered_json;
 
 constexpr std::string_view expectation_rule = "expectation";
 constexpr std::string_view remark_rule = "remark";
-
-Json text_json(const std::string& text) { return {{"text", sarif_text(text)}}; }
 
 // The properties of all protocols in the suite; one name is one rule.
 std::vector<PropertyText> properties_in(const Suite& suite) {
@@ -43,20 +41,12 @@ std::vector<PropertyText> properties_in(const Suite& suite) {
 
 Json rules_json(const Suite& suite) {
   Json rules = Json::array();
-  const auto add = [&](std::string_view id, const std::string& sentence,
-                       const std::string& source) {
-    rules.push_back({{"id", id},
-                     {"shortDescription", text_json(sentence)},
-                     {"help", text_json(source)},
-                     {"defaultConfiguration", {{"level", "error"}}}});
-  };
-  for (const PropertyText& text : properties_in(suite)) {
-    add(text.name, std::string(text.sentence), std::string(text.source));
-  }
-  add(expectation_rule, "what a suite expects of a run",
-      "A count, a length or a verdict is not what the suite's file says.");
-  add(remark_rule, "a reason why a result proves less than it seems to",
-      "Reported by --strict; a suite lists known remarks under allow.");
+  for (const PropertyText& text : properties_in(suite))
+    rules.push_back(sarif_rule(text.name, text.sentence, text.source));
+  rules.push_back(sarif_rule(expectation_rule, "a run ends as its suite expects",
+                             "A count, a length or a verdict is not what the suite's file says."));
+  rules.push_back(sarif_rule(remark_rule, "a result proves as much as it seems to",
+                             "Reported by --strict; a suite lists known remarks under allow."));
   return rules;
 }
 
@@ -89,7 +79,7 @@ Json code_flow_json(const SuiteReport& report, const SourcePlace& place, const S
   for (std::size_t k = 1; k <= story.length(); ++k) {
     const Moment& moment = story.moments[k];
     Json location = location_json(place_of(report, run, moment, place), run);
-    location["message"] = text_json(fmt::format("{}. {}", k, moment.action));
+    location["message"] = sarif_message(fmt::format("{}. {}", k, moment.action));
     const std::string actor = actor_name(story, moment);
     Json& flow = flows[actor];
     flow["id"] = actor;
@@ -109,7 +99,7 @@ Json result_json(const SuiteReport& report, const SourcePlace& place, const Suit
       {"ruleId", rule},
       {"ruleIndex", rule_index(report.suite, rule)},
       {"level", "error"},
-      {"message", text_json(text)},
+      {"message", sarif_message(text)},
       {"locations", Json::array({location_json(place, run)})},
       {"partialFingerprints", {{"scrutineer/v1", fingerprint}, {"primaryLocationLineHash", hash}}}};
 }
@@ -165,7 +155,8 @@ Json notifications_json(const SuiteReport& report) {
     if (result.status != RunStatus::undecided && result.status != RunStatus::error) continue;
     notifications.push_back(
         {{"level", result.status == RunStatus::error ? "error" : "warning"},
-         {"message", text_json(fmt::format("{} was not decided: {}.", run.name, result.reason))},
+         {"message",
+          sarif_message(fmt::format("{} was not decided: {}.", run.name, result.reason))},
          {"locations", Json::array({location_json(place_of(report, run), run)})}});
   }
   return notifications;

@@ -116,6 +116,8 @@ TEST_CASE("reports: the checker of SARIF finds what breaks its rules") {
   CHECK(faults("/version", "2.0.0") == 1);
   CHECK(faults("/more", 1) == 1);
   CHECK(faults("/runs/0/results/0/level", "bad") == 1);
+  CHECK(faults("/runs/0/results/0/message/text", "votes {{n1}}") == 0);
+  CHECK(faults("/runs/0/results/0/message/text", "votes {n1}") == 1);
   CHECK(faults("/runs/0/results/0/ruleIndex", 1) == 1);
   CHECK(faults("/runs/0/results/0/baselineState", "gone") == 1);
   CHECK(faults("/runs/0/results/0/codeFlows/0/threadFlows", nlohmann::json::array()) == 1);

@@ -7,6 +7,7 @@
 #pragma once
 
 #include <initializer_list>
+#include <regex>
 #include <set>
 #include <string>
 #include <vector>
@@ -61,6 +62,10 @@ class SarifRules {
   void check_text(const Json& json, const std::string& place) {
     if (!check_object(json, place, {"text"})) return;
     require(json["text"].is_string() && !json["text"].empty(), place, "text is no text");
+    // By 3.11.5, a single brace belongs to a placeholder.
+    const std::string rest =
+        std::regex_replace(json["text"].dump(), std::regex(R"(\{\{|\}\})"), "");
+    require(rest.find_first_of("{}") == std::string::npos, place, "has a single brace");
   }
 
   void check_log(const Json& log) {
@@ -102,11 +107,13 @@ class SarifRules {
     check_array(driver.value("rules", Json::array()), place + ".rules", 0,
                 [&](const Json& rule, const auto& at) {
                   if (!check_object(rule, at, {"id"},
-                                    {"shortDescription", "help", "defaultConfiguration"})) {
+                                    {"shortDescription", "fullDescription", "help",
+                                     "defaultConfiguration"})) {
                     return;
                   }
                   rules_.push_back(rule["id"]);
                   check_text(rule.at("shortDescription"), at);
+                  check_text(rule.at("fullDescription"), at);
                   check_text(rule.at("help"), at);
                   check_level(rule.at("defaultConfiguration"), at);
                 });
