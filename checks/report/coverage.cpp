@@ -88,7 +88,7 @@ std::string lcov_record(const CoveredFile& file) {
       lines[line] = lines[line] || block.has_run;
     }
   }
-  std::string text = fmt::format("SF:{}\n", file.path);
+  std::string text = fmt::format("SF:{}\n", path_from_here(file.path));
   std::size_t hit = 0;
   for (const auto& [line, has_run] : lines) {
     text += fmt::format("DA:{},{}\n", line, has_run ? 1 : 0);

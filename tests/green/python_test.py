@@ -35,7 +35,7 @@ class Bugs(unittest.TestCase):
             expect(done, 0, f"never ran tests/green/python/lease.py:{line}, a branch of Client.run")
             records = file.read_text().splitlines()
         self.assertEqual([one for one in records if one.startswith("SF:")],
-                         [f"SF:{HERE}/python/lease.py"])
+                         ["SF:tests/green/python/lease.py"])
         self.assertEqual([one for one in records if one.startswith("DA:") and one.endswith(",0")],
                          [f"DA:{line},0"])
 
