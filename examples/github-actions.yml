@@ -1,7 +1,7 @@
-# A gate for a Go project on GitHub Actions.
+# A gate on GitHub Actions, for a project in Go, Python or Java.
 #
 # 1. Copy this file to .github/workflows/.
-# 2. Commit gate.toml beside your go.mod: scrutineer sweep --go DIR --write-suite gate.toml
+# 2. Commit gate.toml at the root of your repository. A sweep writes it: --write-suite gate.toml
 # 3. Set the repository's variable SCRUTINEER_REPOSITORY to OWNER/NAME, or to a URL for git.
 #
 # The first run builds Scrutineer. Later runs take it from the cache, until that repository changes.
@@ -19,7 +19,7 @@ jobs:
     runs-on: ubuntu-24.04
     timeout-minutes: 45  # for the first build, and then the gate's own deadline
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
 
       - name: Fetch Scrutineer
         id: source
@@ -36,7 +36,7 @@ jobs:
           echo "key=scrutineer-ubuntu-24.04-$(uname -m)-$commit" >> "$GITHUB_OUTPUT"
 
       - id: package
-        uses: actions/cache/restore@v4
+        uses: actions/cache/restore@v6
         with:
           path: ${{ runner.temp }}/package
           key: ${{ steps.source.outputs.key }}
@@ -52,7 +52,7 @@ jobs:
 
       # Saved now, since a job whose gate fails would save nothing at its end.
       - if: steps.package.outputs.cache-hit != 'true'
-        uses: actions/cache/save@v4
+        uses: actions/cache/save@v6
         with:
           path: ${{ runner.temp }}/package
           key: ${{ steps.source.outputs.key }}
@@ -63,12 +63,35 @@ jobs:
           tar -xzf "$RUNNER_TEMP"/package/*.tar.gz -C "$RUNNER_TEMP/scrutineer" --strip-components 1
           echo "$RUNNER_TEMP/scrutineer/bin" >> "$GITHUB_PATH"
 
-      - uses: actions/setup-go@v5
+      # A file at the root picks the steps of each language. The runner has PostgreSQL and Maven.
+      - if: hashFiles('go.mod') != ''
+        uses: actions/setup-go@v7
         with:
           go-version-file: go.mod
 
-      # Scrutineer itself never uses the network.
-      - run: go mod download
+      # A check of Go never uses the network. The second line gets the simulated Redis.
+      - name: Get the modules for Go
+        if: hashFiles('go.mod') != ''
+        run: |
+          go mod download
+          go mod download github.com/alicebob/miniredis/v2@v2.41.0 github.com/yuin/gopher-lua@v1.1.1
+
+      - if: hashFiles('requirements.txt') != ''
+        uses: actions/setup-python@v6
+        with:
+          python-version: '3.13'
+
+      # Every check of Python needs greenlet. The other two are the simulated Redis.
+      - name: Get the packages for Python
+        if: hashFiles('requirements.txt') != ''
+        run: python3 -m pip install -r requirements.txt greenlet fakeredis lupa
+
+      # Older code needs JDK 25 too. The check lets Maven get the jars.
+      - if: hashFiles('pom.xml') != ''
+        uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: '25'
 
       # Annotations and the job's summary come by themselves: GITHUB_ACTIONS is set.
       - name: Check
@@ -76,14 +99,16 @@ jobs:
           scrutineer suite gate.toml --strict --deadline 10m
           --junit junit.xml --sarif scrutineer.sarif --html report
 
+      # A private repository without Code Security refuses this upload. The gate must still decide.
       - if: always() && hashFiles('scrutineer.sarif') != ''
+        continue-on-error: true
         uses: github/codeql-action/upload-sarif@v4
         with:
           sarif_file: scrutineer.sarif
           category: scrutineer
 
       - if: always()
-        uses: actions/upload-artifact@v4
+        uses: actions/upload-artifact@v7
         with:
           name: scrutineer
           path: |

@@ -1,7 +1,8 @@
-"""Lints examples/github-actions.yml, and runs its shell steps in a Go project.
+"""Lints examples/github-actions.yml, and runs its shell steps in projects of each language.
 
-The test plays GitHub's part: variables, outputs and the cache. A repository whose `bootstrap dist`
-packs this build stands for Scrutineer's, since a second build would take a quarter of an hour.
+The test plays GitHub's part: variables, outputs, the cache, and tools whose caches are empty. A
+repository whose `bootstrap dist` packs this build stands for Scrutineer's, since a second build
+would take a quarter of an hour.
 """
 import os
 import pathlib
@@ -10,10 +11,11 @@ import shutil
 import subprocess
 import tempfile
 import unittest
+import venv
 
 import yaml
 from projects import INCIDENT, ProjectCase
-from running import ROOT, expect
+from running import ROOT, expect, only_with_all
 
 WORKFLOW = ROOT / "examples" / "github-actions.yml"
 ACTIONLINT = "github.com/rhysd/actionlint/cmd/actionlint@v1.7.1"  # Debian has no package
@@ -25,8 +27,41 @@ def shell(script, folder, variables=None):
 
 
 class Workflow(ProjectCase):
+    def setUp(self):
+        super().setUp()
+        self.source, self.builds = self.scratch / "owner" / "scrutineer", self.scratch / "builds"
+        self.source.mkdir(parents=True)
+        # The program stays on this machine, so it needs no portable twin.
+        build = os.path.dirname(os.environ["SCRUTINEER"])
+        (self.source / "bootstrap").write_text(
+            f"#!/bin/sh\necho \"$*$CI\" >> '{self.builds}'\ncpack -G TGZ -B build/release/dist "
+            f"--config '{build}/CPackConfig.cmake' -D 'CPACK_SCRUTINEER_PORTABLE={build}'\n")
+        expect(shell("chmod +x bootstrap; git init; git add .; git -c user.name=test "
+                     "-c user.email=test@localhost commit -m all", self.source), 0)
+
+    def is_taken(self, step, is_good, is_cached):
+        terms = step["if"].split(" && ") if "if" in step else []
+        known = {"always()": True, "steps.package.outputs.cache-hit != 'true'": not is_cached}
+        for term in terms:
+            if file := re.fullmatch(r"hashFiles\('(.*)'\) != ''", term):
+                known[term] = (self.root / file[1]).exists()
+        return (is_good or "always()" in terms) and all(known[term] for term in terms)
+
+    def empty_caches(self, action, temp, path):
+        """Returns the variables under which a language's tool has no package yet."""
+        if "setup-go" in action:
+            return {"GOMODCACHE": temp / "modules", "GOFLAGS": "-modcacherw"}
+        if "setup-java" in action:
+            return {"MAVEN_OPTS": f"-Dmaven.repo.local={temp}/jars"}
+        venv.create(temp / "python", with_pip=True)
+        return {"PATH": f"{temp}/python/bin:{path}", "PYTHONPATH": "", "PYTHON": ""}
+
     def job(self, repository):
-        """Returns the last shell step that has run. `self.uploads` gets the SARIF."""
+        """Returns the last shell step that has run.
+
+        `self.uploads` gets the SARIF, and then the upload fails as in a private repository.
+        `self.is_green` says how the job ends.
+        """
         temp = pathlib.Path(tempfile.mkdtemp(dir=self.scratch))
         context = {"vars.SCRUTINEER_REPOSITORY": repository, "runner.temp": str(temp)}
         variables = {**os.environ, "CI": "true", "GITHUB_ACTIONS": "true", "RUNNER_TEMP": temp,
@@ -39,18 +74,18 @@ class Workflow(ProjectCase):
                     for name, value in values.items()}
 
         for step in yaml.safe_load(WORKFLOW.read_text())["jobs"]["scrutineer"]["steps"]:
-            if not {None: is_good, "always()": True,
-                    "steps.package.outputs.cache-hit != 'true'": is_good and not is_cached,
-                    "always() && hashFiles('scrutineer.sarif') != ''":
-                    (self.root / "scrutineer.sarif").exists()}[step.get("if")]:
+            if not self.is_taken(step, is_good, is_cached):
                 continue
             action, given = step.get("uses", ""), filled(step.get("with", {}))
             if "cache/restore" in action and (is_cached := (self.scratch / given["key"]).exists()):
                 shutil.copytree(self.scratch / given["key"], given["path"])
             elif "cache/save" in action:
                 shutil.copytree(given["path"], self.scratch / given["key"])
+            elif "/setup-" in action:
+                variables.update(self.empty_caches(action, temp, variables["PATH"]))
             elif "upload-sarif" in action:
                 self.uploads.append((self.root / given["sarif_file"]).read_text())
+                is_good = is_good and step.get("continue-on-error", False)
             elif "run" in step:
                 for file in files.values():
                     file.write_text("")
@@ -61,6 +96,7 @@ class Workflow(ProjectCase):
                     context[f"steps.{step['id']}.outputs.{name}"] = value
                 variables["PATH"] = ":".join([*files["GITHUB_PATH"].read_text().splitlines(),
                                               variables["PATH"]])
+        self.is_green = is_good
         return done
 
     def test_actionlint_accepts_it(self):
@@ -68,25 +104,45 @@ class Workflow(ProjectCase):
         expect(shell(f"{lint} '{WORKFLOW}'", self.root), 0)
 
     def test_it_builds_once_and_fails_on_the_line_of_a_bug(self):
-        source, builds = self.scratch / "owner" / "scrutineer", self.scratch / "builds"
-        source.mkdir(parents=True)
-        # The program stays on this machine, so it needs no portable twin.
-        build = os.path.dirname(os.environ["SCRUTINEER"])
-        (source / "bootstrap").write_text(
-            f"#!/bin/sh\necho \"$*$CI\" >> '{builds}'\ncpack -G TGZ -B build/release/dist "
-            f"--config '{build}/CPackConfig.cmake' -D 'CPACK_SCRUTINEER_PORTABLE={build}'\n")
-        expect(shell("chmod +x bootstrap; git init; git add .; "
-                     "git -c user.name=test -c user.email=test@localhost commit -m all", source), 0)
         expect(self.scrutineer("check", *self.take(INCIDENT / "split-brain"), "--trace", "t"), 1)
         (self.root / "gate.toml").write_text('[[run]]\ntrace = "t"\ngo = "election"\n')
 
         expect(self.job(""), 1, "set the variable SCRUTINEER_REPOSITORY")
         expect(self.job("owner/scrutineer"), 3, "::error file=election/node.go,line=142")
         self.assertIn('"uri": "election/node.go"', self.uploads[0])
+        self.assertFalse(self.is_green)
         self.take(INCIDENT / "correct")
-        expect(self.job(source.as_uri()), 0, "PASSED")
+        expect(self.job(self.source.as_uri()), 0, "PASSED")
         self.assertIn('"results": []', self.uploads[0])
-        self.assertEqual(builds.read_text(), "dist\n")
+        self.assertTrue(self.is_green)
+        self.assertEqual(self.builds.read_text(), "dist\n")
+
+    def passes(self, example, run):
+        """The example is the whole project, and its gate has this one run."""
+        shutil.copytree(ROOT / "examples" / example, self.root, dirs_exist_ok=True)
+        (self.root / "gate.toml").write_text("\n".join(["[[run]]", *run, ""]))
+        expect(self.job("owner/scrutineer"), 0, "PASSED")
+        self.assertTrue(self.is_green)
+
+    @only_with_all
+    def test_go_with_redis(self):
+        self.passes("go/redis", ['go = "."', "retries = false", "max_delay = 1"])
+
+    @only_with_all
+    def test_go_with_postgresql(self):
+        self.passes("go/postgres", ['go = "."', "fixed = true", "max_failures = 0"])
+
+    @only_with_all
+    def test_python_with_redis(self):
+        (self.root / "requirements.txt").write_text("redis\n")
+        self.passes("nodes/redis-lock", ['python = "adapter.py"', "max_failures = 0",
+                                         "max_delay = 1", "memory = 1"])
+
+    @only_with_all
+    def test_java_with_maven(self):
+        self.passes("java/atomix", ['java = "."', 'search = "cover"', "max_term = 1",
+                                    'properties = ["vote_once"]',
+                                    'expect = { vote_once = "violated" }'])
 
 
 if __name__ == "__main__":
