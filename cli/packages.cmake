@@ -6,7 +6,9 @@
 set(portable_dir ${PROJECT_BINARY_DIR}/portable)
 
 add_executable(scrutineer_portable_program cli/main.cpp ${portable_parts})
-target_link_libraries(scrutineer_portable_program PRIVATE scrutineer_cli scrutineer_warnings)
+# Debian wants these two shared, so that its security updates reach them.
+target_link_libraries(scrutineer_portable_program PRIVATE
+  -Wl,--push-state,--no-as-needed,-lz,-ltinfo,--pop-state scrutineer_cli scrutineer_warnings)
 # The tarball brings the shared libraries that a system may lack.
 target_link_options(scrutineer_portable_program PRIVATE -s)
 set_target_properties(scrutineer_portable_program PROPERTIES
@@ -23,7 +25,8 @@ set_target_properties(scrutineer_portable_program scrutineer_portable_library PR
   OUTPUT_NAME scrutineer EXCLUDE_FROM_ALL ${has_twins} EXPORT_COMPILE_COMMANDS OFF)
 
 set(CPACK_GENERATOR DEB TGZ)
-set(CPACK_PACKAGE_CONTACT "The Scrutineer developers <scrutineer@localhost>")
+set(CPACK_PACKAGE_CONTACT "The Scrutineer developers <nobody@scrutineer.invalid>")
+set(CPACK_PACKAGE_DESCRIPTION_SUMMARY "exhaustive checker of leader elections")
 set(CPACK_PACKAGE_DESCRIPTION "${PROJECT_DESCRIPTION}: Raft's, and your own.")
 set(CPACK_PACKAGE_FILE_NAME scrutineer-${PROJECT_VERSION}-linux-${CMAKE_SYSTEM_PROCESSOR})
 set(CPACK_PRE_BUILD_SCRIPTS ${CMAKE_CURRENT_LIST_DIR}/packing.cmake)

@@ -29,3 +29,16 @@ if(CPACK_GENERATOR STREQUAL TGZ)
     endforeach()
   endforeach()
 endif()
+
+# Debian's policy asks for these, and lintian checks them.
+if(CPACK_GENERATOR STREQUAL DEB)
+  set(share ${CPACK_TEMPORARY_DIRECTORY}/usr/share)
+  set(docs ${share}/doc/scrutineer)
+  file(COPY_FILE ${docs}/LICENSE ${docs}/copyright)
+  string(TIMESTAMP now "%a, %d %b %Y %H:%M:%S +0000" UTC)
+  file(WRITE ${docs}/changelog "scrutineer (${CPACK_PACKAGE_VERSION}) stable; urgency=medium\n\n"
+    "  * CHANGELOG.md in this folder lists the changes.\n\n -- ${CPACK_PACKAGE_CONTACT}  ${now}\n")
+  execute_process(COMMAND gzip -9n ${docs}/changelog ${share}/man/man1/scrutineer.1
+                  COMMAND_ERROR_IS_FATAL ANY)
+  file(REMOVE ${docs}/adapters/js/.eslintrc.json ${docs}/examples/nodes/.gitignore)
+endif()

@@ -14,7 +14,7 @@ version=$3
 compiler=$4
 # shellcheck source=tests/skipping.sh
 . "$(dirname "$0")/skipping.sh"
-need_tools dpkg-deb dpkg-shlibdeps file objdump go /usr/bin/python3
+need_tools dpkg-deb dpkg-shlibdeps file objdump lintian go /usr/bin/python3
 
 scratch=
 trap 'rm -rf "$scratch"' EXIT
@@ -41,9 +41,9 @@ exits() {
 
 said() { grep -q -e "$1" "$output" || fail "no line of the output matches: $1"; }
 
-# is_whole PREFIX
+# is_whole PREFIX MAN_PAGE
 is_whole() {
-  for file in share/man/man1/scrutineer.1 share/bash-completion/completions/scrutineer \
+  for file in "share/man/man1/$2" share/bash-completion/completions/scrutineer \
     share/zsh/vendor-completions/_scrutineer share/fish/vendor_completions.d/scrutineer.fish \
     include/scrutineer/scrutineer.h include/scrutineer/explorer/search.h \
     share/doc/scrutineer/docs/tutorial.md share/doc/scrutineer/examples/nodes/wire/wire.go \
@@ -73,7 +73,8 @@ exits 0 dpkg-deb --info made/scrutineer_"$version"_*.deb
 said 'Depends: .*libtbb'
 said 'Depends: .*libfmt'
 dpkg-deb --extract made/scrutineer_"$version"_*.deb deb
-is_whole deb/usr
+is_whole deb/usr scrutineer.1.gz
+exits 0 lintian --fail-on error made/scrutineer_"$version"_*.deb
 echo "ok: the .deb"
 
 # An upgrade from 0.4 leaves a folder where the link belongs, with whatever Python has put there.
@@ -92,7 +93,7 @@ echo "ok: an upgrade of the .deb"
 mkdir 'another place'
 tar -xzf made/scrutineer-"$version"-linux-*.tar.gz -C 'another place' --strip-components 1
 prefix="$scratch/another place"
-is_whole "$prefix"
+is_whole "$prefix" scrutineer.1
 exits 0 ldd "$prefix/bin/scrutineer"
 said "libtbb.* => $prefix/"
 said "libfmt.* => $prefix/"
