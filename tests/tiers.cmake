@@ -33,7 +33,7 @@ list(APPEND only_with_all go/hashicorp nodes/etcd nodes/pysyncobj green/mutants
   nodes/into nodes/kubernetes scripts/go_modules_slow scripts/go_services_slow)
 # Neither do these. They need a debugger, a terminal, a browser, empty caches or a second Go.
 list(APPEND only_with_all green/debug green/terminal traces/formats/browser_slow go/loops go/reuse
-  scripts/contributing)
+  green/docker scripts/contributing)
 
 # The thread sanitizer runs the engine, and all else that has threads: node programs, the cover, the
 # sweep and suites.

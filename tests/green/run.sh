@@ -19,6 +19,7 @@ case $3 in
   network) need_python requests httpx aiohttp flask fastapi uvicorn ;;
   keeping) need_python pytest ;;
   source) need_tools chromium && need_python redis fakeredis lupa ;;
+  docker) need_package python3-venv ;;
   workflow) need_tools git cpack shellcheck && need_python yaml ;;
   *) need_python ;;
 esac

@@ -14,8 +14,9 @@ import unittest
 import venv
 
 import yaml
+from gated_projects import GatedProjects
 from projects import INCIDENT, ProjectCase
-from running import ROOT, expect, only_with_all
+from running import ROOT, expect
 
 WORKFLOW = ROOT / "examples" / "github-actions.yml"
 ACTIONLINT = "github.com/rhysd/actionlint/cmd/actionlint@v1.7.1"  # Debian has no package
@@ -26,7 +27,7 @@ def shell(script, folder, variables=None):
                           stdout=subprocess.PIPE, stderr=subprocess.STDOUT, check=False)
 
 
-class Workflow(ProjectCase):
+class Workflow(GatedProjects, ProjectCase):
     def setUp(self):
         super().setUp()
         self.source, self.builds = self.scratch / "owner" / "scrutineer", self.scratch / "builds"
@@ -117,32 +118,9 @@ class Workflow(ProjectCase):
         self.assertTrue(self.is_green)
         self.assertEqual(self.builds.read_text(), "dist\n")
 
-    def passes(self, example, run):
-        """The example is the whole project, and its gate has this one run."""
-        shutil.copytree(ROOT / "examples" / example, self.root, dirs_exist_ok=True)
-        (self.root / "gate.toml").write_text("\n".join(["[[run]]", *run, ""]))
+    def expect_gate_to_pass(self):
         expect(self.job("owner/scrutineer"), 0, "PASSED")
         self.assertTrue(self.is_green)
-
-    @only_with_all
-    def test_go_with_redis(self):
-        self.passes("go/redis", ['go = "."', "retries = false", "max_delay = 1"])
-
-    @only_with_all
-    def test_go_with_postgresql(self):
-        self.passes("go/postgres", ['go = "."', "fixed = true", "max_failures = 0"])
-
-    @only_with_all
-    def test_python_with_redis(self):
-        (self.root / "requirements.txt").write_text("redis\n")
-        self.passes("nodes/redis-lock", ['python = "adapter.py"', "max_failures = 0",
-                                         "max_delay = 1", "memory = 1"])
-
-    @only_with_all
-    def test_java_with_maven(self):
-        self.passes("java/atomix", ['java = "."', 'search = "cover"', "max_term = 1",
-                                    'properties = ["vote_once"]',
-                                    'expect = { vote_once = "violated" }'])
 
 
 if __name__ == "__main__":
