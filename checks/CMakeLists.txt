@@ -40,5 +40,6 @@ target_sources(scrutineer_words PRIVATE
   sweep/proved_runs.cpp sweep/proving.cpp sweep/real_searches.cpp sweep/recovering.cpp
   sweep/refining.cpp sweep/report.cpp sweep/results.cpp sweep/rising_bounds.cpp sweep/scheduler.cpp
   sweep/simulating.cpp sweep/target.cpp sweep/violations.cpp
+  sweep/page/evidence.cpp sweep/page/findings.cpp sweep/page/page.cpp sweep/page/plot.cpp
   vacuity/cuts.cpp vacuity/idle_guards.cpp vacuity/small_searches.cpp vacuity/twins.cpp
   vacuity/vacuity.cpp)

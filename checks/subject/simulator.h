@@ -55,6 +55,8 @@ class Durations {
   /// Both REQUIRE a measurement. The median comes from the first thousand.
   [[nodiscard]] double median() const;
   [[nodiscard]] double worst() const { return worst_; }
+  /// Returns the first thousand measurements, the shortest first.
+  [[nodiscard]] const std::vector<double>& kept() const { return sorted_; }
 
  private:
   std::vector<double> sorted_;

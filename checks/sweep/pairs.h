@@ -30,6 +30,7 @@ class PairHunts final : public Section {
   /// Classifies a hunt without a violation. A hunt that saw very few states counts as missed.
   [[nodiscard]] static Result result_of(const Attempt& hunt);
 
+  [[nodiscard]] Topic topic() const override { return Topic::partial_search; }
   [[nodiscard]] std::string text() const override;
   void add_to(nlohmann::ordered_json& result, const Invocation& invocation) const override;
 

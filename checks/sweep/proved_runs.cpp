@@ -7,7 +7,6 @@
 
 #include "checks/subject/evidence.h"
 #include "checks/suite/suite_search.h"
-#include "checks/sweep/report.h"
 #include "model/user_text.h"
 #include "traces/text/amounts.h"
 
@@ -132,7 +131,6 @@ std::string gate_text(const std::vector<ProvedRun>& runs, const std::string& fil
 SuiteReport suite_report_of(const SweepResult& result, const Check& check) {
   SuiteReport report;
   report.suite.title = "sweep of " + check.variant;
-  report.margins = margin_texts(result);
   const auto add = [&](const SuiteRun& run, const Attempt& attempt) {
     report.suite.runs.push_back(run);
     CheckOutcome outcome = attempt.outcome;

@@ -40,6 +40,7 @@ class Sample final : public Section {
   bool is_over = false;  // More time would bring nothing new.
   bool is_violated = false;
 
+  [[nodiscard]] Topic topic() const override { return Topic::sample; }
   [[nodiscard]] std::string text() const override {
     std::string text = fmt::format("recovery     {}\n", printable(result_text()));
     for (const Remark& one : remarks) text += fmt::format("note         {}\n", printable(one.text));

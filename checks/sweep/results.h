@@ -107,7 +107,11 @@ struct Postponed {
 /// Further results of a strategy, such as margins. The report prints them below the table.
 class Section {
  public:
+  /// The page of a sweep keeps what was partly searched apart from what was sampled.
+  enum class Topic : std::uint8_t { margins, partial_search, sample };
+
   virtual ~Section() = default;
+  [[nodiscard]] virtual Topic topic() const { return Topic::margins; }
   [[nodiscard]] virtual std::string text() const = 0;
   [[nodiscard]] virtual std::string full_text() const { return text(); }
   /// Returns one sentence for each margin. The report shows these even after a finding.

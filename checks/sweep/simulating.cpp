@@ -45,6 +45,7 @@ struct Session final : Section {
   [[nodiscard]] const Tally& tally() const { return running.value().simulator->tally(); }
   [[nodiscard]] bool has_runs() const { return running && error.empty() && tally().runs > 0; }
 
+  [[nodiscard]] Topic topic() const override { return Topic::sample; }
   [[nodiscard]] std::string text() const override { return lines(false); }
   [[nodiscard]] std::string full_text() const override { return lines(true); }
   void add_to(nlohmann::ordered_json& result, const Invocation& invocation) const override {

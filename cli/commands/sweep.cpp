@@ -11,6 +11,7 @@
 #include "checks/report/simulated.h"
 #include "checks/subject/exit_status.h"
 #include "checks/sweep/offer.h"
+#include "checks/sweep/page/page.h"
 #include "checks/sweep/proved_runs.h"
 #include "checks/sweep/real_searches.h"
 #include "checks/sweep/recovering.h"
@@ -430,7 +431,9 @@ class SweepCommand final : public Command {
     suite_report.repository = repository_around(
         suite_report.anchor->empty() ? suite_report.suite.file : *suite_report.anchor);
     suite_report.seconds = sweep::Seconds(sweep::Clock::now() - begun_).count();
-    write_outputs(outputs_, suite_report, {}, streams);
+    write_outputs(outputs_, suite_report, {}, streams, [&](const SuiteReport& runs) {
+      return sweep::sweep_html(result, invocation_, runs);
+    });
   }
 
   // Returns the settings file, the protocol file, the script or the adapter; empty if there is

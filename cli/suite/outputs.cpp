@@ -33,8 +33,8 @@ void append_summary(const std::string& path, const SuiteReport& report) {
   if (!file) throw OutputError(fmt::format("{} was not written", path));
 }
 
-void write_pages(const std::string& folder, const SuiteReport& report) {
-  for (const auto& [name, text] : suite_html(report)) {
+void write_pages(const std::string& folder, const Pages& pages) {
+  for (const auto& [name, text] : pages) {
     write_file((fs::path(folder) / name).string(), text);
   }
 }
@@ -120,7 +120,8 @@ Baseline read_baseline(const SuiteOutputs& outputs) {
 }
 
 void write_outputs(const SuiteOutputs& outputs, const SuiteReport& report, const Baseline& baseline,
-                   const Streams& streams) {
+                   const Streams& streams,
+                   const std::function<Pages(const SuiteReport&)>& pages_of) {
   std::string failures;
   const auto attempt = [&](const std::function<void()>& write) {
     try {
@@ -134,7 +135,7 @@ void write_outputs(const SuiteOutputs& outputs, const SuiteReport& report, const
     if (file == outputs.files.end() || file->second.empty()) continue;
     attempt([&] { write_file(file->second, format.render(report)); });
   }
-  if (!outputs.html.empty()) attempt([&] { write_pages(outputs.html, report); });
+  if (!outputs.html.empty()) attempt([&] { write_pages(outputs.html, pages_of(report)); });
   if (outputs.updates_baseline) {
     attempt([&] { write_file(outputs.baseline, baseline.updated(report.suite, report.results)); });
   }

@@ -2,6 +2,7 @@
 // writes them too.
 #pragma once
 
+#include <functional>
 #include <map>
 #include <string>
 
@@ -37,7 +38,9 @@ void require_outputs(const SuiteOutputs& outputs, NamedFiles files);
 [[nodiscard]] Baseline read_baseline(const SuiteOutputs& outputs);
 
 /// Writes everything that was asked for, even if a part cannot be written. Throws OutputError then.
+/// `pages_of` makes the files of --html.
 void write_outputs(const SuiteOutputs& outputs, const SuiteReport& report, const Baseline& baseline,
-                   const Streams& streams);
+                   const Streams& streams,
+                   const std::function<Pages(const SuiteReport&)>& pages_of = suite_html);
 
 }  // namespace scrutineer::cli

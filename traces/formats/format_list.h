@@ -96,6 +96,7 @@ struct TraceFormat {
 [[nodiscard]] std::string_view diagram_style();  // report/diagram.css
 [[nodiscard]] std::string_view report_style();   // report/report.css
 [[nodiscard]] std::string_view finding_style();  // report/finding.css
+[[nodiscard]] std::string_view sweep_style();    // report/sweep.css
 [[nodiscard]] std::string_view report_script();  // report/report.js
 
 // -------------------------------------------------------------------------------------------------

@@ -1,13 +1,14 @@
 // The results of a suite as a folder of pages: an index, a page for each run, and for each violated
 // property the page of its counterexample that `formats/` makes. They link to each other and need
 // nothing else; all of them can be read in light and dark.
+#include "checks/suite/reports/html.h"
+
 #include <set>
 
 #include <fmt/format.h>
 
 #include "checks/report/simulated.h"
 #include "checks/report/text.h"
-#include "checks/suite/reports/suite_report.h"
 #include "model/version.h"
 #include "traces/formats/diagram/svg.h"
 #include "traces/formats/format_list.h"
@@ -47,15 +48,6 @@ std::string_view class_of(RunStatus status) {
   return status == RunStatus::undecided ? "undecided" : status_name(status);
 }
 
-std::string page(const std::string& title, const std::string& body) {
-  return fmt::format(
-      "<!DOCTYPE html>\n<html lang=\"en\">\n<head>\n<meta charset=\"utf-8\"/>\n"
-      "<meta name=\"viewport\" content=\"width=device-width, initial-scale=1\"/>\n"
-      "<title>{}</title>\n<style>\n{}{}{}</style>\n</head>\n<body>\n{}"
-      "<p class=\"note\">scrutineer {}</p>\n</body>\n</html>\n",
-      markup_text(title), diagram_style(), finding_style(), style, body, version);
-}
-
 std::string status_text(RunStatus status) {
   return fmt::format("<span class=\"status {}\">{}</span>", class_of(status), status_name(status));
 }
@@ -69,19 +61,6 @@ std::string plain_name(const std::string& text) {
     name += is_plain ? c : '-';
   }
   return name;
-}
-
-// A number tells runs apart whose plain names are the same.
-std::vector<std::string> page_names(const Suite& suite) {
-  std::vector<std::string> names;
-  std::set<std::string> taken = {"index"};
-  for (const SuiteRun& run : suite.runs) {
-    std::string name = plain_name(run.name);
-    std::string unique = name;
-    for (int k = 2; !taken.insert(unique).second; ++k) unique = fmt::format("{}-{}", name, k);
-    names.push_back(unique + ".html");
-  }
-  return names;
 }
 
 std::string comparisons_text(const RunResult& result) {
@@ -175,7 +154,7 @@ std::string run_page(const SuiteReport& report, const SuiteRun& run, const RunRe
                      const std::string& page_name) {
   const std::string reason =
       result.reason.empty() ? "" : fmt::format(": {}", markup_text(result.reason));
-  return page(
+  return report_page(
       run.name,
       fmt::format("<p><a href=\"index.html\">\xE2\x86\x90 {}</a></p>\n<h1>{}</h1>\n<p>{}{}</p>\n"
                   "{}<p>{}: {}</p>\n<p class=\"note\">Within {}.</p>\n",
@@ -224,9 +203,7 @@ std::string index_page(const SuiteReport& report, const std::vector<std::string>
     body += fmt::format("<p>Fixed: <code>{}</code> in {}.</p>\n", markup_text(entry.fingerprint),
                         markup_text(entry.run));
   }
-  body += first_finding_text(report, names) + html::margin_list(report.margins);
-  if (!report.margins.empty()) body += "<h2>Runs</h2>\n";
-  body += not_passed_text(report, names);
+  body += first_finding_text(report, names) + not_passed_text(report, names);
   body +=
       "<div class=\"runs\">"
       "<table>\n<tr><th>status</th><th>run</th><th>expected</th><th>found</th><th>states</th>"
@@ -245,14 +222,37 @@ std::string index_page(const SuiteReport& report, const std::vector<std::string>
         markup_text(expected_line(report.suite.runs[k])), markup_text(found_line(result)),
         result.outcome ? count_text(result.outcome->distinct) : "", cost);
   }
-  return page(title_of(report.suite), body + "</table></div>\n");
+  return report_page(title_of(report.suite), body + "</table></div>\n");
 }
 
 }  // namespace
 
-std::vector<std::pair<std::string, std::string>> suite_html(const SuiteReport& report) {
-  const std::vector<std::string> names = page_names(report.suite);
-  std::vector<std::pair<std::string, std::string>> files;
+std::string report_page(const std::string& title, const std::string& body,
+                        std::string_view own_style) {
+  return fmt::format(
+      "<!DOCTYPE html>\n<html lang=\"en\">\n<head>\n<meta charset=\"utf-8\"/>\n"
+      "<meta name=\"viewport\" content=\"width=device-width, initial-scale=1\"/>\n"
+      "<title>{}</title>\n<style>\n{}{}{}{}</style>\n</head>\n<body>\n{}"
+      "<p class=\"note\">scrutineer {}</p>\n</body>\n</html>\n",
+      markup_text(title), diagram_style(), finding_style(), style, own_style, body, version);
+}
+
+// A number tells runs apart whose plain names are the same.
+std::vector<std::string> run_page_names(const Suite& suite) {
+  std::vector<std::string> names;
+  std::set<std::string> taken = {"index"};
+  for (const SuiteRun& run : suite.runs) {
+    std::string name = plain_name(run.name);
+    std::string unique = name;
+    for (int k = 2; !taken.insert(unique).second; ++k) unique = fmt::format("{}-{}", name, k);
+    names.push_back(unique + ".html");
+  }
+  return names;
+}
+
+Pages run_pages(const SuiteReport& report) {
+  const std::vector<std::string> names = run_page_names(report.suite);
+  Pages files;
   for (std::size_t k = 0; k < names.size(); ++k) {
     const SuiteRun& run = report.suite.runs[k];
     const RunResult& result = report.results[k];
@@ -266,8 +266,12 @@ std::vector<std::pair<std::string, std::string>> suite_html(const SuiteReport& r
     }
     files.emplace_back(names[k], run_page(report, run, result, names[k]));
   }
-  // Last, so that whoever sees the index finds what it links to.
-  files.emplace_back("index.html", index_page(report, names));
+  return files;
+}
+
+Pages suite_html(const SuiteReport& report) {
+  Pages files = run_pages(report);
+  files.emplace_back("index.html", index_page(report, run_page_names(report.suite)));
   return files;
 }
 

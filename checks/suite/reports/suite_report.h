@@ -33,7 +33,6 @@ struct SuiteReport {
   std::string repository;  // the folder that code hosts name files from; empty: names as given
   /// Where a result without a line of its own points, if the suite is no file; empty for nowhere.
   std::optional<std::string> anchor;
-  std::vector<std::string> margins;  // of a sweep
 };
 
 struct SuiteReportFormat {
@@ -55,10 +54,12 @@ struct SuiteReportFormat {
 /// left out, which the text says.
 [[nodiscard]] std::string suite_markdown_within(const SuiteReport& report, std::size_t bytes_max);
 
-/// Names and texts of the files of a folder: "index.html" and a page for each run, none of which
-/// needs anything from elsewhere.
-[[nodiscard]] std::vector<std::pair<std::string, std::string>> suite_html(
-    const SuiteReport& report);
+/// Names and texts of the files of a folder. The index is the last one, so that whoever sees it
+/// also finds what it links to.
+using Pages = std::vector<std::pair<std::string, std::string>>;
+
+/// Returns "index.html" and a page for each run, none of which needs anything from elsewhere.
+[[nodiscard]] Pages suite_html(const SuiteReport& report);
 
 /// Workflow commands of GitHub Actions, one a line: what CI shows beside the suite's file.
 [[nodiscard]] std::string suite_annotations(const SuiteReport& report);
