@@ -5,6 +5,7 @@ target_sources(scrutineer_words PRIVATE
   formats/diagram/diagram.cpp formats/diagram/operations.cpp
   formats/diagram/stages.cpp formats/diagram/svg.cpp
   formats/format_list.cpp formats/graph_file.cpp formats/graphviz.cpp formats/html.cpp
+  formats/html_details.cpp
   formats/itf.cpp formats/markdown.cpp formats/mermaid.cpp formats/notes.cpp formats/shiviz.cpp
   formats/source.cpp formats/table_rows.cpp formats/text.cpp formats/tlc.cpp
   formats/text/line.cpp formats/text/steps.cpp formats/text/table.cpp
@@ -14,6 +15,6 @@ target_sources(scrutineer_words PRIVATE
   raft/first_format.cpp raft/history.cpp raft/phrases.cpp raft/reads.cpp raft/surroundings.cpp
   raft/words.cpp
   replay/exploration.cpp replay/replay.cpp replay/trace_file.cpp
-  story/moments.cpp story/sendings.cpp story/sequel.cpp
+  story/moments.cpp story/node_details.cpp story/own_fields.cpp story/sendings.cpp story/sequel.cpp
   text/amounts.cpp text/decoding.cpp text/escaping.cpp text/junit.cpp
   value.cpp)

@@ -18,6 +18,7 @@ case $3 in
   python_verdicts) need_python kubernetes ;;
   network) need_python requests httpx aiohttp flask fastapi uvicorn ;;
   keeping) need_python pytest ;;
+  page) need_tools chromium && need_python ;;
   source) need_tools chromium && need_python redis fakeredis lupa ;;
   docker) need_package python3-venv ;;
   workflow) need_tools git cpack shellcheck && need_python yaml ;;

@@ -15,6 +15,7 @@
 #include "traces/formats/diagram/svg.h"
 #include "traces/formats/format_list.h"
 #include "traces/formats/html.h"
+#include "traces/formats/html_details.h"
 #include "traces/formats/notes.h"
 #include "traces/formats/source.h"
 #include "traces/formats/table_rows.h"
@@ -124,7 +125,7 @@ std::string stepper() {
          "<p id=\"status\" class=\"hint\" aria-live=\"polite\"></p>\n";
 }
 
-std::string below(const Story& story) {
+std::string below(const Story& story, const std::string& trace_file) {
   return fmt::format(
       "<section class=\"below\"><h2>All changes</h2>\n<div class=\"changes\">\n{}</div>\n"
       "<p class=\"aside\">{}</p></section>\n"
@@ -132,7 +133,7 @@ std::string below(const Story& story) {
       "what the command <code>replay</code> reads.</p>\n<details><summary>Show it</summary>"
       "<pre>{}</pre></details></section>\n",
       html::changes_table(story), markup_text(cells_key(story, false, true)),
-      markup_text(story.document()));
+      markup_text(trace_file));
 }
 
 }  // namespace
@@ -142,6 +143,8 @@ std::string render_html(const Story& story, const RenderOptions& options) {
   const diagram::Diagram drawn = diagram::lay_out(pictured, options);
   const std::string title = fmt::format("{}: {}", story.variant, verdict_words(story));
   const bool is_good = story.kind == PropertyKind::reachable;
+  const std::string trace_file = story.document();
+  const DetailsOfSteps details = story.is_of_code ? details_of_steps(trace_file) : DetailsOfSteps();
   std::string page = page_start(story, title);
   page += fmt::format("<body{}>\n{}", is_good ? " class=\"good\"" : "",
                       page_head(story, title, options.parent));
@@ -151,9 +154,9 @@ std::string render_html(const Story& story, const RenderOptions& options) {
                       drawn.width, picture(pictured, drawn));
   page += "<div class=\"panel\">\n" + stepper() + (story.is_of_code ? "" : html::why(story));
   for (std::size_t k = options.first(story); k <= options.last(story); ++k) {
-    page += html::step_card(story, k);
+    page += html::step_card(story, details, k);
   }
-  page += "</div>\n</div>\n" + below(story);
+  page += "</div>\n</div>\n" + below(story, trace_file);
   if (story.is_of_code)
     page += "<section class=\"below\"><h2>Bounds</h2>\n" + bounds_paragraph(story) + "</section>\n";
   page += "</main>\n";
@@ -281,6 +284,15 @@ std::string lines_block(std::string_view label, const std::vector<std::string>& 
                      markup_text(fmt::format("{}", fmt::join(lines, "\n"))));
 }
 
+// The state of a hand-written node is in the user's own words. Code that names its lines runs on a
+// runtime, whose state is full of frames and references.
+std::string state_changes(const Story& story, const Moment& moment) {
+  const std::string lines = lines_block("what the step changed", moment.changes);
+  if (lines.empty() || !story.has_sites) return lines;
+  return "<details class=\"raw\"><summary>Raw changes of the state</summary>\n" + lines +
+         "</details>\n";
+}
+
 std::string source_block(const Story& story, const std::optional<Site>& site) {
   if (!site) return "";
   std::string text = "<div class=\"source\">\n";
@@ -379,18 +391,26 @@ Story pictured(Story story) {
   return story;
 }
 
-std::string step_card(const Story& story, std::size_t moment) {
+std::string step_card(const Story& story, const DetailsOfSteps& details, std::size_t moment) {
   const Moment& m = story.moments[moment];
   std::string tags;
   if (m.is_fault) tags += " <span class=\"tag\">fault</span>";
   if (!is_needed(story, moment)) tags += " <span class=\"tag\">not needed by the proof</span>";
+  const std::string own = fields_table(story, details, moment) + waits_table(story, details, moment);
+  const std::string notes = notes_list(story, moment);
+  const std::string lanes = lanes_table(story, moment);
+  // A step of code begins with the user's own names. Its notes are longer, and say much the same.
+  const std::string parts =
+      story.is_of_code ? own + "<h4>What the properties see</h4>\n" + lanes +
+                             (notes.empty() ? "" : "<h4>Messages and notes</h4>\n" + notes)
+                       : notes + lanes;
   return fmt::format(
       "<article class=\"{}\" id=\"step-{}\" data-moment=\"{}\" data-causes=\"{}\" "
       "data-action=\"{}\">\n<h3><a href=\"#step-{}\">{}</a>{}{}</h3>\n{}{}{}{}</article>\n",
       classes_of(story, moment, "step"), moment, moment, causes_text(story, moment),
       markup_text(m.action), moment, moment, markup_text(m.action), tags,
-      source_block(story, m.site) + notes_list(story, moment), lanes_table(story, moment),
-      lines_block("what the step changed", m.changes) + lines_block("the program's log", m.log),
+      source_block(story, m.site), parts,
+      lines_block("the program's log", m.log) + state_changes(story, m),
       standings(story, moment));
 }
 

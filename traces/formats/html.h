@@ -8,6 +8,7 @@
 #include <string>
 #include <vector>
 
+#include "traces/story/node_details.h"
 #include "traces/story/story.h"
 
 namespace scrutineer::html {
@@ -25,7 +26,8 @@ namespace scrutineer::html {
 [[nodiscard]] Story pictured(Story story);
 
 /// Everything about one moment. `id` is "step-K".
-[[nodiscard]] std::string step_card(const Story& story, std::size_t moment);
+[[nodiscard]] std::string step_card(const Story& story, const DetailsOfSteps& details,
+                                    std::size_t moment);
 
 /// A row a moment: action, what changed by lane, and what else happened.
 [[nodiscard]] std::string changes_table(const Story& story);
