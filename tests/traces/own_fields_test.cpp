@@ -49,14 +49,16 @@ TEST_CASE("own fields: a Python object has the name of its class, and None is a 
 
 TEST_CASE("own fields: Java's collections and atomics show their contents") {
   CHECK(own_changes(StateForm::java,
-                    R"j({"(timers)": [1], "node": {"(class)": "Node", "peer": "Node#0",
+                    R"j({"(timers)": [1], "node": {"view": {"(class)": "Lambda", "arg$1": {
+                         "(class)": "Node", "peer": "Node#0",
                          "leads": {"(class)": "AtomicBoolean", "value": 0}, "seen": ["(HashMap)"],
-                         "pool": {"(pool)": [1], "ctl": 1}, "votes": ["(HashSet)"]}})j",
-                    R"j({"(timers)": [2], "node": {"(class)": "Node", "peer": "Node#4",
+                         "pool": {"(pool)": [1], "ctl": 1}, "votes": ["(HashSet)"]}}}})j",
+                    R"j({"(timers)": [2], "node": {"view": {"(class)": "Lambda", "arg$1": {
+                         "(class)": "Node", "peer": "Node#4",
                          "leads": {"(class)": "AtomicBoolean", "value": 1},
                          "seen": ["n2", 3, "(HashMap)"], "pool": {"(pool)": [2], "ctl": 2},
-                         "votes": ["n1", "(HashSet)"]}})j") ==
-        "node.leads: false -> true\nnode.seen.n2:  -> 3\nnode.votes: [] -> [n1]\n");
+                         "votes": ["n1", "(HashSet)"]}}}})j") ==
+        "Node.leads: false -> true\nNode.seen.n2:  -> 3\nNode.votes: [] -> [n1]\n");
 }
 
 TEST_CASE("own fields: a trace file keeps them, and a malformed member is ignored") {

@@ -396,22 +396,22 @@ std::string step_card(const Story& story, const DetailsOfSteps& details, std::si
   std::string tags;
   if (m.is_fault) tags += " <span class=\"tag\">fault</span>";
   if (!is_needed(story, moment)) tags += " <span class=\"tag\">not needed by the proof</span>";
-  const std::string own = fields_table(story, details, moment) + waits_table(story, details, moment);
+  const std::string own =
+      fields_table(story, details, moment) + waits_table(story, details, moment);
   const std::string notes = notes_list(story, moment);
   const std::string lanes = lanes_table(story, moment);
   // A step of code begins with the user's own names. Its notes are longer, and say much the same.
-  const std::string parts =
-      story.is_of_code ? own + "<h4>What the properties see</h4>\n" + lanes +
-                             (notes.empty() ? "" : "<h4>Messages and notes</h4>\n" + notes)
-                       : notes + lanes;
+  const std::string parts = story.is_of_code
+                                ? own + "<h4>What the properties see</h4>\n" + lanes +
+                                      (notes.empty() ? "" : "<h4>Messages and notes</h4>\n" + notes)
+                                : notes + lanes;
   return fmt::format(
       "<article class=\"{}\" id=\"step-{}\" data-moment=\"{}\" data-causes=\"{}\" "
       "data-action=\"{}\">\n<h3><a href=\"#step-{}\">{}</a>{}{}</h3>\n{}{}{}{}</article>\n",
       classes_of(story, moment, "step"), moment, moment, causes_text(story, moment),
       markup_text(m.action), moment, moment, markup_text(m.action), tags,
       source_block(story, m.site), parts,
-      lines_block("the program's log", m.log) + state_changes(story, m),
-      standings(story, moment));
+      lines_block("the program's log", m.log) + state_changes(story, m), standings(story, moment));
 }
 
 std::string changes_table(const Story& story) {

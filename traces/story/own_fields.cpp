@@ -6,8 +6,8 @@
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
-#include <nlohmann/json.hpp>
 #include <re2/re2.h>
+#include <nlohmann/json.hpp>
 
 namespace scrutineer {
 namespace {
@@ -53,6 +53,16 @@ Tree cleaned_parts(const Tree& value, const Clean& clean) {
   return parts;
 }
 
+// In Python and Java, the state reaches the user's objects through the functions that the adapter
+// has given to the runtime. Those paths mean nothing to the user, so such an object becomes a root
+// with the name of its class.
+void add_root(const std::string& name, Tree value, Tree& roots) {
+  if (value.is_binary()) return;
+  std::string unique = name;
+  for (int k = 2; roots.contains(unique); ++k) unique = fmt::format("{}#{}", name, k);
+  roots[unique] = std::move(value);
+}
+
 // ---- Go: `adapters/go/state` and `adapters/go/sched/writers.go` write these forms.
 
 Tree from_go(const Tree& value) {
@@ -84,33 +94,62 @@ Tree from_java_list(Tree items, const Tree& last) {
   return entries;
 }
 
-Tree from_java(const Tree& value) {
-  static const RE2 reference(R"([\w$.\[\];/]+#\d+)");
-  static const RE2 atomic(R"(Atomic(Boolean|Integer|Long|Reference))");
-  if (is_text_like(value, reference)) return unshown();
-  if (value.is_array() && !value.empty())
-    return from_java_list(cleaned_parts(value, from_java), value.back());
-  if (!value.is_object()) return value;
-  if (value.contains("(items)")) return from_java(value["(items)"]);
-  for (const char* name : {"(pool)", "(thread)", "(frames)", "(waiters)"}) {
-    if (value.contains(name)) return unshown();
+class JavaFields {
+ public:
+  // The runtime's `node` has the adapter's functions. A static field has its class in its name.
+  Tree of(const Tree& state) && {
+    for (const auto& [name, part] : state.items()) {
+      if (is_runtimes(name)) continue;
+      if (name != "node") {
+        Tree cleaned = clean(part);
+        roots_[name] = std::move(cleaned);
+      } else if (part.is_object()) {
+        for (const Tree& function : part) add_object(function);
+      }
+    }
+    return std::move(roots_);
   }
-  const Tree type = value.value("(class)", Tree());
-  if (!is_text_like(type, atomic) || !value.contains("value"))
-    return cleaned_parts(value, from_java);
-  return type == "AtomicBoolean" ? Tree(value["value"] != 0) : from_java(value["value"]);
-}
+
+ private:
+  Tree clean(const Tree& value) {
+    static const RE2 reference(R"([\w$.\[\];/]+#\d+)");
+    static const RE2 atomic(R"(Atomic(Boolean|Integer|Long|Reference))");
+    const auto of_part = [this](const Tree& part) { return clean(part); };
+    if (is_text_like(value, reference)) return unshown();
+    if (value.is_array() && !value.empty())
+      return from_java_list(cleaned_parts(value, of_part), value.back());
+    if (!value.is_object()) return value;
+    if (value.contains("arg$1")) {  // A lambda has no names for what it has captured.
+      for (const Tree& captured : value) add_object(captured);
+      return unshown();
+    }
+    if (value.contains("(items)")) return clean(value["(items)"]);
+    for (const char* name : {"(pool)", "(thread)", "(frames)", "(waiters)"}) {
+      if (value.contains(name)) return unshown();
+    }
+    const Tree type = value.value("(class)", Tree());
+    if (!is_text_like(type, atomic) || !value.contains("value"))
+      return cleaned_parts(value, of_part);
+    return type == "AtomicBoolean" ? Tree(value["value"] != 0) : clean(value["value"]);
+  }
+
+  void add_object(const Tree& value) {
+    if (!value.contains("(class)") || !value["(class)"].is_string()) return;
+    add_root(value["(class)"].get<std::string>(), clean(value), roots_);
+  }
+
+  Tree roots_ = Tree::object();
+};
 
 // ---- Python: `adapters/python/sim/state/dump.py` writes these forms.
 
-// The state reaches the user's objects through the functions that the adapter has given to the
-// runtime. Those paths mean nothing to the user, so such an object gets the name of its class.
 class PythonFields {
  public:
   Tree of(const Tree& state) && {
     for (const auto& [name, part] : state.items()) {
-      Tree cleaned = clean(part);
       const bool is_global = name.find('.') != std::string::npos;
+      if (!is_global && name != "node" && name != "network") continue;
+      Tree cleaned = clean(part);
       if (is_global) roots_[name] = std::move(cleaned);
     }
     return std::move(roots_);
@@ -144,11 +183,8 @@ class PythonFields {
     Tree cleaned = clean(value);
     const bool is_object = cleaned.is_object() && value.value("class", Tree()).is_string() &&
                            !value.contains("(contents)");
-    if (cleaned.is_binary() || is_runtimes(name) || (!is_cell && !is_object)) return;
-    const std::string base = is_object ? value["class"].get<std::string>() : name;
-    std::string unique = base;
-    for (int k = 2; roots_.contains(unique); ++k) unique = fmt::format("{} {}", base, k);
-    roots_[unique] = std::move(cleaned);
+    if (is_runtimes(name) || (!is_cell && !is_object)) return;
+    add_root(is_object ? value["class"].get<std::string>() : name, std::move(cleaned), roots_);
   }
 
   Tree roots_ = Tree::object();
@@ -160,7 +196,15 @@ Tree own_fields(const Tree& answer, StateForm form) {
   const Tree state = answer.value("state", Tree());
   if (!state.is_object()) return Tree::object();
   if (form == StateForm::python) return PythonFields().of(state);
-  return cleaned_parts(state, form == StateForm::go ? from_go : from_java);
+  return form == StateForm::java ? JavaFields().of(state) : cleaned_parts(state, from_go);
+}
+
+// Java's runtime wraps what the code has stored, and adds its class.
+Tree own_disk(const Tree& answer) {
+  Tree disk = answer.value("disk", Tree());
+  if (!has_only(disk, "(stored)")) return disk;
+  if (disk.front().is_object()) disk.front().erase("java");
+  return disk.front();
 }
 
 std::string short_text_of_field(const Tree* value) {
@@ -180,7 +224,8 @@ const Tree* member_or_null(const Tree& object, const std::string& name) {
 // A null pointer means that the field is not there.
 void compare_field(const std::string& name, const Tree* before, const Tree* after,
                    std::vector<FieldChange>& changes) {
-  if ((before != nullptr && before->is_binary()) || (after != nullptr && after->is_binary())) return;
+  if ((before != nullptr && before->is_binary()) || (after != nullptr && after->is_binary()))
+    return;
   const bool are_alike = before != nullptr && after != nullptr && before->type() == after->type();
   if (are_alike && *before == *after) return;
   if (are_alike && after->is_object()) {
@@ -217,8 +262,10 @@ std::vector<FieldChange> changed_fields(const Tree& before, const Tree& after, S
     if (old_fields.contains(name) || !value.is_structured())
       compare_field(name, member_or_null(old_fields, name), &value, changes);
   }
-  if (after.contains("disk"))
-    compare_field("disk", member_or_null(before, "disk"), &after["disk"], changes);
+  const Tree old_disk = own_disk(before);
+  const Tree new_disk = own_disk(after);
+  if (!new_disk.is_null())
+    compare_field("disk", old_disk.is_null() ? nullptr : &old_disk, &new_disk, changes);
   changes.resize(std::min(changes.size(), changes_max));
   return changes;
 }

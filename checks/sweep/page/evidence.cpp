@@ -87,11 +87,10 @@ std::vector<std::string> bounds_with_status(const SweepResult& result, Status st
 std::string times_figure(const simulation::Durations& times, std::string_view event,
                          std::string_view counted, const Attempt& runs) {
   if (times.count() == 0) return "";
-  const std::string part =
-      times.count() > times.kept().size()
-          ? fmt::format(" The bars and the median show the first {}.",
-                        count_text(times.kept().size()))
-          : "";
+  const std::string part = times.count() > times.kept().size()
+                               ? fmt::format(" The bars and the median show the first {}.",
+                                             count_text(times.kept().size()))
+                               : "";
   return fmt::format(
       "<figure>\n<figcaption><strong>{}</strong> {} with {} servers.{}</figcaption>\n{}</figure>\n",
       event, count_text(times.count(), "measurement", "measurements"),
@@ -162,13 +161,12 @@ std::string proved_section(const SweepResult& result,
 }
 
 std::string partly_searched_section(const SweepResult& result) {
-  std::string text =
-      text_list("Bounds that were partly searched", bounds_with_status(result, Status::hunted),
-                false) +
-      lines_on(result, Section::Topic::partial_search);
+  std::string text = text_list("Bounds that were partly searched",
+                               bounds_with_status(result, Status::hunted), false) +
+                     lines_on(result, Section::Topic::partial_search);
   if (text.empty()) text = plain_paragraph("No bounds were left partly searched.");
-  text += text_list("Bounds that were not tried", bounds_with_status(result, Status::not_tried),
-                    false);
+  text +=
+      text_list("Bounds that were not tried", bounds_with_status(result, Status::not_tried), false);
   return page_section("partly-searched", "Partly searched, not proved",
                       "These searches have seen only some of the runs. A bug may hide in the "
                       "others.",
@@ -192,8 +190,8 @@ std::string failover_section(const SweepResult& result) {
     for (const Attempt& one : table.simulations) {
       const simulation::Tally& tally = *one.outcome.simulated;
       is_simulated = true;
-      failovers += times_figure(tally.failover, "Until another node leads" + with + ".",
-                                "failovers", one);
+      failovers +=
+          times_figure(tally.failover, "Until another node leads" + with + ".", "failovers", one);
       resignations += times_figure(
           tally.resignation, "Until a leader that is cut off resigns" + with + ".", "leaders", one);
     }

@@ -58,8 +58,9 @@ std::vector<double> bar_counts(const std::vector<double>& times, const Scale& ac
 }
 
 std::string plot_line(std::string_view style, double x1, double y1, double x2, double y2) {
-  return fmt::format("<line class=\"{}\" x1=\"{:.1f}\" y1=\"{:.1f}\" x2=\"{:.1f}\" y2=\"{:.1f}\"/>\n",
-                     style, x1, y1, x2, y2);
+  return fmt::format(
+      "<line class=\"{}\" x1=\"{:.1f}\" y1=\"{:.1f}\" x2=\"{:.1f}\" y2=\"{:.1f}\"/>\n", style, x1,
+      y1, x2, y2);
 }
 
 std::string plot_label(std::string_view anchor, double x, double y, std::string_view text) {
