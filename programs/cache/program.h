@@ -42,6 +42,7 @@
 #include "programs/cache/transitions.h"
 #include "programs/wire/wire.h"
 #include "traces/site.h"
+#include "traces/story/node_details.h"
 
 namespace scrutineer::node {
 
@@ -81,6 +82,7 @@ struct Exchange {
   std::vector<Site> sites = {};
   std::vector<std::string> reasons = {};  // The notes that help to explain a finding.
   std::vector<std::string> twists = {};   // A simulated step has these faults, beside its request.
+  NodeDetails details = {};
 
   [[nodiscard]] std::string text() const { return line.empty() ? request.line() : line; }
 };

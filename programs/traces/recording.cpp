@@ -126,52 +126,32 @@ std::vector<json> recordings_in(const json& document, std::string_view property)
 
 // ---- the fields and the waits of ordinary code, which only the page of a trace shows
 
-// A recorded program cannot be asked again. So its exchanges keep these members as JSON, in a last
-// line of `changes` with this prefix, and `run_of` removes that line.
-constexpr std::string_view kept_details_prefix = "(details) ";
-
-std::vector<std::string> changes_and_details_in(const json& exchange) {
-  auto lines = exchange.value("changes", std::vector<std::string>());
-  lines.push_back(std::string(kept_details_prefix) +
-                  text_of_json(node_details_json(node_details_in(exchange))));
-  return lines;
-}
-
-NodeDetails take_kept_details(Exchange& one) {
-  if (one.changes.empty() || !one.changes.back().starts_with(kept_details_prefix)) return {};
-  const json members = json::parse(one.changes.back().substr(kept_details_prefix.size()));
-  one.changes.pop_back();
-  return node_details_in(members);
-}
-
 bool leaves_node_running(const Exchange& one) {
   return one.server != no_server && !one.is_preview && one.crash_point == 0 &&
          one.answer->leaves_it_up();
 }
 
-void add_fields(const Run& run, const Dialect& dialect, StateForm form,
-                std::vector<NodeDetails>& details) {
+void add_fields(Run& run, const Dialect& dialect, StateForm form) {
   std::array<json, servers_max + 1> last;
-  for (std::size_t k = 0; k < run.size(); ++k) {
-    if (!leaves_node_running(run[k])) continue;
-    json now = defined_part(*run[k].answer, dialect);
-    json& before = last.at(at(run[k].server));
-    if (!before.is_null()) details[k].fields = changed_fields(before, now, form);
+  for (Exchange& one : run) {
+    if (!leaves_node_running(one)) continue;
+    json now = defined_part(*one.answer, dialect);
+    json& before = last.at(at(one.server));
+    if (!before.is_null()) one.details.fields = changed_fields(before, now, form);
     before = std::move(now);
   }
 }
 
 // Takes one node after the other through its steps again, and asks `waits` after each step.
-void add_waits(const Run& run, ProcessPool& pool, const Program& program,
-               std::vector<NodeDetails>& details) try {
+void add_waits(Run& run, ProcessPool& pool, const Program& program) try {
   std::unique_ptr<Process> process = pool.take(program.hello);
   for (ServerId i = 1; i <= program.dialect.servers; ++i) {
-    for (std::size_t k = 0; k < run.size(); ++k) {
-      if (run[k].server != i || !leaves_node_running(run[k])) continue;
+    for (Exchange& one : run) {
+      if (one.server != i || !leaves_node_running(one)) continue;
       const Process::Response response = pool.ask_steps(
-          *process, run[k].text() + "\n{\"type\":\"waits\"}\n", 2, ProcessPool::Purpose::replay);
+          *process, one.text() + "\n{\"type\":\"waits\"}\n", 2, ProcessPool::Purpose::replay);
       if (!response.end.empty() || response.lines.size() != 2) return;
-      details[k].waits = node_details_in(object_in(response.lines[1])).waits;
+      one.details.waits = node_details_in(object_in(response.lines[1])).waits;
     }
   }
   // The process sends each state only once after a hello, and the cache has not seen these answers.
@@ -182,32 +162,14 @@ void add_waits(const Run& run, ProcessPool& pool, const Program& program,
 } catch (const WorkStopped&) {
 }
 
-// Returns an element for each exchange.
-std::vector<NodeDetails> details_of(Run& run, CheckedProgram& checked, const Program& program) {
+// A recorded program cannot be asked again, and its exchanges already have their details.
+void add_details(Run& run, CheckedProgram& checked, const Program& program) {
   static const std::map<std::string_view, StateForm> forms = {
       {"go", StateForm::go}, {"python", StateForm::python}, {"java", StateForm::java}};
-  std::vector<NodeDetails> details;
-  for (Exchange& one : run) details.push_back(take_kept_details(one));
-  if (!checked.is_live()) return details;
+  if (!checked.is_live()) return;
   if (const auto form = forms.find(checked.command().code.language); form != forms.end())
-    add_fields(run, program.dialect, form->second, details);
-  if (checked.reports_waits()) add_waits(run, checked.pool(), program, details);
-  return details;
-}
-
-Run run_with_kept_details(CheckedProgram& program, const served::Settings& settings,
-                          const Path<served::Model>& path) {
-  if (program.simulated_run()) return program.kept_run(path.steps.size());
-  const auto rules = program.rules_of(settings.rules->extent());
-  Run run;
-  rules->add_exchanges(run);
-  for (std::size_t k = 1; k <= path.steps.size(); ++k) {
-    const kit::World& before = state_after(path, k - 1);
-    for (const auto& [i, event] : settings.machine->events_of(before, path.steps[k - 1].first)) {
-      rules->add_exchanges(k, i, before.node[at(i)], event, run);
-    }
-  }
-  return program.confirmed(*rules, std::move(run));
+    add_fields(run, program.dialect, form->second);
+  if (checked.reports_waits()) add_waits(run, checked.pool(), program);
 }
 
 }  // namespace
@@ -233,9 +195,17 @@ std::size_t first_pause(const Run& run) {
 
 Run run_of(CheckedProgram& program, const served::Settings& settings,
            const Path<served::Model>& path) {
-  Run run = run_with_kept_details(program, settings, path);
-  for (Exchange& one : run) (void)take_kept_details(one);
-  return run;
+  if (program.simulated_run()) return program.kept_run(path.steps.size());
+  const auto rules = program.rules_of(settings.rules->extent());
+  Run run;
+  rules->add_exchanges(run);
+  for (std::size_t k = 1; k <= path.steps.size(); ++k) {
+    const kit::World& before = state_after(path, k - 1);
+    for (const auto& [i, event] : settings.machine->events_of(before, path.steps[k - 1].first)) {
+      rules->add_exchanges(k, i, before.node[at(i)], event, run);
+    }
+  }
+  return program.confirmed(*rules, std::move(run));
 }
 
 nlohmann::ordered_json recording_json(CheckedProgram& program, const served::Settings& settings,
@@ -243,10 +213,9 @@ nlohmann::ordered_json recording_json(CheckedProgram& program, const served::Set
   const auto rules = program.rules_of(settings.rules->extent());
   json exchanges = json::array();
   json sources = json::object();
-  Run run = run_with_kept_details(program, settings, path);
-  const std::vector<NodeDetails> details = details_of(run, program, rules->program());
-  for (std::size_t k = 0; k < run.size(); ++k) {
-    const Exchange& one = run[k];
+  Run run = run_of(program, settings, path);
+  add_details(run, program, rules->program());
+  for (const Exchange& one : run) {
     json& entry = exchanges.emplace_back(json{{"step", one.step},
                                               {"server", one.server},
                                               {"request", json::parse(one.request.line())},
@@ -261,7 +230,7 @@ nlohmann::ordered_json recording_json(CheckedProgram& program, const served::Set
     if (!one.sites.empty()) entry["places"] = sites_json(one.sites, sources);
     if (!one.reasons.empty()) entry["why"] = one.reasons;
     if (!one.twists.empty()) entry["faults"] = one.twists;
-    entry.update(node_details_json(details[k]));
+    entry.update(node_details_json(one.details));
   }
   json all = {{"wire", 1},
               {"hello", json::parse(program.greeting())},
@@ -314,10 +283,10 @@ std::shared_ptr<CheckedProgram> recorded_program(const json& document, std::stri
              JsonPlace(one).member("server").integer(environment.has_service() ? 0 : 1, servers),
              Request::of(one.at("request")), one.value("is_preview", false),
              one.value("crash_point", std::size_t{0}), nullptr, one.value("log", ""),
-             one.value("line", ""), one.value("note", ""), changes_and_details_in(one),
+             one.value("line", ""), one.value("note", ""), one.value("changes", std::vector<std::string>()),
              one.value("pause", ""), recorded_sites(one.value("places", json()), sources),
              one.value("why", std::vector<std::string>()),
-             one.value("faults", std::vector<std::string>())});
+             one.value("faults", std::vector<std::string>()), node_details_in(one)});
         answers.push_back(text_of_json(one.at("answer")));
       }
       load_answers(*program, run, answers);

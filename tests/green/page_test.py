@@ -107,7 +107,6 @@ class Page(ProjectCase):
                                "--trace", "t.json"), 1)
         self.assertEqual(json.loads(self.scrutineer("show", "t.json", "--format", "json").stdout),
                          json.loads((self.root / "t.json").read_text()))
-        self.assertNotIn("(details)", self.scrutineer("show", "t.json", "--full").stdout)
         step = self.look_at(self.scrutineer("show", "t.json", "--format", "html").stdout)["step"]
         self.assertNotRegex(step, r"same as|\(goroutines\)|\(contents\)|\(none\)")
         return step
