@@ -24,8 +24,8 @@ class GatedProjects:
     @only_with_all
     def test_python_with_redis(self):
         (self.root / "requirements.txt").write_text("redis\n")
-        self.passes("nodes/redis-lock", ['python = "adapter.py"', 'client = "clock"',
-                                         "max_delay = 1", "memory = 1"])
+        self.passes("nodes/redis-lock", ['python = "adapter.py"', "max_crashes = 1",
+                                         "max_failures = 0", "max_delay = 1", "memory = 1"])
 
     @only_with_all
     def test_java_with_maven(self):
