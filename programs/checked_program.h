@@ -85,7 +85,7 @@ class CheckedProgram {
   [[nodiscard]] bool has_coverage() const { return !coverage_.empty(); }
   /// Returns the options for reading answers, with no member left out.
   [[nodiscard]] Dialect dialect_for(int servers) const {
-    return {servers, {}, !is_live(), environment_, has_events_, coverage_, has_clients_};
+    return {servers, {}, !is_live(), environment_, has_events_, coverage_, has_clients_, hidden_};
   }
   /// Makes the program use the edition of a recorded trace, so that it draws the same random
   /// numbers. Call it before any search.

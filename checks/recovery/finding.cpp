@@ -210,7 +210,7 @@ std::optional<std::string> objection_to_setback(const Nodes& nodes, const Path<s
                                                 const Setback& setback) {
   const Deadline never;
   const Demands demands = demands_on(nodes, never);
-  if (demands.is_empty()) return "nobody leads even without faults";
+  if (demands.is_empty()) return "short runs without faults elect no leader";
   if (!setback.down.is_empty() && std::ranges::count(demands.minorities, setback.down) == 0) {
     return "too many nodes stay down";
   }

@@ -38,7 +38,7 @@ std::vector<std::string> dropped_goals(const Demand& demand, std::string_view wh
 
 void explain_end_of_faults(Setback& setback, std::size_t steps, const std::string& lasting) {
   setback.why.push_back(
-      {fmt::format("{} all that is in flight is lost{}. Nothing else fails, but {}.",
+      {fmt::format("{} all messages in flight are lost{}. Nothing else fails. Even so, {}.",
                    steps == 0 ? "As the nodes start," : "Then",
                    lasting.empty() ? "" : ", and " + lasting, setback.claim),
        {steps + 1}});

@@ -29,7 +29,7 @@ void add_remarks(const Sample& sample, const Tally& tally, LivenessResult& answe
   const std::string name(recovers_name);
   if (tally.is_vacuous()) {
     answer.remarks.push_back(
-        {name, "recovers says nothing, since nobody leads even without faults"});
+        {name, "recovers says nothing, since its short runs without faults elect no leader"});
     return;
   }
   for (const std::string& note : tally.demands.value_or(Demands()).notes) {

@@ -9,6 +9,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "checks/report/text.h"
 #include "checks/subject/subject.h"
 #include "model/user_text.h"
 #include "traces/text/amounts.h"
@@ -28,8 +29,7 @@ class ViolationList {
  public:
   void add(const CheckedProperty& one, std::string_view suffix = "") {
     if (!named_.insert(one.name).second) return;
-    parts_.push_back(fmt::format("{} in {}{}", one.name,
-                                 steps_text(one.length(), one.liveness ? 1 : 0), suffix));
+    parts_.push_back(fmt::format("{} in {}{}", one.name, length_text(one), suffix));
   }
   void leave_out(const CheckedProperty& one) { named_.insert(one.name); }
 

@@ -24,10 +24,6 @@ using One = CheckedProperty;
 
 bool is_violated(const One& one) { return one.verdict == PropertyVerdict::violated; }
 
-std::string length_text(const One& one) {
-  return steps_text(one.length(), one.liveness ? one.liveness->sequel.losses() : 0);
-}
-
 // What an answer about the future rests on.
 std::string future_text(const One& one) {
   const LivenessResult& future = *one.liveness;
@@ -121,8 +117,8 @@ std::string tables_text(const CheckOutcome& outcome) {
   if (tables.form == TableSummary::Form::none) {
     return fmt::format("tables      none: {}\n", tables.obstacle);
   }
-  return fmt::format("tables      {} rows, learned in {} round{}\n", count_text(tables.rows),
-                     tables.rounds, tables.rounds == 1 ? "" : "s");
+  return fmt::format("tables      {} of single servers, learned once and then reused\n",
+                     count_text(tables.rows, "step", "steps"));
 }
 
 std::string basis_text(const CheckOutcome& outcome, bool is_brief = false) {
@@ -136,10 +132,10 @@ std::string cover_text(const CheckOutcome& outcome) {
     return fmt::format("cover       cannot decide {}, so the exact search went on\n",
                        printable(fmt::format("{}", fmt::join(cover.suspected, ", "))));
   }
-  return fmt::format(
-      "cover       {} with {}, from {}; {}\n", count_text(cover.members, "state", "states"),
-      count_text(cover.cores, "core", "cores"), count_text(cover.rows, "row", "rows"),
-      cover.is_certified ? "a judge has confirmed it" : "not finished");
+  return fmt::format("cover       {}{}\n", count_text(cover.members, "state", "states"),
+                     cover.is_certified
+                         ? "; an independent check confirms that no run leads beyond them"
+                         : " so far; not finished");
 }
 
 std::string counts_text(const Check& check, const CheckOutcome& outcome, bool is_brief) {
@@ -284,6 +280,10 @@ Story story_with(const Check& check, const One& one, const Trace& trace,
 
 }  // namespace
 
+std::string length_text(const One& one) {
+  return steps_text(one.length(), one.liveness ? one.liveness->sequel.losses() : 0);
+}
+
 std::string recovered_text(std::uint64_t situations) {
   return fmt::format("the cluster recovered from {} situation{}", count_text(situations),
                      situations == 1 ? "" : "s");
@@ -294,7 +294,7 @@ std::string sample_text(const One& one) {
   if (is_violated(one))
     return fmt::format("violated in {}; before that, {}", length_text(one), recovered);
   if (one.verdict == PropertyVerdict::vacuous)
-    return "vacuous: its goal is not reached even without faults";
+    return "vacuous: its short runs without faults elect no leader";
   return fmt::format("{}: {}", verdict_name(one.verdict), recovered);
 }
 

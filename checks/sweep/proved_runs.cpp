@@ -13,17 +13,26 @@
 namespace scrutineer::sweep {
 namespace {
 
+// The name must stay stable, because baselines and CI histories identify a run by it.
+std::string name_of_run(const Attempt& proof) {
+  std::string name = "sweep";
+  for (const auto& [key, value] : proof.settings)
+    name += printable(fmt::format("/{}={}", stored_key(proof.check.settings.table(), key), value));
+  return name;
+}
+
+// A bound of 0 only says that a fault is absent, unless the fault is allowed by default.
+bool is_absent_fault(const Setting& setting, int value) {
+  return setting.key.starts_with("max_") && value == 0 && !setting.says_any;
+}
+
 // Returns a suite run that repeats the search. It allows all remarks whose subjects are not in
 // `inconclusive`.
 SuiteRun run_of(const Attempt& proof, const std::set<std::string>& inconclusive = {}) {
   const Check& check = proof.check;
   SuiteRun run;
   run.protocol = check.protocol;
-  run.name = "sweep";
-  // The name must stay stable, because baselines and CI histories identify a run by it.
-  for (const auto& [key, value] : proof.settings) {
-    run.name += printable(fmt::format("/{}={}", stored_key(check.settings.table(), key), value));
-  }
+  run.name = name_of_run(proof);
   run.variant = check.variant;
   run.description = check.description;
   run.settings = check.settings;
@@ -52,12 +61,23 @@ std::string bounds_text(const Attempt& proof) {
     const auto is_it = [&](const auto& one) { return one.first == setting.key; };
     const bool is_bound = setting.key.starts_with("max_");
     const bool is_chosen = std::ranges::any_of(proof.settings, is_it);
-    const bool is_shown = is_chosen ? !is_bound || value != 0 || setting.says_any
-                                    : is_bound && value != setting.usual;
+    const bool is_shown =
+        is_chosen ? !is_absent_fault(setting, value) : is_bound && value != setting.usual;
     if (is_shown && setting.key != "servers")
       all.emplace_back(setting.key, value_text(setting, value));
   }
   return text_of(all);
+}
+
+std::string short_name(const ProvedRun& one) {
+  const Settings& settings = one.proof->check.settings;
+  std::string name = "sweep";
+  for (const auto& [key, value] : one.proof->settings) {
+    const Setting& setting = setting_named(settings.table(), key);
+    if (!is_absent_fault(setting, settings.get(setting)))
+      name += printable(fmt::format("/{}={}", key, value));
+  }
+  return name + one.run.name.substr(name_of_run(*one.proof).size());
 }
 
 std::vector<ProvedRun> proved_runs(const SweepResult& result) {

@@ -16,6 +16,8 @@ struct ProvedRun {
   SuiteRun run;  // The run lets a property stay untested if another proof has tested it.
   const Attempt* proof;
 };
+/// Returns the run's name without the faults that it lacks: "sweep/servers=3/max_term=2".
+[[nodiscard]] std::string short_name(const ProvedRun& one);
 /// Returns the validated proofs that no larger proof includes.
 [[nodiscard]] std::vector<ProvedRun> proved_runs(const SweepResult& result);
 /// Returns `proved_runs`, plus runs that repeat the clean hunts and the start of the recovery

@@ -123,7 +123,7 @@ class CutSearch {
     if (kinds.is_of_links(action.kind) || kinds.is_crash[action.kind]) return;
     const kit::Machine& judge = is_event(action.kind) ? machine_ : roomy_;
     if (!judge.is_allowed(world, action)) return;
-    const auto example = [&] { return kit::describe(machine_, action); };
+    const auto example = [&] { return kit::describe_for_report(machine_, action); };
     Turn all;
     for (const auto& [i, event] : machine_.events_of(world, action)) {
       const Turn& turn = turn_of(i, world.node[at(i)], event);

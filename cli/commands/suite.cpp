@@ -55,6 +55,7 @@ class SuiteCommand : public Command {
     add(option::cache, &cache_);
     add(option::no_cache, &is_without_cache_);
     add(option::list_runs, &is_list_);
+    add(option::full, &is_full_, "also print allowed remarks, and what the bounds leave out");
     add(option::quiet, &is_quiet_, "print no progress, and only the runs that did not pass");
   }
 
@@ -92,10 +93,10 @@ class SuiteCommand : public Command {
     const Terminal& terminal = streams.out_terminal;
     const SharedCoverage coverage = coverage_of_runs(report);
     const bool is_green = exit_status(report) == exit_holds && !is_quiet_;
-    streams.out << fitted(
-                       (is_green ? coverage_text(coverage, 11) : "") + suite_summary_text(report),
-                       terminal.is_terminal ? terminal.columns : 0, terminal.may_color,
-                       terminal.is_terminal)
+    streams.out << fitted((is_green ? coverage_text(coverage, 11) : "") +
+                              suite_summary_text(report, is_full_),
+                          terminal.is_terminal ? terminal.columns : 0, terminal.may_color,
+                          terminal.is_terminal)
                 << std::flush;
     write_coverage(coverage_, coverage, streams);
     write_outputs(outputs_, report, baseline, streams);
@@ -198,6 +199,7 @@ class SuiteCommand : public Command {
   bool is_without_cache_ = false;
   bool is_list_ = false;
   bool is_quiet_ = false;
+  bool is_full_ = false;
   SuiteOutputs outputs_;
 };
 

@@ -9,6 +9,7 @@
 
 #include "checks/report/hunt.h"
 #include "checks/report/simulated.h"
+#include "checks/report/text.h"
 #include "checks/subject/exit_status.h"
 #include "checks/sweep/offer.h"
 #include "checks/sweep/page/page.h"
@@ -35,7 +36,6 @@
 #include "cli/system/running_program.h"
 #include "cli/system/signals.h"
 #include "model/user_text.h"
-#include "traces/text/amounts.h"
 #include "traces/text/decoding.h"
 
 namespace scrutineer::cli {
@@ -308,7 +308,7 @@ class SweepCommand final : public Command {
     };
     const auto found = [say](const CheckedProperty& one, std::string_view sought) {
       say(fmt::format("found        {} is violated in {}; looking for {}", one.name,
-                      steps_text(one.length()), sought));
+                      length_text(one), sought));
     };
     options_.on_violation = [found](const sweep::Attempt& one) {
       if (!one.violated()->liveness)

@@ -134,6 +134,11 @@ WrittenGate gate_after(const sweep::SweepResult& result, const std::vector<std::
   const toml::table suite = keeps_all || !kept.empty() ? gate_table(path) : toml::table();
   const std::vector<const toml::table*> old_runs = runs_in(suite);
   std::vector<sweep::ProvedRun> runs = gate_runs(result);
+  // Baselines identify a run by its name, so a run keeps the long name that its gate already has.
+  const std::string old_text = gate_file_text(path);
+  for (sweep::ProvedRun& one : runs) {
+    if (old_text.find(one.run.name + '"') == std::string::npos) one.run.name = short_name(one);
+  }
   for (const toml::table* old : old_runs) {
     std::erase_if(runs, [&](const sweep::ProvedRun& one) {
       return (keeps_all || (is_kept(*old) && one.run.method == Method::simulate)) &&
@@ -142,7 +147,7 @@ WrittenGate gate_after(const sweep::SweepResult& result, const std::vector<std::
   }
   if (!keeps_all || old_runs.empty()) return {suite_text(runs, properties, path, kept), runs};
   require_gate(path);
-  return {gate_file_text(path) + further_runs_text(runs, path), runs, true};
+  return {old_text + further_runs_text(runs, path), runs, true};
 }
 
 }  // namespace scrutineer::cli

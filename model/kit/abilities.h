@@ -35,6 +35,8 @@ class OpaqueValues {
   [[nodiscard]] virtual std::set<Value> sent_messages() const = 0;
   /// What texts say of a message's body, beside its type and term.
   [[nodiscard]] virtual std::string body_text(std::uint64_t body) const = 0;
+  /// Returns that text for a report, which is short and has no hidden members.
+  [[nodiscard]] virtual std::string shown_body_text(std::uint64_t body) const = 0;
   /// Keeps this JSON as a datum, and returns its number.
   [[nodiscard]] virtual std::uint64_t datum_number(std::string_view json) const = 0;
 

@@ -210,6 +210,17 @@ std::string describe(const Machine& machine, const Action& action) {
   return fmt::format("{}({})", name, chosen.empty() ? "" : chosen.append(common->chosen));
 }
 
+std::string describe_for_report(const Machine& machine, const Action& action) {
+  std::string text = describe(machine, action);
+  const OpaqueValues* const opaque = machine.protocol().abilities().opaque_values;
+  if (opaque == nullptr || !machine.kinds().is_delivery(action.kind)) return text;
+  const std::uint64_t body = machine.protocol().message_fields().back().number_in(action.message);
+  const std::string whole = opaque->body_text(body);
+  const std::string shown = opaque->shown_body_text(body);
+  if (whole.empty()) return text;
+  return text.replace(text.rfind(" " + whole), whole.size() + 1, shown.empty() ? "" : " " + shown);
+}
+
 const FieldPlace* first_difference(std::span<const FieldPlace> fields, Value one, Value other) {
   const auto found = std::ranges::find_if(fields, [&](const FieldPlace& field) {
     return field.number_in(one) != field.number_in(other);

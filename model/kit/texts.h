@@ -14,6 +14,8 @@ namespace scrutineer::kit {
 
 /// "Timeout(n1)", "ReceiveAnswer(n2>n1)", "Partition({n1} {n2 n3})".
 [[nodiscard]] std::string describe(const Machine& machine, const Action& action);
+/// Shortens the message of a node program. Unlike `describe`, it may not identify the action.
+[[nodiscard]] std::string describe_for_report(const Machine& machine, const Action& action);
 /// Where a crash can tear deliveries of several types, or of opaque messages, the type comes last:
 /// "CrashInReceive(t1 n1>n2, type Vote)". Stored traces, fingerprints and users may leave it out.
 [[nodiscard]] std::string without_type(std::string action);

@@ -123,7 +123,7 @@ AnswerStore::Line AnswerStore::without_state(std::string text, StateText* unkept
     if (named == nullptr) {
       throw kit::Refusal(fmt::format(
           "the node program answers with the digest {}, and has not given its state; accepted: "
-          "digest and state together, the first time after each hello",
+          "each digest together with its state, when it first appears after a hello",
           quoted_line(parts[*member + 1])));
     }
     line.state = *named;

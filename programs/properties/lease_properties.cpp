@@ -5,6 +5,7 @@
 
 #include <fmt/format.h>
 
+#include "programs/properties/session_properties.h"
 #include "properties/ready_premises.h"
 
 namespace scrutineer::node {
@@ -52,6 +53,9 @@ std::vector<Property<kit::Cluster>> lease_properties(const std::shared_ptr<const
       return write_term_in(*rules, before) <= write_term_in(*rules, after);
     };
   }
+  all.push_back(are_premises ? session_premise(rules) : session_property(rules));
+  if (are_premises && (!rules || has_sessions(rules->words())))
+    all.emplace_back(Property<kit::Cluster>(all[0])).premise_of = single_session_leader;
   std::erase_if(all, [&](const Property<kit::Cluster>& one) {
     return rules && !lease_obstacle_to(rules->words(), one.name).empty();
   });
@@ -59,9 +63,13 @@ std::vector<Property<kit::Cluster>> lease_properties(const std::shared_ptr<const
 }
 
 std::string lease_obstacle_to(const Vocabulary& words, std::string_view name) {
-  if (!is_lease_property(name)) return "";
+  const bool is_of_sessions = name == single_session_leader || name == leader_has_session;
+  if (!is_lease_property(name) && !is_of_sessions) return "";
   if (!words.has_service) return "the program has no service";
-  if (asks_for_handover(name)) return words.has("role") ? "" : "the view has no role";
+  if (is_of_sessions && !has_sessions(words))
+    return "the service's view has no n1_ttl, so its nodes have no sessions";
+  if (asks_for_handover(name) || is_of_sessions)
+    return words.has("role") ? "" : "the view has no role";
   if (words.service_members.contains(std::string(write_term))) return "";
   return fmt::format("the service's view has no {}", write_term);
 }

@@ -1,4 +1,5 @@
-// The properties that a node program gets with a service: `handover` and `fencing`.
+// The properties that a node program gets with a service: `handover`, `fencing`, and the property
+// of `session_properties.h`.
 #pragma once
 
 #include <memory>

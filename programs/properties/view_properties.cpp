@@ -10,6 +10,7 @@
 #include "model/user_text.h"
 #include "programs/properties/client_properties.h"
 #include "programs/properties/lease_properties.h"
+#include "programs/properties/session_properties.h"
 #include "properties/raft/property_list.h"
 #include "properties/ready_premises.h"
 
@@ -225,6 +226,7 @@ const Offered* offered_property(std::string_view name) {
 Harm harm_of(std::string_view name) {
   if (name == fencing || name == no_lost_write) return Harm::lost_data;
   if (name == linearizable) return Harm::stale_read;
+  if (name == single_session_leader) return Harm::two_leaders;
   const Offered* const one = offered_property(name);
   return one == nullptr ? Harm::broken_rule : one->harm;
 }

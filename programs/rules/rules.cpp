@@ -10,6 +10,7 @@
 #include "model/kit/remembered.h"
 #include "model/user_text.h"
 #include "programs/rules/view_fields.h"
+#include "programs/wire/plain_text.h"
 
 namespace scrutineer::node {
 namespace {
@@ -127,6 +128,10 @@ std::shared_ptr<const Rules> Rules::unbounded() const {
 std::string Rules::body_text(std::uint64_t body) const {
   const auto found = body_texts_.find(body);
   return found == body_texts_.end() ? kit::datum_of(body).as_body : found->second;
+}
+
+std::string Rules::shown_body_text(std::uint64_t body) const {
+  return body_texts({body}, program_->dialect.hidden).at(body);
 }
 
 std::uint64_t Rules::datum_number(std::string_view json) const {

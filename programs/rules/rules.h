@@ -192,6 +192,7 @@ class Rules final : public kit::Protocol,
                                    std::span<const std::uint8_t> to) const override;
   [[nodiscard]] std::set<kit::Value> sent_messages() const override;
   [[nodiscard]] std::string body_text(std::uint64_t body) const override;
+  [[nodiscard]] std::string shown_body_text(std::uint64_t body) const override;
   [[nodiscard]] std::uint64_t datum_number(std::string_view json) const override;
   [[nodiscard]] std::vector<Entry> entries_of_log(std::uint64_t datum) const override;
 

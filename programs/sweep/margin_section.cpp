@@ -6,6 +6,7 @@
 #include <fmt/ranges.h>
 #include <nlohmann/json.hpp>
 
+#include "checks/report/text.h"
 #include "checks/sweep/report.h"
 #include "programs/sweep/known_violations.h"
 #include "programs/sweep/time_axes.h"
@@ -26,8 +27,7 @@ std::string estimate_text(int runs) {
 
 std::string violation_text(const Finding& finding) {
   return fmt::format("{} is violated in {}{}", finding.property().name,
-                     steps_text(finding.property().length()),
-                     finding.is_shortest ? "" : " or fewer");
+                     length_text(finding.property()), finding.is_shortest ? "" : " or fewer");
 }
 
 }  // namespace
@@ -38,33 +38,34 @@ Margin time_margin(const Axis& axis, TimeResults known, const Environment& envir
   const auto texts = [&](std::size_t position) { return time_texts(axis, position, environment); };
   Margin margin{.key = axis.key(), .finding = std::move(known.finding)};
   std::vector<std::string> parts;
-  if (known.finished) {
-    if (known.holds) margin.held = axis.values[*known.finished];
-    parts.push_back(fmt::format("{} while {}", known.holds ? "holds" : "is not put to the test",
-                                texts(*known.finished).limit));
+  if (known.finished && !known.holds) {
+    parts.push_back("not put to the test " + texts(*known.finished).limit);
+  } else if (known.finished) {
+    margin.held = axis.values[*known.finished];
+    parts.push_back(margin.held != 0      ? "proved safe " + texts(*known.finished).limit
+                    : known.violated == 1 ? "the margin is under " + texts(1).amount
+                                          : "no margin is proved");
   }
   if (known.clean) {
     margin.estimate = axis.values[*known.clean];
     parts.push_back(
-        fmt::format("{} while {}", estimate_text(known.clean_runs), texts(*known.clean).limit));
+        fmt::format("{} {}", estimate_text(known.clean_runs), texts(*known.clean).limit));
   }
   const std::size_t next = known.clean ? *known.clean + 1 : known.first_open;
-  if (next < known.violated.value_or(axis.values.size())) {
-    parts.push_back(parts.empty() ? "is undecided while " + texts(next).limit
-                                  : texts(next).amount + " is undecided");
-  }
+  if (next < known.violated.value_or(axis.values.size()))
+    parts.push_back("undecided at " + texts(next).amount);
   if (known.violated) {
     parts.push_back(
         fmt::format("at {}, {}", texts(*known.violated).amount, violation_text(*margin.finding)));
   }
-  margin.text = fmt::format("{}", fmt::join(parts, "; "));
+  margin.text = fmt::format("{}: {}", texts(0).topic, fmt::join(parts, "; "));
   return margin;
 }
 
 Margin proved_margin(const Axis& condition, const Bounds& bounds) {
   return {.key = condition.key(),
           .held = bounds.value_on(condition),
-          .text = fmt::format("holds with {}", condition_text(condition))};
+          .text = fmt::format("proved safe with {}", condition_text(condition))};
 }
 
 Margin violated_margin(const Axis& condition, const Finding& finding) {
@@ -75,7 +76,7 @@ Margin violated_margin(const Axis& condition, const Finding& finding) {
 
 Margin undecided_margin(const Axis& condition) {
   return {.key = condition.key(),
-          .text = fmt::format("is undecided with {}", condition_text(condition))};
+          .text = fmt::format("undecided with {}", condition_text(condition))};
 }
 
 Margin estimated_margin(const Axis& condition, const Bounds& bounds, int runs,

@@ -19,7 +19,7 @@ struct Margin {
   std::optional<int> estimate = {};  // Directed runs found no violation at this greater value.
   // The finding shows the violation at the least failing value.
   std::optional<sweep::Finding> finding = {};
-  // The report prints this text, as in "holds while a call takes at most 1 s; at 2 s, ...".
+  // The report prints this text, as in "slow calls: proved safe up to 1 s; at 2 s, ...".
   std::string text = {};
   bool is_joint = false;  // The finding needs other bounds to rise too.
 };
@@ -35,15 +35,15 @@ struct TimeResults {
   std::optional<sweep::Finding> finding = {};  // The finding is set together with `violated`.
 };
 
-/// Writes, for example, "holds while a call takes at most 1 s; 2 s is undecided; at 5 s, ...".
+/// Writes, for example, "slow calls: proved safe up to 1 s; undecided at 2 s; at 5 s, ...".
 [[nodiscard]] Margin time_margin(const sweep::Axis& axis, TimeResults known,
                                  const Environment& environment);
 
-/// Writes "holds with a crash".
+/// Writes "proved safe with a crash".
 [[nodiscard]] Margin proved_margin(const sweep::Axis& condition, const sweep::Bounds& bounds);
 /// Writes "with a crash, single_leader is violated in 9 steps".
 [[nodiscard]] Margin violated_margin(const sweep::Axis& condition, const sweep::Finding& finding);
-/// Writes "is undecided with a crash".
+/// Writes "undecided with a crash".
 [[nodiscard]] Margin undecided_margin(const sweep::Axis& condition);
 /// Adds "estimate: no violation in 500 runs" to an undecided margin. With `is_from_lowest`, it also
 /// says that these runs had no delay, pause or drift.

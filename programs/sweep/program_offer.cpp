@@ -29,7 +29,7 @@ using sweep::PlanBuilder;
 namespace faults = sweep::faults;
 
 constexpr Fault failed_call = {"max_failures", "a failed call"};
-constexpr Fault orphan = {"max_orphans", "a call that lands after its end"};
+constexpr Fault orphan = {"max_orphans", "a call that arrives after its caller gave up"};
 
 class ProgramOffer : public sweep::Offer {
  public:

@@ -13,21 +13,12 @@ using sweep::Axis;
 
 struct TimeBound {
   const sweep::Fault* fault;
-  std::string_view need, limit, any;
+  std::string_view need, topic;
 };
 constexpr std::array<TimeBound, 3> time_bounds = {{
-    {.fault = &time_faults::slow_call,
-     .need = "a call that takes {}",
-     .limit = "a call takes at most {}",
-     .any = "a call takes any time"},
-    {.fault = &time_faults::pause,
-     .need = "a pause of {}",
-     .limit = "a pause between calls lasts at most {}",
-     .any = "a pause between calls lasts any time"},
-    {.fault = &time_faults::slow_clock,
-     .need = "a clock that loses {}",
-     .limit = "a clock loses at most {}",
-     .any = "a clock loses any time"},
+    {.fault = &time_faults::slow_call, .need = "a call that takes {}", .topic = "slow calls"},
+    {.fault = &time_faults::pause, .need = "a pause of {}", .topic = "pauses between calls"},
+    {.fault = &time_faults::slow_clock, .need = "a clock that loses {}", .topic = "clock drift"},
 }};
 
 // Returns null if the axis does not bound time.
@@ -54,8 +45,9 @@ TimeTexts time_texts(const Axis& axis, std::size_t position, const Environment& 
   const TimeBound& words = *time_bound_of(axis);
   const int ticks = axis.values.at(position);
   const std::string amount = ticks == no_bound ? "any time" : environment.time_text(at(ticks));
-  return {amount, fmt::format(fmt::runtime(words.need), amount),
-          fmt::format(fmt::runtime(ticks == no_bound ? words.any : words.limit), amount)};
+  return {ticks == no_bound ? "longer times" : amount,
+          fmt::format(fmt::runtime(words.need), amount),
+          ticks == no_bound ? "for any duration" : "up to " + amount, std::string(words.topic)};
 }
 
 }  // namespace scrutineer::node

@@ -22,7 +22,8 @@ void add_time_axes(sweep::PlanBuilder& builder, const Settings& usual);
 struct TimeTexts {
   std::string amount;  // An amount reads like "2 s".
   std::string need;    // A need reads like "a call that takes 2 s".
-  std::string limit;   // A limit reads like "a call takes at most 2 s".
+  std::string limit;   // A limit reads like "up to 2 s".
+  std::string topic;   // A topic reads like "slow calls".
 };
 /// REQUIRES: is_time_axis(axis).
 [[nodiscard]] TimeTexts time_texts(const sweep::Axis& axis, std::size_t position,

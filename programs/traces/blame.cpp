@@ -63,17 +63,23 @@ std::optional<Site> site_before(const Story& story, const Run& run, const Culpri
 }
 
 std::optional<Site> blamed_site(Story& story, const Run& run) {
-  const Sentences& proof = story.explanation.proof;
+  Sentences& proof = story.explanation.proof;
   const auto blaming =
       std::ranges::find_if(proof, [](const Sentence& one) { return one.culprit.has_value(); });
   Culprit culprit =
       blaming != proof.end() ? *blaming->culprit : Culprit{story.length() - story.losses};
   if (std::optional<Site> site = erased_vote(story, run, culprit)) {
-    story.explanation.proof.insert(
-        blaming + 1,
-        {fmt::format("{} did give its vote at step {}, but erased it in the same step.",
-                     story.lanes[site->lane].name, site->step),
-         {site->step}});
+    // The views have misled the sentences on the denial and on the count of valid votes.
+    const auto first =
+        blaming != proof.begin() && std::ranges::count(blaming[-1].steps, site->step) > 0
+            ? blaming - 1
+            : blaming;
+    const std::string& voter = story.lanes[site->lane].name;
+    proof.insert(proof.erase(first, blaming + 1),
+                 {fmt::format("{} gave its vote at step {}, but erased it in the same step. So it "
+                              "could vote again in that term.",
+                              voter, site->step),
+                  {site->step}});
     return site;
   }
   const std::optional<std::size_t>& actor = story.moments.at(culprit.step).actor;
@@ -109,7 +115,6 @@ const Site& best_site(const std::vector<Site>& sites, const Culprit& culprit) {
 void add_sites(Story& story, const Run& run, Blamed finding) {
   for (const Exchange& one : run) {
     if (one.sites.empty()) continue;
-    story.has_sites = true;
     // A line of the library would only repeat what the step says.
     if (one.step > 0 && !is_in_library(best_site(one, {})))
       story.moments.at(one.step).site = placed(best_site(one, {}), one, story);

@@ -7,11 +7,13 @@
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
+#include <re2/re2.h>
 #include <nlohmann/json.hpp>
 
 #include "model/user_text.h"
 #include "programs/postgres/labels.h"
 #include "programs/properties/lease_properties.h"
+#include "programs/properties/session_properties.h"
 #include "programs/properties/view_properties.h"
 #include "programs/wire/sites.h"
 #include "traces/explain/wording.h"
@@ -53,8 +55,10 @@ class LeaseStory {
     Sentences& proof = story_.explanation.proof;
     if (proof.empty() || last_ == 0) return;
     if (property == without_terms || property == handover) proof = tenures_proof();
+    if (property == single_session_leader) proof = sessions_proof();
     if (property == fencing) proof = writes_proof();
     proof.push_back(needs_sentence());
+    if (property == without_terms) add_overlap_by_design(proof);
   }
 
  private:
@@ -177,7 +181,7 @@ class LeaseStory {
     call.ended = k;
     story_.moments[k].twists.emplace_back("after its caller gave up");
     story_.moments[k].remarks.push_back(
-        fmt::format("n{} has given this call up, and it lands now", call.node));
+        fmt::format("n{} has given this call up, and it arrives now", call.node));
   }
 
   // Even the short list of steps shows each statement, and the rows that it has changed.
@@ -238,7 +242,9 @@ class LeaseStory {
   void describe_tick(std::size_t k) {
     Moment& moment = story_.moments[k];
     moment.action += " to " + time_at(k);
+    moment.event = "time passes to " + time_at(k);
     for (ServerId i = 1; i <= rules_.servers(); ++i) {
+      if (action(k).chosen.contains(i)) moment.event += fmt::format(", n{}'s clock stalls", i);
       if (!is_paused(k, i) || is_paused(k - 1, i)) continue;
       moment.twists.push_back(fmt::format("n{} pauses", i));
       moment.remarks.push_back(
@@ -265,7 +271,20 @@ class LeaseStory {
                          kit::numbers_in(shown.fields, value_of(lane, k));
       if (!state.is_read.empty()) continue;
       shown.set_change(state, value_of(lane, first), value_of(lane, k));
+      if (lane == store_lane()) state.change = with_times(state.change);
     }
+  }
+
+  // The stores of our runtimes count a key's lifetime in ticks, but the user's code has seconds.
+  [[nodiscard]] std::string with_times(std::string text) const {
+    static const RE2 lifetime(R"((?:^|, )(?:\w+_)?ttl (\d{1,9})(?:,|$))");
+    if (!story_.has_sites || !rules_.environment().has_time()) return text;
+    re2::StringPiece ticks;
+    while (RE2::PartialMatch(text, lifetime, &ticks)) {
+      text.replace(static_cast<std::size_t>(ticks.data() - text.data()), ticks.size(),
+                   rules_.environment().time_text(std::stoul(std::string(ticks))));
+    }
+    return text;
   }
 
   [[nodiscard]] std::string time_at(std::size_t k) const {
@@ -358,7 +377,7 @@ class LeaseStory {
   // Returns a text such as "on Take, which n1 had sent at 0 s (step 1)".
   std::string cause_of(std::size_t k) {
     const Call* const call = call_behind(k);
-    if (call == nullptr) return is_tick(k) ? "by a tick" : "by " + story_.moments[k].action;
+    if (call == nullptr) return is_tick(k) ? "as time passed" : "by " + story_.moments[k].action;
     const Transit& request = story_.transits[call->request];
     const std::string sent = when(request.sent);
     if (call->served == k) {
@@ -374,7 +393,8 @@ class LeaseStory {
                                    .change_text(world(k - 1).service[0], world(k).service[0])
                                    .value_or("the same view");
     return cite_.sentence(fmt::format("At {} the {} changed to {}, {}.", time,
-                                      rules_.environment().service, change, cause_of(k)));
+                                      rules_.environment().service, with_times(change),
+                                      cause_of(k)));
   }
 
   // Returns the last half-open range of steps in which the predicate held, if it ever did.
@@ -431,6 +451,43 @@ class LeaseStory {
     return proof;
   }
 
+  [[nodiscard]] bool has_session(std::size_t k, ServerId i) const {
+    return session_ticks(rules_, world(k).service[0], i) > 0;
+  }
+
+  Sentences sessions_proof() {
+    const Call* const call = call_behind(last_);
+    for (ServerId i = 1; i <= rules_.servers() && call != nullptr; ++i) {
+      if (!leads(last_, i) || !has_session(last_ - 1, i) || has_session(last_, i)) continue;
+      cite_.blame(sending_of(*call));
+      const std::string time = when(last_);
+      return {cite_.sentence(fmt::format("At {} the session of n{} ended {}. But n{} still led.",
+                                         time, i, cause_of(last_), i))};
+    }
+    return tenures_proof();
+  }
+
+  // No change of the code can remove this overlap, so the reader needs another question to ask.
+  void add_overlap_by_design(Sentences& proof) {
+    for (ServerId i = 1; i <= rules_.servers() && has_sessions(rules_.words()); ++i) {
+      const auto session = last_stretch([&](std::size_t k) { return has_session(k, i); });
+      if (!leads(last_, i) || !session || session->second > last_ || !is_tick(session->second))
+        continue;
+      const std::string end = when(session->second);
+      proof.push_back(cite_.sentence(fmt::format(
+          "Sessions have this overlap by design: the session of n{} expired at {}, and a client "
+          "learns of that only later. So the leader's writes need fencing.",
+          i, end)));
+      const bool can_fence = lease_obstacle_to(rules_.words(), fencing).empty();
+      return proof.push_back(
+          {fmt::format(
+               "To accept only this overlap, sweep with --property {}{}", single_session_leader,
+               can_fence ? " --property fencing."
+                         : ". To check fencing too, name the protected keys in the adapter."),
+           {}});
+    }
+  }
+
   Sentences writes_proof() {
     const auto field =
         std::ranges::find(fields_of(store_lane()), write_term, &kit::FieldPlace::name);
@@ -482,21 +539,27 @@ class LeaseStory {
       add_ticks("a pause of n{} for {}", longest);
       add_ticks("a clock of n{} that loses {}", late);
     }
-    const auto add_first = [&](std::string_view what, const auto& is_it) {
-      std::size_t k = 1;
-      while (k <= last_ && !is_it(k)) ++k;
-      if (k <= last_) add(std::string(what), k);
+    const auto add_fault = [&](std::string_view what, const auto& is_it) {
+      std::vector<std::size_t> steps;
+      for (std::size_t k = 1; k <= last_; ++k) {
+        if (is_it(k)) steps.push_back(k);
+      }
+      if (steps.size() == 1) add(std::string(what), steps[0]);
+      if (steps.size() > 1) {
+        parts.push_back(
+            fmt::format("{} ({} times, first at {})", what, steps.size(), cite_.step(steps[0])));
+      }
     };
-    add_first("a failed call", [&](std::size_t k) { return is(Meaning::Step::fail, k); });
-    add_first("a call that lands after its end", [&](std::size_t k) {
+    add_fault("a failed call", [&](std::size_t k) { return is(Meaning::Step::fail, k); });
+    add_fault("a call that arrives after its caller gave up", [&](std::size_t k) {
       return is(Meaning::Step::serve, k) && rules_.calls().is_orphan(meaning_at(k)->slot);
     });
-    add_first(kit::break_bound.need, [&](std::size_t k) { return is(Meaning::Step::cut, k); });
-    add_first("a crash", [&](std::size_t k) { return kinds_.is_crash[action(k).kind]; });
-    add_first("a signal",
+    add_fault(kit::break_bound.need, [&](std::size_t k) { return is(Meaning::Step::cut, k); });
+    add_fault("a crash", [&](std::size_t k) { return kinds_.is_crash[action(k).kind]; });
+    add_fault("a signal",
               [&](std::size_t k) { return machine_.spends(action(k).kind, kit::signal_budget); });
     for (const kit::StepVariant one : kit::step_variants) {
-      add_first(kit::step_variant_bounds[one]->need,
+      add_fault(kit::step_variant_bounds[one]->need,
                 [&](std::size_t k) { return kinds_.step_variant[action(k).kind] == one; });
     }
     return cite_.sentence(

@@ -283,8 +283,9 @@ std::shared_ptr<CheckedProgram> recorded_program(const json& document, std::stri
              JsonPlace(one).member("server").integer(environment.has_service() ? 0 : 1, servers),
              Request::of(one.at("request")), one.value("is_preview", false),
              one.value("crash_point", std::size_t{0}), nullptr, one.value("log", ""),
-             one.value("line", ""), one.value("note", ""), one.value("changes", std::vector<std::string>()),
-             one.value("pause", ""), recorded_sites(one.value("places", json()), sources),
+             one.value("line", ""), one.value("note", ""),
+             one.value("changes", std::vector<std::string>()), one.value("pause", ""),
+             recorded_sites(one.value("places", json()), sources),
              one.value("why", std::vector<std::string>()),
              one.value("faults", std::vector<std::string>()), node_details_in(one)});
         answers.push_back(text_of_json(one.at("answer")));

@@ -6,12 +6,14 @@
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
+#include <re2/re2.h>
 #include <nlohmann/json.hpp>
 
 #include "model/user_text.h"
 #include "programs/properties/client_properties.h"
 #include "programs/traces/blame.h"
 #include "programs/traces/client_story.h"
+#include "programs/traces/input_words.h"
 #include "programs/traces/lease_story.h"
 #include "programs/traces/recording.h"
 #include "programs/traces/separate_clusters.h"
@@ -101,7 +103,7 @@ Sentence needs_sentence(const SimulatedRun& run) {
 
 // Describes the event in plain words, since an action's name can be as cryptic as
 // "DelayIn_timeout_2(n1)".
-void describe_event(const Exchange& one, Moment& moment) {
+void describe_event(const Exchange& one, bool is_on_runtime, Moment& moment) {
   const Request& request = one.request;
   if (request.kind == Request::Kind::start) moment.event = "starts";
   // If the step delivers a message, the list of steps shows the message instead of this text.
@@ -109,6 +111,7 @@ void describe_event(const Exchange& one, Moment& moment) {
   if (request.kind == Request::Kind::input) {
     moment.event =
         printable(nlohmann::json::parse(kit::datum_of(request.what).json).get<std::string>());
+    if (is_on_runtime) moment.event = input_words(moment.event);
   }
   if (request.choice > 0)
     moment.twists.push_back(
@@ -131,7 +134,7 @@ void describe_exchange(const Exchange& one, const CheckedProgram& checked, Story
         "a start may fail or race, so each Restart of a new node is its first start");
   }
   if (one.is_preview) return;
-  if (!is_of_all) describe_event(one, moment);
+  if (!is_of_all) describe_event(one, story.has_sites, moment);
   for (const std::string& line : lines_in(one.log)) moment.log.push_back(who + line);
   const auto place = is_of_all ? moment.remarks.end() : moment.remarks.begin();
   std::vector<std::string> notes = lines_in(one.note);
@@ -151,6 +154,14 @@ void describe_exchange(const Exchange& one, const CheckedProgram& checked, Story
   if (checked.simulated_run()) return;  // Its recording has a number in place of each disk.
   text +=
       point.disk == 0 ? "; its disk is empty" : "; its disk has " + kit::datum_of(point.disk).text;
+}
+
+// Go's runtime calls a node "peer" if its view says only that it does not lead.
+void reword_peers(Story& story) {
+  static const RE2 peer("^peer(,| t\\d|$)");
+  for (Moment& moment : story.moments) {
+    for (LaneState& lane : moment.lanes) RE2::Replace(&lane.change, peer, R"(not leading\1)");
+  }
 }
 
 // The short list of steps omits notes, so move the last few reasons into the explanation.
@@ -216,6 +227,8 @@ Story story_of(CheckedProgram& checked, served::KitTrace trace) {
   for (std::string* key : {&story.key, &story.brief_key}) {
     if (rules.words().has("log")) *key += "; 1:x an entry of term 1 with the value x";
   }
+  story.has_sites =
+      std::ranges::any_of(run, [](const Exchange& one) { return !one.sites.empty(); });
   for (const Exchange& one : loaded) describe_exchange(one, checked, story);
   const bool says_needs = checked.reports_pauses() ||
                           rules.words().choices != kit::ByStepVariant<Choices>() ||
@@ -235,6 +248,7 @@ Story story_of(CheckedProgram& checked, served::KitTrace trace) {
   if (simulated && trace.sequel)
     story.moments.back().remarks.push_back(trace.sequel->setback.value_or(Setback()).claim);
   story.is_of_code = true;
+  if (story.has_sites) reword_peers(story);
   const bool has_finding = trace.property != no_property || trace.sequel.has_value();
   if (has_finding && story.kind != PropertyKind::reachable) add_separate_clusters(story, run);
   if (has_finding) add_reasons(run, dialect.environment, story);

@@ -330,8 +330,10 @@ std::string Environment::time_text(std::size_t ticks) const {
   if (digits == 0 || unit == tick.npos || tick.find_first_of("0123456789", unit) != tick.npos) {
     return fmt::format("{} tick{}", ticks, ticks == 1 ? "" : "s");
   }
-  return fmt::format("{:.9g} {}", std::strtod(tick.c_str(), nullptr) * static_cast<double>(ticks),
-                     tick.substr(unit));
+  const double amount = std::strtod(tick.c_str(), nullptr) * static_cast<double>(ticks);
+  if (tick.substr(unit) == "ms" && (amount == 0 || amount >= 1000))
+    return fmt::format("{:.9g} s", amount / 1000);
+  return fmt::format("{:.9g} {}", amount, tick.substr(unit));
 }
 
 double Environment::tick_seconds() const {

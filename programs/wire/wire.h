@@ -235,6 +235,7 @@ struct Dialect {
   bool has_events = false;
   std::string coverage = {};  // "go", "lcov", or empty if the program reports no coverage.
   bool has_clients = false;
+  std::set<std::string> hidden = {};  // Reports leave these members out of messages.
 };
 
 /// Parses a line. Throws kit::Refusal, which quotes the line, unless it is a JSON object.

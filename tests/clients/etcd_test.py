@@ -8,6 +8,10 @@ from running import expect, only_with_all, run, sets
 
 PROJECT = Project("etcd")
 RECOVERS = "--property", "recovers", "--situations", "100"
+ONLY_OVERLAP = "--property", "single_session_leader", "--property", "fencing"
+# The example's leader does this instead of waiting for the end of its session.
+MISTAKES = {"deaf": "<-ctx.Done()", "resigned": "_ = election.Resign(ctx); <-session.Done()",
+            "revoked": "_ = session.Close(); time.Sleep(time.Second)"}
 
 # Before 3.5, the client was part of one large module, and needed an old gRPC.
 OLD = {"3.3": ("github.com/coreos/etcd", "v3.3.10+incompatible", "v1.20.1"),
@@ -68,6 +72,31 @@ class Example(unittest.TestCase):
         expect(run("hunt", "--go", PROJECT.folder, "--property", "single_leader",
                    *sets(ttl=30, max_delay=0, directed_runs=100)), 1, "VIOLATED: single_leader")
 
+    def test_the_overlap_by_design_says_so_and_a_revoked_session_is_not_accepted(self):
+        bounds = sets(max_pause="any", max_delay=0, max_failures=0)
+        expect(run("check", "--go", PROJECT.folder, "--property", "single_leader", *bounds), 1,
+               "overlap by design", " ".join(ONLY_OVERLAP), "w.leads = true", "n1_ttl 2 s")
+        self.make_mistake("revoked")
+        done = run("check", "--go", PROJECT.folder, *ONLY_OVERLAP, *bounds)
+        expect(done, 1, "VIOLATED: single_session_leader", "on Revoke", "still led")
+        self.assertNotIn("by design", done.stdout)
+
+    def make_mistake(self, name):
+        text = (PROJECT.example / "worker.go").read_text()
+        (PROJECT.folder / "worker.go").write_text(text.replace("<-session.Done()", MISTAKES[name]))
+
+    @only_with_all
+    def test_the_gate_that_accepts_the_overlap_fails_for_each_other_one(self):
+        gate = PROJECT.folder / "gate.toml"
+        done = run("sweep", "--go", PROJECT.folder, *ONLY_OVERLAP, "--write-suite", gate,
+                   "--time-limit", "60s")
+        self.assertIn(done.returncode, (0, 2), done.stdout)
+        expect(run("suite", gate, "--strict"), 0)
+        for name in MISTAKES:
+            with self.subTest(name):
+                self.make_mistake(name)
+                expect(run("suite", gate), 3)
+
     def test_the_draft_elects_a_leader(self):
         expect(PROJECT.draft(), 0, "a client of etcd", " leads a")
 
@@ -83,10 +112,10 @@ class Cases(unittest.TestCase):
         for case, step, settings in (
                 ("resign", "Txn", {"max_failures": 0}),
                 ("try_lock", "a call fails", {}),
-                ("require_leader", "etcd_leaderless", {}),
-                ("follow", "watch_too_old", {}),
-                ("follow_by_leader", "etcd_leaderless", {}),
-                ("take_over", "watch_all", {"max_failures": 0, "watch_interval": 1})):
+                ("require_leader", "etcd has no leader", {}),
+                ("follow", "revision is too old", {}),
+                ("follow_by_leader", "etcd has no leader", {}),
+                ("take_over", "several revisions", {"max_failures": 0, "watch_interval": 1})):
             with self.subTest(case):
                 settings = {"max_delay": 0, "max_failures": 1, **settings}
                 expect(check(case, **settings), 0, "HOLDS")

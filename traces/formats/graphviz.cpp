@@ -68,7 +68,7 @@ class Graph {
       add_event(fmt::format("lane{}", lane + 1), k,
                 graphviz_text(head) + "\\n" + graphviz_text(state), color);
     }
-    if (k > 0 && !moment.actor) add_event("network", k, graphviz_text(moment.action), color);
+    if (k > 0 && !moment.actor) add_event("network", k, graphviz_text(moment.caption()), color);
   }
 
   // `label` is escaped already.

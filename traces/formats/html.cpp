@@ -284,6 +284,13 @@ std::string lines_block(std::string_view label, const std::vector<std::string>& 
                      markup_text(fmt::format("{}", fmt::join(lines, "\n"))));
 }
 
+// The actions of ordinary code have the runtime's names, such as "wake(n1)".
+std::string step_title(const Story& story, const Moment& moment) {
+  if (!story.has_sites || !moment.actor || moment.event.empty() || !moment.delivered.empty())
+    return moment.caption();
+  return fmt::format("{}: {}", story.lanes[*moment.actor].name, moment.event);
+}
+
 // The state of a hand-written node is in the user's own words. Code that names its lines runs on a
 // runtime, whose state is full of frames and references.
 std::string state_changes(const Story& story, const Moment& moment) {
@@ -409,7 +416,7 @@ std::string step_card(const Story& story, const DetailsOfSteps& details, std::si
       "<article class=\"{}\" id=\"step-{}\" data-moment=\"{}\" data-causes=\"{}\" "
       "data-action=\"{}\">\n<h3><a href=\"#step-{}\">{}</a>{}{}</h3>\n{}{}{}{}</article>\n",
       classes_of(story, moment, "step"), moment, moment, causes_text(story, moment),
-      markup_text(m.action), moment, moment, markup_text(m.action), tags,
+      markup_text(m.caption()), moment, moment, markup_text(step_title(story, m)), tags,
       source_block(story, m.site), parts,
       lines_block("the program's log", m.log) + state_changes(story, m), standings(story, moment));
 }
@@ -427,7 +434,7 @@ std::string changes_table(const Story& story) {
     text += fmt::format(
         "<tr class=\"{}\" data-moment=\"{}\"><td><a href=\"#step-{}\">{}</a></td>"
         "<td class=\"mono\">{}</td>",
-        classes_of(story, k, "change"), k, k, k, markup_text(m.action));
+        classes_of(story, k, "change"), k, k, k, markup_text(m.caption()));
     for (std::size_t lane = 0; lane < m.lanes.size(); ++lane) {
       const bool is_shown = k == 0 || m.lanes[lane].is_changed || !m.lanes[lane].is_read.empty();
       const bool is_whole = k == 0 || !story.lanes[lane].leading;

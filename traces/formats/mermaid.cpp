@@ -67,7 +67,7 @@ class Diagram {
             fmt::format("{}. {} (sent at {}){}", k, transit.label, transit.sent,
                         transit.delivered.front() == k ? "" : " again"));
     }
-    note_lanes(moment, fmt::format("{}. {}", k, moment.action));
+    note_lanes(moment, fmt::format("{}. {}", k, moment.caption()));
     for (const std::size_t t : moment.sent) {
       const Transit& transit = story_.transits[t];
       if (transit.sent == k) continue;

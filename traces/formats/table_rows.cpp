@@ -23,7 +23,7 @@ class Rows {
     const Moment& moment = story_.moments[k];
     TableRow row;
     row.moment = k;
-    row.action = moment.action;
+    row.action = moment.caption();
     row.is_needed = is_needed(story_, k);
     row.is_wide = !moment.actor || !place_of(*moment.actor);
     take_arrow(row, moment);

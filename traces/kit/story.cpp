@@ -420,6 +420,7 @@ Story tell(const KitTrace& trace) {
     Moment moment = moment_of(nullptr, nullptr, state, settings);
     moment.action = text;
     moment.action_kind = "Lose";
+    moment.event = trace.sequel->loses_all ? "all messages are lost" : "";
     moment.is_fault = true;
     moment.properties = story.moments.back().properties;
     story.moments.push_back(std::move(moment));

@@ -85,7 +85,7 @@ std::string round_text(const Sequel& sequel, std::size_t length) {
 std::string claim_text(const Sequel& sequel, std::size_t length) {
   if (sequel.setback) {
     const std::string down = down_text(*sequel.setback);
-    return fmt::format("after a loss{}, {}, so {} is violated",
+    return fmt::format("after a loss of messages{}, {}, so {} is violated",
                        down.empty() ? "" : ", and while " + down, sequel.setback->claim,
                        sequel.name);
   }

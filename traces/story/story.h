@@ -108,6 +108,11 @@ struct Moment {
   std::vector<std::string> twists;  // what is unusual about it: "with a failed write"
   std::optional<Site> site;         // where it has done the most
   std::vector<std::string> shown;   // the remarks that the reader has asked for
+
+  /// Names the step in a table or a picture, whose lanes cannot show what happens to no node.
+  [[nodiscard]] const std::string& caption() const {
+    return actor || event.empty() ? action : event;
+  }
 };
 
 /// A variable of the model and its type in Apalache's notation, "Int -> Set(Int)".

@@ -29,7 +29,7 @@ std::string count_text(std::uint64_t count, std::string_view one, std::string_vi
 std::string steps_text(std::size_t steps, std::size_t losses) {
   const std::string text = count_text(steps, "step", "steps");
   if (losses == 0) return text;
-  return text + (losses == 1 ? " and a loss" : fmt::format(" and {} losses", losses));
+  return steps == 0 ? "a start that loses messages" : text + " and a loss of messages";
 }
 
 std::string settings_text(const Settings& settings,

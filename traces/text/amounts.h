@@ -24,7 +24,7 @@ namespace scrutineer {
 [[nodiscard]] std::string count_text(std::uint64_t count, std::string_view one,
                                      std::string_view many);
 
-/// "1 step", "6 steps"; "6 steps and a loss".
+/// "1 step", "6 steps"; "6 steps and a loss of messages".
 [[nodiscard]] std::string steps_text(std::size_t steps, std::size_t losses = 0);
 
 // -------------------------------------------------------------------------------------------------

@@ -3,7 +3,9 @@
 package hook
 
 import (
+	"reflect"
 	"strings"
+	"sync/atomic"
 
 	"scrutineer/clock"
 	"scrutineer/program"
@@ -77,9 +79,35 @@ func wrote(target string, values func() Values, isCaptured bool) {
 func (all Values) text() string {
 	var texts []string
 	for _, value := range all {
-		texts = append(texts, shortened(state.TextOf(value, 1)))
+		texts = append(texts, shortened(state.TextOf(loaded(value), 1)))
 	}
 	return strings.Join(texts, ", ")
+}
+
+// loaded returns the value inside a type of sync/atomic, and any other value unchanged.
+func loaded(value any) any {
+	v := reflect.Indirect(reflect.ValueOf(value))
+	if v.Kind() != reflect.Struct || v.Type().PkgPath() != "sync/atomic" {
+		return value
+	}
+	copied := reflect.New(v.Type())
+	copied.Elem().Set(v)
+	// The program keeps all methods of all types if it calls one by reflection, so name each type.
+	switch atom := copied.Interface().(type) {
+	case *atomic.Bool:
+		return atom.Load()
+	case *atomic.Int32:
+		return atom.Load()
+	case *atomic.Int64:
+		return atom.Load()
+	case *atomic.Uint32:
+		return atom.Load()
+	case *atomic.Uint64:
+		return atom.Load()
+	case *atomic.Value:
+		return atom.Load()
+	}
+	return value
 }
 
 // shortened removes the quotes and commas from JSON, and cuts it to a readable length.

@@ -27,6 +27,11 @@ func (l Line) IsInLibrary() bool { return packageOf(l.File).isOfLibrary() }
 // IsInLibrary reports whether the site is in a package of the Library.
 func (s *Site) IsInLibrary() bool { return s.isIn((*Package).isOfLibrary) }
 
+// IsInDependency reports whether the site is in a module that Go has downloaded.
+func (s *Site) IsInDependency() bool {
+	return s.isIn(func(p *Package) bool { return strings.Contains(p.Folder, "@v") })
+}
+
 // PoolPaths lists the beginnings of the import paths of a database's rewritten clients.
 var PoolPaths []string
 

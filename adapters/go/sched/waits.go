@@ -54,6 +54,8 @@ func Waits() []string {
 					continue
 				}
 				text, kind = g.name()+" at "+text, kind+inLibrary
+			} else if g.usersSite().IsInDependency() {
+				kind += inLibrary
 			} else if g.site().IsInLibrary() {
 				text += ", inside " + program.Library.Name
 			}

@@ -127,7 +127,7 @@ std::string bugs_text(const SuiteReport& report, const RunResult& result,
         "<h2>{} is violated in {}</h2>\n"
         "<p class=\"note\">{} bug <code>{}</code></p>\n"
         "<p><a href=\"{}\">Step through the counterexample</a></p>\n",
-        markup_text(bug.property), steps_text(property.length()),
+        markup_text(bug.property), length_text(property),
         standing_name(bug.standing, report.has_baseline), markup_text(bug.fingerprint), story_page);
     // A companion's story is a part of another one.
     if (!is_trace_shown(result.outcome->properties, property)) continue;

@@ -33,7 +33,7 @@ std::string bug_text(const SuiteReport& report, const RunResult& result, const B
   return fmt::format(
       "\n<details><summary>{} is violated in {} ({} bug <code>{}</code>)</summary>\n\n"
       "{}</details>\n",
-      markup_text(printable(bug.property)), steps_text(property.length()),
+      markup_text(printable(bug.property)), length_text(property),
       standing_name(bug.standing, report.has_baseline), markup_text(printable(bug.fingerprint)),
       markdown_code(bug_trace(bug), "text"));
 }

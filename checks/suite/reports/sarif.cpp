@@ -10,12 +10,12 @@
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
 
+#include "checks/report/text.h"
 #include "checks/subject/subject.h"
 #include "checks/suite/baseline.h"
 #include "checks/suite/reports/sarif_parts.h"
 #include "checks/suite/reports/source_place.h"
 #include "checks/suite/reports/suite_report.h"
-#include "traces/text/amounts.h"
 
 namespace scrutineer {
 namespace {
@@ -114,7 +114,7 @@ Json bug_json(const SuiteReport& report, const SuiteRun& run, const RunResult& r
   Json json =
       result_json(report, place, run, bug.property,
                   fmt::format("{}: {} is violated in {}: it says that {}.{} Within {}.", run.name,
-                              bug.property, steps_text(property.length()), property.sentence,
+                              bug.property, length_text(property), property.sentence,
                               bug.story.is_of_code ? why : "", bounds_line(run, result)),
                   bug.fingerprint);
   if (report.has_baseline) {

@@ -9,7 +9,6 @@
 #include "checks/report/text.h"
 #include "checks/subject/subject.h"
 #include "traces/formats/format_list.h"
-#include "traces/text/amounts.h"
 
 namespace scrutineer {
 namespace {
@@ -18,7 +17,7 @@ using One = CheckedProperty;
 
 std::string verdict_text(const One& one) {
   std::string text(verdict_name(one.verdict));
-  if (one.trace) text += fmt::format(" in {}", steps_text(one.length()));
+  if (one.trace) text += fmt::format(" in {}", length_text(one));
   return text;
 }
 
@@ -102,7 +101,7 @@ std::string found_line(const RunResult& result) {
   std::vector<std::string> parts;
   for (const One& one : result.outcome->properties) {
     if (one.verdict != PropertyVerdict::violated) continue;
-    parts.push_back(fmt::format("{} in {}", one.name, steps_text(one.length())));
+    parts.push_back(fmt::format("{} in {}", one.name, length_text(one)));
   }
   const std::string_view verdict = verdict_name(result.outcome->verdict);
   return parts.empty() ? std::string(verdict)

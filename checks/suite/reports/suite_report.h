@@ -70,7 +70,7 @@ using Pages = std::vector<std::pair<std::string, std::string>>;
 
 /// What follows the runs' lines on a terminal: remarks, fixed bugs, counts; last the verdict's
 /// line.
-[[nodiscard]] std::string suite_summary_text(const SuiteReport& report);
+[[nodiscard]] std::string suite_summary_text(const SuiteReport& report, bool is_full = true);
 
 // ---- what they share
 

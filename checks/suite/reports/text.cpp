@@ -1,8 +1,10 @@
 // The results of a suite on a terminal.
 #include <algorithm>
 #include <map>
+#include <set>
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "checks/report/text.h"
 #include "checks/suite/reports/suite_report.h"
@@ -29,7 +31,12 @@ std::string bug_text(const RunResult& result, const Bug& bug, bool has_baseline)
                      printable(result.outcome->properties.at(bug.outcome).sentence));
 }
 
-std::string remarks_text(const SuiteReport& report) {
+// A gate has the same bounds in each build, and their remarks would bury a new warning.
+bool is_routine(const Remark& remark) {
+  return remark.is_allowed || (remark.is_notice && remark.kind == Remark::Kind::of_bounds);
+}
+
+std::string remarks_text(const SuiteReport& report, bool is_full) {
   struct Group {
     std::size_t count = 0;
     std::string first_run;
@@ -37,8 +44,13 @@ std::string remarks_text(const SuiteReport& report) {
     bool is_same = true;  // all have that text
   };
   std::map<std::pair<bool, std::string>, Group> groups;  // by "is allowed" and subject
+  std::set<std::string> routine;  // The subjects of the remarks that are left out.
   for (std::size_t k = 0; k < report.results.size(); ++k) {
     for (const Remark& remark : report.results[k].remarks) {
+      if (!is_full && is_routine(remark)) {
+        routine.insert(remark.subject);
+        continue;
+      }
       Group& group = groups[{remark.is_allowed, remark.subject}];
       group.is_same = group.is_same && (group.count == 0 || group.first_text == remark.text);
       if (group.count++ > 0) continue;
@@ -46,7 +58,7 @@ std::string remarks_text(const SuiteReport& report) {
       group.first_text = remark.text;
     }
   }
-  if (groups.empty()) return "";
+  if (groups.empty() && routine.empty()) return "";
   std::string text = "remarks\n";
   for (const auto& [key, group] : groups) {
     text += fmt::format("  {}{}\n    in {}{}\n", printable(group.first_text),
@@ -56,7 +68,11 @@ std::string remarks_text(const SuiteReport& report) {
                             : fmt::format(", and {} in {} more",
                                           group.is_same ? "the same" : "similar", group.count - 1));
   }
-  return text;
+  if (routine.empty()) return text;
+  return text +
+         printable(fmt::format("  --full also shows the routine remarks on {}",
+                               fmt::join(routine, ", "))) +
+         '\n';
 }
 
 }  // namespace
@@ -87,8 +103,8 @@ std::string suite_run_text(const SuiteRun& run, const RunResult& result, bool ha
   return text;
 }
 
-std::string suite_summary_text(const SuiteReport& report) {
-  std::string text = "\n" + remarks_text(report);
+std::string suite_summary_text(const SuiteReport& report, bool is_full) {
+  std::string text = "\n" + remarks_text(report, is_full);
   for (const BaselineEntry& entry : report.fixed) {
     text += fmt::format("FIXED {} in {}\n", printable(entry.fingerprint), printable(entry.run));
   }

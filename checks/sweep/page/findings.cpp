@@ -56,8 +56,7 @@ std::string findings_section(const SweepResult& result, const Invocation& invoca
       items += fmt::format(
           "<li>\n<h3>{}</h3>\n<p>{}<a href=\"{}\">Step through the run ({})</a></p>\n"
           "<details{}><summary>{}</summary>\n{}</details>\n</li>\n",
-          markup_text(title_of_finding(one)), blamed_line(story), page,
-          steps_text(one.property().length(), one.property().liveness ? 1 : 0),
+          markup_text(title_of_finding(one)), blamed_line(story), page, length_text(one.property()),
           count == 1 ? " open=\"open\"" : "", markup_text(claim_of(story)),
           finding_details(one, story, page, invocation));
     }

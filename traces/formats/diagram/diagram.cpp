@@ -30,7 +30,7 @@ RowDraft row_draft(const Plan& plan, std::size_t moment) {
   const Moment& now = plan.story.moments[moment];
   RowDraft row;
   row.moment = moment;
-  row.action = wrapped(now.action, 32);
+  row.action = wrapped(now.caption(), 32);
   for (const std::string& remark : now.remarks) {
     for (std::string& line : wrapped(remark, 32)) row.remarks.push_back(std::move(line));
   }

@@ -9,6 +9,7 @@
 #include "traces/formats/notes.h"
 #include "traces/formats/source.h"
 #include "traces/formats/text/line.h"
+#include "traces/text/amounts.h"
 
 namespace scrutineer {
 namespace {
@@ -59,6 +60,17 @@ std::string step_text(const Story& story, std::size_t k, std::size_t columns) {
                 columns);
 }
 
+// A long list would push the reason off the screen. So it keeps only its end, and the steps that
+// the reason cites. A reader who has chosen a range gets all of that range.
+bool is_left_out(const Story& story, const RenderOptions& options, std::size_t k) {
+  constexpr std::size_t length_max = 100, end_length = 30;
+  if (story.length() <= length_max || options.from > 0 || options.to) return false;
+  const auto cites = [&](const Sentence& one) { return std::ranges::count(one.steps, k) > 0; };
+  const std::optional<Site>& blamed = story.explanation.site;
+  return k + end_length <= story.length() && story.moments[k].shown.empty() &&
+         !(blamed && blamed->step == k) && std::ranges::none_of(story.explanation.proof, cites);
+}
+
 // An editor needs the whole path.
 std::string site_text(const Site& site, std::size_t columns) {
   const std::string place = place_text(site);
@@ -88,6 +100,14 @@ std::string step_list(const Story& story, const RenderOptions& options) {
   for (std::size_t k = options.first(story); k <= options.last(story); ++k) {
     const Moment& moment = story.moments[k];
     const bool is_idle = k == 0 || (moment.is_folded && k < options.last(story));
+    if (k > 0 && is_left_out(story, options, k)) {
+      const std::size_t first = k;
+      while (is_left_out(story, options, k + 1)) ++k;
+      add({},
+          fmt::format("({} left out; show --from {} --to {})", steps_text(k + 1 - first), first, k),
+          Ink::faint);
+      continue;
+    }
     if (is_idle && moment.shown.empty()) continue;
     const bool is_blamed = story.explanation.site && story.explanation.site->step == k;
     TextLine head;
