@@ -107,7 +107,7 @@ lint_python_types() {
   mypy --config-file examples/nodes/setup.cfg examples/nodes/pysyncobj examples/nodes/starter \
     examples/nodes/wire "$1/tests/nodes/wire_test.py" "$1"/bench/*.py "$1/tests/scripts" \
     "$1/.ci/tidy.py"
-  for example in redis-lock kubernetes sql peers heartbeats; do
+  for example in redis-lock kubernetes sql peers heartbeats renewal; do
     mypy --config-file examples/nodes/setup.cfg adapters/python "examples/nodes/$example"
   done
 }

@@ -349,6 +349,8 @@ std::string fault_of(const std::string& word, bool is_open) {
   if (std::ranges::count(accepted, word) + std::ranges::count(accepted, without_number(word)) > 0)
     return "";
   const std::vector<std::string_view> names(accepted.begin(), accepted.end());
+  // The common prefix makes the deliveries of unrelated messages look like typos of each other.
+  if (is_open && word.starts_with("Receive")) return "";
   if (is_open && !word.empty() && nearest_name(without_number(word), names).empty()) return "";
   return fmt::format("'{}'{}; accepted: {}", word, did_you_mean(word, names),
                      fmt::join(names, ", "));

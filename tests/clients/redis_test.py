@@ -60,7 +60,7 @@ class Example(unittest.TestCase):
         PROJECT.take(PROJECT.cases.with_name("redis_shutdown"))
         done = run("sweep", "--go", PROJECT.folder, "--no-recovery",
                    *sets(max_delay=0, max_pause=0, max_drift=0), calls="300k")
-        expect(done, 1, "VIOLATED: single_leader", "(SIGTERM)", "and three servers, single_leader")
+        expect(done, 1, "VIOLATED: single_leader", "gets SIGTERM", "and three servers, single_leader")
 
     def pretend_releases(self, *moves: tuple[str, str]) -> None:
         """Copies each module to the path of its next major version, and lets the code use that."""
@@ -182,7 +182,7 @@ class Current(unittest.TestCase):
     def test_no_bounds_pass_if_nobody_leads_again(self):
         done = run("sweep", "--node", f"'{self.program}'",
                    *sets(case="gives_up", servers=2, max_orphans=0))
-        expect(done, 1, "recovers", "holds while")
+        expect(done, 1, "recovers", "proved safe")
         self.assertNotIn("passes with", done.stdout)
 
     def test_refusals_name_the_line(self):

@@ -35,7 +35,8 @@ class Leases(unittest.TestCase):
     def test_a_signal_and_a_third_server(self):
         result = result_of(*SWEEP, *LEASE, BUG="shutdown")
         texts = [one["text"] for one in result["margins"]]
-        self.assertLessEqual({"holds with a signal", "holds with three servers"}, set(texts))
+        self.assertLessEqual({"proved safe with a signal", "proved safe with three servers"},
+                             set(texts))
         finding, = result["findings"]
         self.assertEqual((finding["needs"], finding["unsure"]), (["three servers", "a signal"], []))
         expect(run(*shlex.split(finding["command"])[1:], BUG="shutdown"), 1)

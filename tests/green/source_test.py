@@ -139,7 +139,7 @@ class Source(ProjectCase):
         pages = [(self.root / "h" / "index.html").read_text(),
                  self.scrutineer("show", "--format", "html").stdout]
         for page in pages:
-            self.assertRegex(page, r"(?s)<h2>Why.*<mark>.*<h2>Margins.*holds while a call takes")
+            self.assertRegex(page, r"(?s)<h2>Why.*<mark>.*<h2>Margins.*slow calls: ")
         self.assertEqual(self.faults_in_chromium(pages), [[]] * 4)
 
     def faults_in_chromium(self, pages):

@@ -54,12 +54,12 @@ TEST_CASE("margins: each bound rises alone, and only the ones that hold together
   REQUIRE(result.findings.at(0).needs.size() == 1);
   CHECK(result.findings.at(0).needs[0].text == "a call that takes 3 s");
   CHECK(result.tables.at(0).sections.at(0)->text() ==
-        "margin       holds while a call takes at most 2 s; at 3 s, election_safety is violated in "
+        "margin       slow calls: proved safe up to 2 s; at 3 s, election_safety is violated in "
         "0 steps\n"
-        "margin       holds while a pause between calls lasts any time\n"
-        "margin       holds while a clock loses at most 2 s; at 3 s, election_safety is violated "
+        "margin       pauses between calls: proved safe for any duration\n"
+        "margin       clock drift: proved safe up to 2 s; at 3 s, election_safety is violated "
         "in 0 steps\n"
-        "margin       holds with three servers\n"
+        "margin       proved safe with three servers\n"
         "passes with  --set max_delay=2 --set max_pause=any --set max_drift=0\n");
 }
 
@@ -70,7 +70,7 @@ TEST_CASE(
   fake.least_bounds = {{&node::time_faults::slow_call, 5}};
   fake.cost_of_proof = [](const Settings& one) { return one["max_delay"] > 1 ? 1000 : 0.01; };
   CHECK(fake.margins().tables.at(0).sections.at(0)->margin_texts().at(1) ==
-        "holds while a call takes at most 1 s; 2 s is undecided; at 5 s, election_safety is "
+        "slow calls: proved safe up to 1 s; undecided at 2 s; at 5 s, election_safety is "
         "violated in 0 steps");
 }
 

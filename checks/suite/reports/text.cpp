@@ -47,7 +47,8 @@ std::string remarks_text(const SuiteReport& report, bool is_full) {
   std::set<std::string> routine;  // The subjects of the remarks that are left out.
   for (std::size_t k = 0; k < report.results.size(); ++k) {
     for (const Remark& remark : report.results[k].remarks) {
-      if (!is_full && is_routine(remark)) {
+      // Any remark may be the reason why a run has not passed.
+      if (!is_full && is_routine(remark) && report.results[k].status == RunStatus::passed) {
         routine.insert(remark.subject);
         continue;
       }

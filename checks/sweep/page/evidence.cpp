@@ -126,9 +126,9 @@ std::string margins_section(const SweepResult& result) {
   const std::string lines = lines_on(result, Section::Topic::margins);
   if (lines.empty()) return "";
   return page_section("margins", "Margins",
-                      "Any lease fails after a call, a pause or a drift of clocks that is long "
-                      "enough. A margin says how much of each this one survives. A margin that "
-                      "holds is proved, but an estimate is only a sample.",
+                      "Most leases fail after a call, a pause or a drift of clocks that is long "
+                      "enough. A margin says how much of each this one survives. An estimate "
+                      "is only a sample, so the true margin may be smaller.",
                       lines);
 }
 

@@ -44,9 +44,8 @@ Clue clue_of_two_leaders(const Cluster& cluster, std::span<const Event> late) {
         Reply::of(event.answer).send.size() <= 2)
       continue;
     if (const auto site = site_of(cluster, event, node::changes_network)) {
-      return {site,
-              fmt::format("n{} repeats its call at {}, and never notices that n{} has taken over.",
-                          leaders[0], place_text(*site), leaders[1])};
+      return {site, fmt::format("n{} repeats its call at {}, and never notices that n{} leads too.",
+                                leaders[0], place_text(*site), leaders[1])};
     }
   }
   Clue clue;

@@ -123,7 +123,7 @@ TEST_CASE("recovery: the claim of a stored trace is checked again") {
   CHECK(!objection(ToyElection({"retry"}), 0));
   CHECK(objection(ToyElection(), 0) == "the cluster recovers");
   CHECK(objection(ToyElection(), 0b011) == "too many nodes stay down");
-  CHECK(objection(ToyElection({"vote"}), 0) == "nobody leads even without faults");
+  CHECK(objection(ToyElection({"vote"}), 0) == "short runs without faults elect no leader");
 }
 
 }  // namespace scrutineer::test
