@@ -13,8 +13,9 @@ constexpr std::array<std::string_view, servers_max> session_members = {
 
 int leaders_with_session(const Rules& rules, const kit::Cluster& state) {
   int count = 0;
-  for (ServerId i = 1; i <= rules.servers(); ++i)
-    count += rules.leads(state.node[at(i)]) && session_ticks(rules, state.service[0], i) > 0;
+  for (ServerId i = 1; i <= rules.servers(); ++i) {
+    if (rules.leads(state.node[at(i)]) && session_ticks(rules, state.service[0], i) > 0) ++count;
+  }
   return count;
 }
 

@@ -60,7 +60,8 @@ class Example(unittest.TestCase):
         PROJECT.take(PROJECT.cases.with_name("redis_shutdown"))
         done = run("sweep", "--go", PROJECT.folder, "--no-recovery",
                    *sets(max_delay=0, max_pause=0, max_drift=0), calls="300k")
-        expect(done, 1, "VIOLATED: single_leader", "gets SIGTERM", "and three servers, single_leader")
+        expect(done, 1, "VIOLATED: single_leader", "gets SIGTERM",
+               "and three servers, single_leader")
 
     def pretend_releases(self, *moves: tuple[str, str]) -> None:
         """Copies each module to the path of its next major version, and lets the code use that."""

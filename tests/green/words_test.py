@@ -23,7 +23,8 @@ class Words(ProjectCase):
 
     def write_gate(self):
         expect(self.scrutineer("sweep", *self.take(INCIDENT / "correct"), "--servers", 3,
-                               "--max-term", 2, "--write-suite", "gate.toml", calls="60k"), 0)
+                               "--max-term", 2, "--write-suite", "gate.toml", "--junit", "j.xml",
+                               calls="60k"), 0)
         return re.findall('^name = "(.*)"', (self.root / "gate.toml").read_text(), re.M)
 
     def test_a_gate_has_short_names_and_keeps_routine_remarks_for_full(self):
@@ -36,12 +37,11 @@ class Words(ProjectCase):
         expect(self.scrutineer(*gate, "--full"), 0, "max_term 2 withholds inputs")
 
     def test_a_run_keeps_the_long_name_that_a_released_gate_has(self):
-        name = "sweep/servers=3/max_term=2/max_crashes=0/max_cuts=0"
-        sweep = "sweep", "raft", "--servers", 3, "--max-term", 2, *sets(max_crashes=0, max_cuts=0)
-        (self.root / "old.toml").write_text(f'[[run]]\nname = "{name}"\nvariant = "raft"\n')
-        for file, is_kept in ("old.toml", True), ("new.toml", False):
-            expect(self.scrutineer(*sweep, "--write-suite", file, calls="100k"), 0)
-            self.assertEqual(f'"{name}"' in (self.root / file).read_text(), is_kept)
+        self.write_gate()
+        name = re.search('testsuite name="([^"]*max_delays=[^"]*)"',
+                         (self.root / "j.xml").read_text())[1]
+        (self.root / "gate.toml").write_text(f'[[run]]\nname = "{name}"\ngo = "election"\n')
+        self.assertIn(name, self.write_gate())
 
 
 if __name__ == "__main__":

@@ -112,8 +112,9 @@ TEST_CASE("sequel: explore and why-not work inside a loop, and another step ends
 
 TEST_CASE("sequel: a trap has its loss as a step, and the rule that would lead out") {
   const ProgramResult told = run_inside(with(lost_questions, {"--columns", "200"}));
-  for (const char* part : {"in 3 steps and a loss", " Lose(all)", "The guard ask_again is off",
-                           "leader becomes true after 3 more steps"}) {
+  for (const char* part :
+       {"in 3 steps and a loss of messages", " all messages are lost", "The guard ask_again is off",
+        "leader becomes true after 3 more steps"}) {
     CHECK_MESSAGE(says(told.out, part), part);
   }
 }
