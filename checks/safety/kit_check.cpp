@@ -307,7 +307,7 @@ Planned& last_planned() {
 }
 
 template <class Reduction>
-std::shared_ptr<const Reduction> known_or_new(std::shared_ptr<const Reduction> known,
+std::shared_ptr<const Reduction> known_or_new(const std::shared_ptr<const Reduction>& known,
                                               const auto&... arguments) {
   return known ? known : std::make_shared<const Reduction>(arguments...);
 }

@@ -102,6 +102,67 @@ class Selection {
   std::size_t capacity_ = 0;
 };
 
+/// Collects the simplified successors of several states, and then stores their representatives.
+template <HasSimplifier Model>
+class SimplifiedSuccessors {
+ public:
+  using State = typename Model::State;
+
+  SimplifiedSuccessors(const Model& model, bool sleeps) : model_(model), sleeps_(sleeps) {}
+
+  [[nodiscard]] std::size_t size() const { return states_.size(); }
+  /// This filter drops a successor before its representative is computed.
+  [[nodiscard]] static auto& recent() { return recent_states<State, RecentUse::successors>(); }
+
+  /// Adds the steps of `state` that its sleep list does not rule out.
+  __attribute__((always_inline)) void add_awake(auto& simplifier, const State& state,
+                                                const State& list,
+                                                Selection<typename Model::Action>& actions,
+                                                Selection<State>& steps) {
+    const auto add = [&](std::size_t k) __attribute__((always_inline)) {
+      const bool is_step = simplifier.simplify(steps[k], states_.spare());
+      lists_.note_step(k, notes_.spare());
+      states_.keep_if(is_step);
+      notes_.keep_if(is_step);
+    };
+    // Only as many steps can sleep as a word has bits.
+    const std::size_t masked = sleeps_ ? std::min<std::size_t>(steps.size(), 64) : 0;
+    if (masked > 0) {
+      const std::uint64_t all = ~std::uint64_t{0} >> (64 - masked);
+      const std::uint64_t asleep = lists_.begin(state, list, {&actions[0], masked});
+      for (std::uint64_t rest = all & ~asleep; rest != 0; rest &= rest - 1)
+        add(static_cast<std::size_t>(std::countr_zero(rest)));
+    }
+    for (std::size_t k = masked; k < steps.size(); ++k) add(k);
+  }
+
+  void send(const StateStore<State>& store, auto& recent_representatives, Slab<Model>& slab) {
+    states_.drop_known(recent(), notes_);
+    for (std::size_t k = 0; k < size(); ++k)
+      notes_[k].order = model_.represent_simplified(states_[k]);
+    states_.drop_known(recent_representatives, notes_);
+    for (std::size_t k = 0; k < size(); ++k) {
+      if (sleeps_) {
+        store.push(slab.successors, states_[k], model_.asleep_in(states_[k], lists_, notes_[k]));
+      } else {
+        store.push(slab.successors, states_[k]);
+      }
+    }
+    states_.clear();
+    notes_.clear();
+    lists_.forget_notes();
+  }
+
+ private:
+  using Lists = decltype(std::declval<const Model&>().sleep_lists());
+
+  const Model& model_;
+  bool sleeps_;
+  Lists lists_ = model_.sleep_lists();
+  Selection<State> states_;
+  Selection<typename Lists::Note> notes_;  // Each state has one.
+};
+
 /// Expands the states of a level with ordinals [from, to) into `slab`.
 template <HasSimplifier Model>
 void expand_in_passes(const Model& model, const StateStore<typename Model::State>& store,
@@ -113,44 +174,17 @@ void expand_in_passes(const Model& model, const StateStore<typename Model::State
   const bool has_representatives = is_reduced(model);
   const bool sleeps = store.keeps_sleep();
   auto& recent = recent_states<State, RecentUse::candidates>();
-  auto& recent_successors = recent_states<State, RecentUse::successors>();
   recent.clear(to - from);
-  if (has_representatives) recent_successors.clear(to - from);
   auto simplifier = model.simplifier();
-  auto lists = model.sleep_lists();
-  using Note = typename decltype(lists)::Note;
   Selection<Action> actions;
-  Selection<State> steps;       // of one state; of several where they need no more than the filter
-  Selection<State> simplified;  // of several
-  Selection<Note> notes;        // one for each of those
+  Selection<State> steps;  // of one state; of several where they need no more than the filter
+  SimplifiedSuccessors<Model> simplified(model, sleeps);
+  if (has_representatives) simplified.recent().clear(to - from);
 
   const auto send_steps = [&] {
     steps.drop_known(recent);
     for (std::size_t k = 0; k < steps.size(); ++k) store.push(slab.successors, steps[k]);
     steps.clear();
-  };
-  const auto send_simplified = [&] {
-    simplified.drop_known(recent_successors, notes);
-    for (std::size_t k = 0; k < simplified.size(); ++k)
-      notes[k].order = model.represent_simplified(simplified[k]);
-    simplified.drop_known(recent, notes);
-    for (std::size_t k = 0; k < simplified.size(); ++k) {
-      if (sleeps) {
-        store.push(slab.successors, simplified[k], model.asleep_in(simplified[k], lists, notes[k]));
-      } else {
-        store.push(slab.successors, simplified[k]);
-      }
-    }
-    simplified.clear();
-    notes.clear();
-    lists.forget_notes();
-  };
-  const auto simplify = [&](std::size_t k) __attribute__((always_inline)) {
-    State& simple = simplified.spare();
-    const bool is_step = simplifier.simplify(steps[k], simple);
-    lists.note_step(k, notes.spare());
-    simplified.keep_if(is_step);
-    notes.keep_if(is_step);
   };
   std::uint64_t place = from;
   store.for_each_with_sleep(level, from, to, [&](const State& state, const State& list) {
@@ -174,19 +208,11 @@ void expand_in_passes(const Model& model, const StateStore<typename Model::State
       if (steps.size() >= waiting_max) send_steps();
       return;
     }
-    // Only as many steps can sleep as a word has bits.
-    const std::size_t masked = sleeps ? std::min<std::size_t>(steps.size(), 64) : 0;
-    if (masked > 0) {
-      const std::uint64_t all = ~std::uint64_t{0} >> (64 - masked);
-      const std::uint64_t asleep = lists.begin(state, list, {&actions[0], masked});
-      for (std::uint64_t rest = all & ~asleep; rest != 0; rest &= rest - 1)
-        simplify(static_cast<std::size_t>(std::countr_zero(rest)));
-    }
-    for (std::size_t k = masked; k < steps.size(); ++k) simplify(k);
+    simplified.add_awake(simplifier, state, list, actions, steps);
     steps.clear();
-    if (simplified.size() >= waiting_max) send_simplified();
+    if (simplified.size() >= waiting_max) simplified.send(store, recent, slab);
   });
-  has_representatives ? send_simplified() : send_steps();
+  has_representatives ? simplified.send(store, recent, slab) : send_steps();
 }
 
 /// Expands the states of a level with ordinals [from, to) into `slab`. A self-loop is counted and
