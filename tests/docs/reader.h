@@ -71,7 +71,8 @@ inline std::set<std::string> names_written_by(const std::filesystem::path& tree,
                                               const std::string& command) {
   static const std::regex script(R"(< ?(examples/\S+))");
   static const std::regex file(R"((?:> ?|--[a-z-]+ |save!? )([\w-]+\.[\w.]+)(?=\s|$))");
-  static const std::regex folder(R"((?:--checkpoint|--cache|--into|--html|resume) ([\w-]+))");
+  static const std::regex folder(
+      R"((?:--checkpoint|--cache|--into|--html|resume|init go) ([\w-]+))");
   std::string text = command;
   for (const std::string& path : matches_in(command, script)) {
     text += "\n" + read_file((tree / path).string());

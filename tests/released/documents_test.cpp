@@ -85,6 +85,20 @@ bool is_put_off(const std::string& command) {
   return !runs_all() && long_commands.contains(command);
 }
 
+// Returns the commands by which a reader copies an example, changes it, and gets its modules.
+std::vector<ConsoleCommand> edits_in(const std::string& document) {
+  static const std::regex edit("(cp|rm|sed|go -C) .*");
+  std::vector<ConsoleCommand> all = console_commands(read_file(document));
+  std::erase_if(all, [](const ConsoleCommand& one) { return !std::regex_match(one.text, edit); });
+  return all;
+}
+
+// The slow commands use current client libraries, which need a newer Go than Debian's.
+std::string with_new_go() {
+  return "export PATH=\"$(dirname \"$('" + test_paths::source() + "/tests/go/toolchain.sh' 26 '" +
+         test_paths::artefacts() + "/go-cache/toolchains' | tail -n 1)\"):$PATH\" && ";
+}
+
 // Runs commands as a reader does: those of one document in order, in a folder of their own. It
 // leaves out what has run for another commit.
 class ReleasedReader {
@@ -107,14 +121,19 @@ class ReleasedReader {
       count += commands.size();
       const auto is_wanted = [&](const ReaderCommand& one) {
         const auto is_long = [&](std::size_t k) { return is_put_off(commands[k].text); };
-        return !is_put_off(one.text) && std::ranges::none_of(one.needs, is_long);
+        return !is_put_off(one.text) && (runs_all() || !one.is_slow) &&
+               std::ranges::none_of(one.needs, is_long);
       };
       REQUIRE(copy.run("rm -rf reader && mkdir reader && ln -s ../examples ../build reader")
                   .exit_status == 0);
+      std::vector<ConsoleCommand> edits = edits_in(copy.path(document));
       for (const ReaderCommand& command : seen_.take_new(commands, is_wanted)) {
         INFO(commit << ":" << document << ":" << command.line << ": " << command.text);
-        const std::string line = reader_line(command.text, cache_.path());
-        judge(commit, command, copy.run("cd reader && " + line));
+        const std::string start = "cd reader && " + (command.is_slow ? with_new_go() : "");
+        // An edit may fail if it serves only commands that are left out.
+        for (; !edits.empty() && edits.front().line < command.line; edits.erase(edits.begin()))
+          (void)copy.run(start + edits.front().text);
+        judge(commit, command, copy.run(start + reader_line(command.text, cache_.path())));
       }
     }
     return count;
