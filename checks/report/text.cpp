@@ -239,7 +239,7 @@ std::string reductions_text(const ReductionPlan& plan) {
 // The terms of a trace may be higher than max_term, which then is about the distance between them.
 std::string future_bounds(const Check& check, const LivenessResult& future) {
   if (future.question.is_sampled()) {
-    return fmt::format("walks with seed {} within {}\n", future.question.seed,
+    return fmt::format("random runs with seed {} within {}\n", future.question.seed,
                        check.protocol->bounds_text(future.settings));
   }
   const int terms = future.span > 0 ? future.span : kit::max_term_of(check.settings);

@@ -196,6 +196,15 @@ void add_conclusions(const CheckedProgram& checked, std::string_view property, S
   }
 }
 
+// A story reads its answers as a trace file has them, with a hash for each state.
+Dialect recorded_dialect(const Dialect& live) {
+  return {.servers = live.servers,
+          .has_hashes = true,
+          .environment = live.environment,
+          .has_events = live.has_events,
+          .has_clients = live.has_clients};
+}
+
 }  // namespace
 
 Story story_of(CheckedProgram& checked, served::KitTrace trace) {
@@ -203,14 +212,7 @@ Story story_of(CheckedProgram& checked, served::KitTrace trace) {
   const auto own_rules = checked.rules_of(trace.settings.rules->extent());
   const Rules& rules = *own_rules;
   const Dialect& dialect = rules.program().dialect;
-  const auto program = std::make_shared<Program>(nullptr, "",
-                                                 Dialect{dialect.servers,
-                                                         {},
-                                                         true,
-                                                         dialect.environment,
-                                                         dialect.has_events,
-                                                         "",
-                                                         dialect.has_clients});
+  const auto program = std::make_shared<Program>(nullptr, "", recorded_dialect(dialect));
   std::vector<std::string> answers;
   std::set<std::uint64_t> bodies;
   for (const Exchange& one : run) {

@@ -66,8 +66,8 @@ std::string remarks_text(const SuiteReport& report, bool is_full) {
                         key.first ? " (allowed)" : "", printable(group.first_run),
                         group.count == 1
                             ? ""
-                            : fmt::format(", and {} in {} more",
-                                          group.is_same ? "the same" : "similar", group.count - 1));
+                            : fmt::format(", and {} in {}", group.is_same ? "the same" : "similar",
+                                          count_text(group.count - 1, "more run", "more runs")));
   }
   if (routine.empty()) return text;
   return text +
