@@ -183,7 +183,7 @@ class Current(unittest.TestCase):
     def test_no_bounds_pass_if_nobody_leads_again(self):
         done = run("sweep", "--node", f"'{self.program}'",
                    *sets(case="gives_up", servers=2, max_orphans=0))
-        expect(done, 1, "recovers", "proved safe")
+        expect(done, 1, "recovers", ": proved safe")
         self.assertNotIn("passes with", done.stdout)
 
     def test_refusals_name_the_line(self):

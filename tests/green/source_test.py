@@ -139,7 +139,8 @@ class Source(ProjectCase):
         pages = [(self.root / "h" / "index.html").read_text(),
                  self.scrutineer("show", "--format", "html").stdout]
         for page in pages:
-            self.assertRegex(page, r"(?s)<h2>Why.*<mark>.*<h2>Margins.*slow calls: ")
+            self.assertRegex(page, r"(?s)<h2>Why.*<mark>.*<h2>Margins.*slow calls: "
+                                   r"(proved safe|the margin is under|no margin is proved)")
         self.assertEqual(self.faults_in_chromium(pages), [[]] * 4)
 
     def faults_in_chromium(self, pages):
