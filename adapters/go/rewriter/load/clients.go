@@ -16,22 +16,18 @@ func (p *Project) chooseClient(stores map[string]bool) {
 	for _, c := range patch.Clients {
 		isImplied := p.Listed[c.ElectionPackage] != nil && p.Client.Name == "" && len(stores) == 0 &&
 			p.fits(c)
-		isImported := false
-		for _, importPath := range c.EntryPaths() {
-			isImported = isImported || p.Listed[importPath] != nil
-		}
 		// The draft will select this client, so its unpatched code need never be compiled.
-		if p.IsForDraft && isImported && c.NeedsMiniredis && p.Client.Name == "" && len(stores) == 0 {
+		if p.IsForDraft && p.imports(c) && c.NeedsMiniredis && p.Client.Name == "" && len(stores) == 0 {
 			isImplied = try.Catch(func() { p.listMiniredis() }) == nil
 		}
 		if !stores[c.Name] && !isImplied {
 			continue
 		}
-		p.noteVersions(c)
+		p.noteVersions(c) // This comes first, since a newer major version has another import path.
 		if p.Client.Name != "" {
 			try.Fail("%s: the adapter calls sim.Use%s and sim.Use%s, but the nodes have only one store",
 				p.TypedDir, p.Client.Name, c.Name)
-		} else if !isImported {
+		} else if !p.imports(c) {
 			try.Fail("%s: the adapter calls sim.Use%s, but the code imports none of %s", p.TypedDir,
 				c.Name, strings.Join(c.EntryPaths(), ", "))
 		}
@@ -51,6 +47,15 @@ func (p *Project) chooseClient(stores map[string]bool) {
 			}
 		}
 	}
+}
+
+func (p *Project) imports(c *patch.Client) bool {
+	for _, importPath := range c.EntryPaths() {
+		if p.Listed[importPath] != nil {
+			return true
+		}
+	}
+	return false
 }
 
 // chooseRaft sets p.Client for an adapter that mentions sim.RaftView.
