@@ -70,6 +70,14 @@ def aliases(seen):
     seen.extend(second)
 
 
+def keeps_twins(seen):
+    """The set is dumped before the variable, and only addresses tell its members apart."""
+    all_twins = {Shared(), Shared()}
+    chosen = list(frozenset(all_twins))[int(sim.pick("0", "1"))]
+    time.sleep(1)
+    seen.append(chosen in all_twins)
+
+
 def sums(seen):
     seen.append(sum(frozenset(time.sleep(1) or 2 for _ in range(2))))
 

@@ -140,6 +140,9 @@ class State(Case):
         self.assertNotEqual(*self.states_after("raises_later", "a", "b"))
         self.assertNotEqual(*self.states_after("aliases", "same", "other"))
 
+    def test_the_order_of_a_set_does_not_decide_between_members_that_look_alike(self):
+        self.assertEqual(*self.states_after("keeps_twins", "0", "1"))
+
     def test_it_lacks_dead_variables(self):
         self.assertEqual(*self.states_after("forgets", "a", "b"))
 

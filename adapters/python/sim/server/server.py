@@ -300,9 +300,9 @@ class Server(wire.WireServer):
         dumper = Dumper(self.adapter.leave_out, bool(store and store.numbers_dates), hides_past)
         try:
             state = self.party.state(dumper)
+            dumper.finish()
         except Exception as error:
             refuse_state(error)
-        dumper.finish()
         return state, timestamps.wide_gaps(list(dumper.timestamps.values()), self.span_ticks())
 
     def start_party(self, name: str, disk: Any, is_simulated: bool) -> None:

@@ -54,6 +54,8 @@ class Dumper(wire.WireDumper):
         self.names: Mapping[int, str] = {}
         self.addresses: dict[int, wire.Json] = {}  # These are results of id(); see `finish`.
         self.sets_of_addresses: list[list[Any]] = []
+        # Each of these sets has its empty tree, its members and its name; see `add_tied_sets`.
+        self.tied_sets: list[tuple[list[Any], list[Any], str]] = []
         self.timestamps: dict[int, timestamps.Timestamp] = {}
         self.labels = {time.strftime("%Y-%m-%d %H:%M:%S"): 0} if numbers_dates else {}
 
@@ -117,8 +119,24 @@ class Dumper(wire.WireDumper):
             members["(keywords)"] = keywords
         return {"function": function_name(code), **self.members(members)}
 
+    def add_tied_sets(self) -> None:
+        """Dumps the sets in which two members look alike.
+
+        Their addresses would decide which member gets which number. By now, each member that
+        something else refers to has its number, and that tells it from the other.
+        """
+        while self.tied_sets:
+            tree, keys, name = self.tied_sets.pop(0)
+            self.fill_set(tree, self.with_texts(keys, name), name)
+
+    def fill_set(self, tree: list[Any], members: list[tuple[str, Any]], name: str) -> None:
+        tree += [self.tree(key, name) for _, key in members]
+        if self.addresses:
+            self.sets_of_addresses.append(tree)
+
     def finish(self) -> None:
         """Replaces each address by the number or name of its object, which may have come later."""
+        self.add_tied_sets()
         for number, (address, tree) in enumerate(self.addresses.items()):
             tree["id of"] = (self.seen[address][0] if address in self.seen else
                              self.names.get(address, f"object {number}"))
@@ -176,13 +194,16 @@ class Dumper(wire.WireDumper):
         if base is collections.OrderedDict or base is collections.defaultdict:
             return super().contents(value, base, name)
         if issubclass(base, Set):
-            members = [self.tree(key, name) for key in self.in_order(base.__iter__(value), name)]
-            if self.addresses:
-                self.sets_of_addresses.append(members)
-            return members
+            tree: list[Any] = []
+            members = self.with_texts(base.__iter__(value), name)
+            if len(dict(members)) < len(members):
+                self.tied_sets.append((tree, [key for _, key in members], name))
+            else:
+                self.fill_set(tree, members, name)
+            return tree
         if issubclass(base, Mapping) and not wire.wire_are_words(base.keys(value)):
             return [[self.tree(key, name), self.tree(base.__getitem__(value, key), name)]
-                    for key in self.in_order(base.keys(value), name)]
+                    for _, key in self.with_texts(base.keys(value), name)]
         if base in (int, float):
             return self.tree(base(value), name)
         return super().contents(value, base, name)
@@ -193,8 +214,8 @@ class Dumper(wire.WireDumper):
                 return self.tree(copyreg.dispatch_table[type(value)](value)[1], name)
         return super().pickled(value, name)
 
-    def in_order(self, keys: Any, name: str) -> list[Any]:
-        """Sorts keys before they are numbered, so that their addresses decide nothing."""
+    def with_texts(self, keys: Any, name: str) -> list[tuple[str, Any]]:
+        """Sorts keys by text before they are numbered, so that their addresses decide nothing."""
         def text_of(key: Any) -> str:
             if any(map(is_timestamp, key if type(key) is tuple else [key])):
                 refuse(f"`{name}` has a timestamp as a key", "keep it in a list, or leave it out",
@@ -203,8 +224,10 @@ class Dumper(wire.WireDumper):
                 return json.dumps(key)
             trial = Dumper(self.leave_out, self.numbers_dates, self.hides_past)
             trial.seen, trial.names = dict(self.seen), self.names
-            return json.dumps(trial.tree(key, name))
-        return sorted(keys, key=text_of)
+            tree = trial.tree(key, name)
+            trial.add_tied_sets()
+            return json.dumps(tree)
+        return sorted(((text_of(key), key) for key in keys), key=lambda one: one[0])
 
     def frame(self, frame: FrameType) -> wire.Json:
         place, variables, stack = read_frame(frame)
