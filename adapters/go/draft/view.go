@@ -21,9 +21,9 @@ const (
 	holderNames = "(current|curr?|known)?_?(leader|coordinator|master)_?(id|addr|address|name)?"
 	leaderNames = "(raft|node|server)?_?(role|state|status)?_?" +
 		"(leader|leading|master|primary|coordinator|elected)_?(role|state|status)?"
-	voteNames  = "(current|curr?|my)?_?(voted?_?for(id)?|vote)"
-	innerNames = ".*(state|persist|meta|durable|volatile).*|.*(term|log)|core|conf(ig)?|cfg|" +
-		"opt(ion)?s"
+	voteNames   = "(current|curr?|my)?_?(voted?_?for(id)?|vote)"
+	stateNames  = ".*(state|persist|meta|durable|volatile).*"
+	innerNames  = stateNames + "|.*(term|log)|core|conf(ig)?|cfg|opt(ion)?s"
 	commitNames = "commit(ted)?_?(index|idx|length|len)?"
 )
 
@@ -75,8 +75,8 @@ func (o *outline) field(t types.Type, pattern string, fits func(types.Type) bool
 				(m.suffix == "" || o.isVisible(f)) {
 				return m
 			} else if len(m.path) < 3 && o.isOurs(m.kind) && (f.Embedded() ||
-				matches(innerNames, f.Name()) || len(m.path) == 1 &&
-				(o.methodsNamed(t, "tick") != nil || isPrivateState(m.kind))) {
+				matches(innerNames, f.Name()) || len(m.path) == 1 && (isPrivateState(m.kind) ||
+				matches(stateNames, typeNameOf(m.kind)) || o.methodsNamed(t, "tick") != nil)) {
 				queue = append(queue, m)
 			}
 		}

@@ -38,6 +38,16 @@ func TestTheViewCallsGetStateOnlyIfAFieldIsMissing(t *testing.T) {
 	}
 }
 
+func TestTheViewHasTheTermOfAStructThatOnlyItsTypeCallsAState(t *testing.T) {
+	got := draftFor(t, `type state struct{ Term int; VotedFor string }
+		type Node struct{ st state; leads bool }; func (*Node) Run() {}`)
+	for _, want := range []string{`"term": node.st.Term`, `"voted_for": node.st.VotedFor`} {
+		if !strings.Contains(got, want) {
+			t.Errorf("the draft lacks %s:\n%s", want, got)
+		}
+	}
+}
+
 func TestADraftKeepsWhatMayBeTheBug(t *testing.T) {
 	const peer = `type Role int; const (Follower Role = iota; Leader)
 		type Node struct{ term int; role Role }; func (n *Node) IsLeader() bool { return n.role `
