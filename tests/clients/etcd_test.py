@@ -21,6 +21,9 @@ OLD_FOLDERS = {"client/v3": "clientv3", "api/v3/etcdserverpb": "etcdserver/etcds
 # Version 3.3 lacks these names, so both sides of the comparison use others of the same type.
 OLD_NAMES = {"TryLock": "Unlock", "RequestProgress": "Sync", "WithFragment": "WithPrevKV",
              "ErrLocked": "ErrElectionNoLeader", "ErrLeaderChanged": "ErrNoLeader"}
+# After Close, a `select` in version 3.3 picks one of these two errors at random.
+CLOSED_BY_CHANCE = {"closed context canceled\n": "closed rpc error: code = Canceled desc = grpc: "
+                    "the client connection is closing\n"}
 
 
 def use_old_client(module: str, version: str, grpc: str) -> None:
@@ -81,9 +84,22 @@ class Example(unittest.TestCase):
         expect(done, 1, "VIOLATED: single_session_leader", "on Revoke", "still led")
         self.assertNotIn("by design", done.stdout)
 
+    def test_a_worker_that_leads_before_it_has_won_is_not_accepted(self):
+        self.edit_worker("election := ", "w.leads.Store(true); election := ")
+        expect(run("check", "--go", PROJECT.folder, "--property", "single_session_leader",
+                   *sets(max_delay=0, max_failures=0)), 1, "VIOLATED: single_session_leader")
+
+    def test_a_worker_that_leads_only_without_a_session_does_not_pass(self):
+        self.edit_worker("w.leads.Store(true)", "_ = session.Close(); w.leads.Store(true)")
+        expect(run("check", "--go", PROJECT.folder, "--property", "single_session_leader",
+                   *sets(max_delay=0, max_failures=0)), 3, "leader_has_session")
+
     def make_mistake(self, name):
+        self.edit_worker("<-session.Done()", MISTAKES[name])
+
+    def edit_worker(self, old, new):
         text = (PROJECT.example / "worker.go").read_text()
-        (PROJECT.folder / "worker.go").write_text(text.replace("<-session.Done()", MISTAKES[name]))
+        (PROJECT.folder / "worker.go").write_text(text.replace(old, new))
 
     @only_with_all
     def test_the_gate_that_accepts_the_overlap_fails_for_each_other_one(self):
@@ -183,8 +199,10 @@ class RealServer(unittest.TestCase):
                 program = cases(version)
                 PROJECT.go("build", "-buildvcs=false", "-o", "plain")
                 for seed in 0, 1:
-                    self.assertEqual(etcd_calls.real(PROJECT.folder / "plain", seed),
-                                     etcd_calls.played(program, seed))
+                    real = etcd_calls.real(PROJECT.folder / "plain", seed)
+                    if version == "3.3":
+                        real = [CLOSED_BY_CHANCE.get(line, line) for line in real]
+                    self.assertEqual(real, etcd_calls.played(program, seed))
                 words = "check", "--node", f"'{program}'", *sets(max_delay=0, max_failures=0)
                 expect(run(*words, *sets(case="resign")), 0, "HOLDS")
                 expect(run(*words, *sets(case="resign", errs="true")), 1, "single_leader")
