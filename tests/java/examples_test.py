@@ -1,6 +1,7 @@
 """Runs the examples, and all that surrounds a finding."""
 import json
 import shutil
+import textwrap
 import unittest
 
 from nodes import HERE
@@ -14,6 +15,16 @@ ERASED_VOTE = "RaftContext.java:387"
 def line_of(text):
     lines = (INCIDENT / "Node.java").read_text().splitlines()
     return f"Node.java:{next(k for k, line in enumerate(lines, 1) if text in line)}"
+
+
+class Http(unittest.TestCase):
+    def test_the_lines_of_the_manual_connect_a_class_with_an_http_client(self):
+        page = (ROOT / "docs/ordinary-java.md").read_text()
+        lines = page.split("### A transport without")[1].split("```")[1].removeprefix("java\n")
+        self.assertIn(textwrap.indent(lines, "    "),
+                      (HERE / "http/ScrutineerAdapter.java").read_text())
+        expect(run("check", "--java", HERE / "http", "--search", "cover", "--max-term", 1), 0,
+               "witnessed: leader_elected")
 
 
 class Incident(unittest.TestCase):
