@@ -44,15 +44,12 @@ bool is_as_shown(const ConsoleCommand& command, const ProgramResult& result) {
          (command.output.empty() || shows(result.out) || shows(result.out + result.err));
 }
 
-// The slow commands use current client libraries, which need a newer Go than Debian's.
 bool takes_new_go(ReaderFolder& folder) {
-  const ProgramResult go = run_shell("'" + test_paths::source() + "/tests/go/toolchain.sh' 26 '" +
-                                     test_paths::artefacts() + "/go-cache/toolchains'");
-  if (go.exit_status != 0) {
+  if (new_go_folder().empty()) {
     report_skipped("Go 1.26 cannot be had");
     return false;
   }
-  folder.put_on_path(lines_of(go.out).back());
+  folder.put_on_path(new_go_folder());
   return true;
 }
 

@@ -147,6 +147,18 @@ inline std::string cache_for(const std::string& command, const std::string& fres
   return builds_go ? test_paths::artefacts() + "/go-cache" : fresh_folder;
 }
 
+/// Returns the folder of a Go that is newer than Debian's, or "" if none can be had. The slow
+/// commands need it for their current client libraries.
+inline const std::string& new_go_folder() {
+  static const std::string folder = [] {
+    const ProgramResult go = run_shell("'" + test_paths::source() + "/tests/go/toolchain.sh' 26 '" +
+                                       test_paths::artefacts() + "/go-cache/toolchains'");
+    if (go.exit_status != 0) return std::string();
+    return std::filesystem::path(lines_of(go.out).back()).parent_path().string();
+  }();
+  return folder;
+}
+
 /// The shell's line for a command of a document. A budget in calls replaces a sweep's time limit,
 /// except at full size. A first build of Go code could use up that limit, so a dry run comes first.
 inline std::string reader_line(const std::string& command, const std::string& fresh_folder) {
@@ -177,9 +189,7 @@ class ReaderFolder : public TemporaryFolder {
                      reader_line(command, cache_));
   }
 
-  void put_on_path(const std::filesystem::path& program) {
-    programs_ += ":" + program.parent_path().string();
-  }
+  void put_on_path(const std::string& folder) { programs_ += ":" + folder; }
 
  private:
   std::string cache_ = path() + "/cache";

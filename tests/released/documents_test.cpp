@@ -93,12 +93,6 @@ std::vector<ConsoleCommand> edits_in(const std::string& document) {
   return all;
 }
 
-// The slow commands use current client libraries, which need a newer Go than Debian's.
-std::string with_new_go() {
-  return "export PATH=\"$(dirname \"$('" + test_paths::source() + "/tests/go/toolchain.sh' 26 '" +
-         test_paths::artefacts() + "/go-cache/toolchains' | tail -n 1)\"):$PATH\" && ";
-}
-
 // Runs commands as a reader does: those of one document in order, in a folder of their own. It
 // leaves out what has run for another commit.
 class ReleasedReader {
@@ -129,7 +123,8 @@ class ReleasedReader {
       std::vector<ConsoleCommand> edits = edits_in(copy.path(document));
       for (const ReaderCommand& command : seen_.take_new(commands, is_wanted)) {
         INFO(commit << ":" << document << ":" << command.line << ": " << command.text);
-        const std::string start = "cd reader && " + (command.is_slow ? with_new_go() : "");
+        std::string start = "cd reader && ";
+        if (command.is_slow) start += "export PATH=\"" + new_go_folder() + ":$PATH\" && ";
         // An edit may fail if it serves only commands that are left out.
         for (; !edits.empty() && edits.front().line < command.line; edits.erase(edits.begin()))
           (void)copy.run(start + edits.front().text);
