@@ -6,14 +6,14 @@ target_sources(scrutineer_nodes PRIVATE
   checked_program.cpp
   clients/history.cpp clients/waiting_clients.cpp
   directed/directed_hunt.cpp directed/director.cpp directed/script.cpp
-  properties/client_properties.cpp properties/lease_properties.cpp properties/session_properties.cpp properties/logs.cpp
-  properties/view_properties.cpp
+  properties/client_properties.cpp properties/lease_properties.cpp properties/logs.cpp
+  properties/session_properties.cpp properties/view_properties.cpp
   rules/ballots.cpp rules/calls.cpp rules/client_rules.cpp rules/first_walks.cpp
   rules/handler_calls.cpp rules/outcomes.cpp rules/rules.cpp rules/service.cpp
   rules/view_fields.cpp rules/vocabulary.cpp
   spot_checks/spot_checks.cpp spot_checks/spot_plan.cpp spot_checks/transition_graph.cpp
-  traces/blame.cpp traces/client_story.cpp traces/input_words.cpp traces/lease_story.cpp traces/recording.cpp
-  traces/separate_clusters.cpp traces/story.cpp
+  traces/blame.cpp traces/client_story.cpp traces/input_words.cpp traces/lease_story.cpp
+  traces/recording.cpp traces/separate_clusters.cpp traces/story.cpp
   wire/child.cpp wire/json_text.cpp wire/members.cpp wire/overtime.cpp wire/plain_text.cpp
   wire/replies.cpp wire/request.cpp wire/sites.cpp wire/sorted_text.cpp
   wire/spawn.cpp wire/wire.cpp)

@@ -7,7 +7,6 @@
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
-#include <re2/re2.h>
 #include <nlohmann/json.hpp>
 
 #include "model/user_text.h"
@@ -16,6 +15,7 @@
 #include "programs/properties/session_properties.h"
 #include "programs/properties/view_properties.h"
 #include "programs/wire/sites.h"
+#include "properties/ready_premises.h"
 #include "traces/explain/wording.h"
 #include "traces/kit/phrases.h"
 
@@ -265,26 +265,28 @@ class LeaseStory {
     std::size_t first = k - 1;
     while (story_.moments[first].is_folded && !story_.moments[k].is_folded) --first;
     for (std::size_t lane = 0; lane < story_.lanes.size(); ++lane) {
-      const served::ShownFields shown(fields_of(lane));
+      const served::ShownFields shown = shown_fields(lane);
       LaneState& state = story_.moments[k].lanes[lane];
       state.is_changed = kit::numbers_in(shown.fields, value_of(lane, first)) !=
                          kit::numbers_in(shown.fields, value_of(lane, k));
       if (!state.is_read.empty()) continue;
       shown.set_change(state, value_of(lane, first), value_of(lane, k));
-      if (lane == store_lane()) state.change = with_times(state.change);
     }
   }
 
   // The stores of our runtimes count a key's lifetime in ticks, but the user's code has seconds.
-  [[nodiscard]] std::string with_times(std::string text) const {
-    static const RE2 lifetime(R"((?:^|, )(?:\w+_)?ttl (\d{1,9})(?:,|$))");
-    if (!story_.has_sites || !rules_.environment().has_time()) return text;
-    re2::StringPiece ticks;
-    while (RE2::PartialMatch(text, lifetime, &ticks)) {
-      text.replace(static_cast<std::size_t>(ticks.data() - text.data()), ticks.size(),
-                   rules_.environment().time_text(std::stoul(std::string(ticks))));
-    }
-    return text;
+  [[nodiscard]] served::ShownFields shown_fields(std::size_t lane) const {
+    served::ShownFields shown(fields_of(lane));
+    if (lane != store_lane() || !story_.has_sites || !rules_.environment().has_time()) return shown;
+    shown.own_text = [this](const kit::FieldPlace& field,
+                            kit::Value store) -> std::optional<std::string> {
+      const std::string_view name = field.name;
+      if ((name != "ttl" && !name.ends_with("_ttl")) || !is_number(field, store)) return {};
+      const std::int64_t ticks = count_in(&field, store);
+      if (ticks < 0) return {};
+      return rules_.environment().time_text(static_cast<std::size_t>(ticks));
+    };
+    return shown;
   }
 
   [[nodiscard]] std::string time_at(std::size_t k) const {
@@ -389,12 +391,11 @@ class LeaseStory {
 
   Sentence change_of_store(std::size_t k) {
     const std::string time = when(k);
-    const std::string change = served::ShownFields(fields_of(store_lane()))
+    const std::string change = shown_fields(store_lane())
                                    .change_text(world(k - 1).service[0], world(k).service[0])
                                    .value_or("the same view");
     return cite_.sentence(fmt::format("At {} the {} changed to {}, {}.", time,
-                                      rules_.environment().service, with_times(change),
-                                      cause_of(k)));
+                                      rules_.environment().service, change, cause_of(k)));
   }
 
   // Returns the last half-open range of steps in which the predicate held, if it ever did.

@@ -12,7 +12,11 @@
 namespace scrutineer::node {
 
 Story ProgramPhrases::story(const served::KitTrace& trace) const {
-  return story_of(*program_, trace);
+  Story story = story_of(*program_, trace);
+  story.details = [program = program_, settings = trace.settings, path = trace.path] {
+    return details_of_steps(*program, settings, path);
+  };
+  return story;
 }
 
 nlohmann::ordered_json ProgramPhrases::recording(const served::Settings& settings,

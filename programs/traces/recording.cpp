@@ -162,14 +162,19 @@ void add_waits(Run& run, ProcessPool& pool, const Program& program) try {
 } catch (const WorkStopped&) {
 }
 
-// A recorded program cannot be asked again, and its exchanges already have their details.
-void add_details(Run& run, CheckedProgram& checked, const Program& program) {
+Run detailed_run(CheckedProgram& checked, const served::Settings& settings,
+                 const Path<served::Model>& path) {
   static const std::map<std::string_view, StateForm> forms = {
       {"go", StateForm::go}, {"python", StateForm::python}, {"java", StateForm::java}};
-  if (!checked.is_live()) return;
+  Run run = run_of(checked, settings, path);
+  // A recorded program cannot be asked again, and its exchanges already have their details.
+  if (!checked.is_live()) return run;
+  const auto rules = checked.rules_of(settings.rules->extent());
+  const Program& program = rules->program();
   if (const auto form = forms.find(checked.command().code.language); form != forms.end())
     add_fields(run, program.dialect, form->second);
   if (checked.reports_waits()) add_waits(run, checked.pool(), program);
+  return run;
 }
 
 }  // namespace
@@ -208,14 +213,22 @@ Run run_of(CheckedProgram& program, const served::Settings& settings,
   return program.confirmed(*rules, std::move(run));
 }
 
+DetailsOfSteps details_of_steps(CheckedProgram& program, const served::Settings& settings,
+                                const Path<served::Model>& path) {
+  DetailsOfSteps steps;
+  for (const Exchange& one : detailed_run(program, settings, path)) {
+    if (one.server != no_server && !one.is_preview)
+      steps[one.step][at(one.server) - 1] = one.details;
+  }
+  return steps;
+}
+
 nlohmann::ordered_json recording_json(CheckedProgram& program, const served::Settings& settings,
                                       const Path<served::Model>& path) {
   const auto rules = program.rules_of(settings.rules->extent());
   json exchanges = json::array();
   json sources = json::object();
-  Run run = run_of(program, settings, path);
-  add_details(run, program, rules->program());
-  for (const Exchange& one : run) {
+  for (const Exchange& one : detailed_run(program, settings, path)) {
     json& entry = exchanges.emplace_back(json{{"step", one.step},
                                               {"server", one.server},
                                               {"request", json::parse(one.request.line())},

@@ -22,6 +22,11 @@ namespace scrutineer::node {
 /// Returns the first step that needs a node to pause, or 0 if there is none.
 [[nodiscard]] std::size_t first_pause(const Run& run);
 
+/// Returns the changed fields and the waiting threads after each step.
+[[nodiscard]] DetailsOfSteps details_of_steps(CheckedProgram& program,
+                                              const served::Settings& settings,
+                                              const Path<served::Model>& path);
+
 /// Returns the member `node` of a trace file.
 [[nodiscard]] nlohmann::ordered_json recording_json(CheckedProgram& program,
                                                     const served::Settings& settings,

@@ -6,7 +6,6 @@
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
-#include <re2/re2.h>
 #include <nlohmann/json.hpp>
 
 #include "model/user_text.h"
@@ -156,11 +155,15 @@ void describe_exchange(const Exchange& one, const CheckedProgram& checked, Story
       point.disk == 0 ? "; its disk is empty" : "; its disk has " + kit::datum_of(point.disk).text;
 }
 
-// Go's runtime calls a node "peer" if its view says only that it does not lead.
+// The runtimes call a node "peer" if its view says only that it does not lead. A lane's tone is its
+// role, and its change begins with that.
 void reword_peers(Story& story) {
-  static const RE2 peer("^peer(,| t\\d|$)");
+  constexpr std::string_view peer = "peer";
   for (Moment& moment : story.moments) {
-    for (LaneState& lane : moment.lanes) RE2::Replace(&lane.change, peer, R"(not leading\1)");
+    for (LaneState& lane : moment.lanes) {
+      if (lane.tone == peer && lane.change.starts_with(peer))
+        lane.change.replace(0, peer.size(), "not leading");
+    }
   }
 }
 

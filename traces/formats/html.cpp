@@ -113,6 +113,13 @@ std::string picture(const Story& story, const diagram::Diagram& drawn) {
                          diagram::draw_body(drawn, story, "")));
 }
 
+std::string margin_list(const std::vector<std::string>& margins) {
+  if (margins.empty()) return "";
+  std::string text = "<section class=\"margins\"><h2>Margins</h2>\n<ul>\n";
+  for (const std::string& one : margins) text += fmt::format("<li>{}</li>\n", markup_text(one));
+  return text + "</ul></section>\n";
+}
+
 std::string stepper() {
   return "<div class=\"stepper\">\n"
          "<button type=\"button\" data-go=\"first\" aria-label=\"first step\">\xC2\xAB</button>\n"
@@ -125,7 +132,7 @@ std::string stepper() {
          "<p id=\"status\" class=\"hint\" aria-live=\"polite\"></p>\n";
 }
 
-std::string below(const Story& story, const std::string& trace_file) {
+std::string below(const Story& story) {
   return fmt::format(
       "<section class=\"below\"><h2>All changes</h2>\n<div class=\"changes\">\n{}</div>\n"
       "<p class=\"aside\">{}</p></section>\n"
@@ -133,7 +140,7 @@ std::string below(const Story& story, const std::string& trace_file) {
       "what the command <code>replay</code> reads.</p>\n<details><summary>Show it</summary>"
       "<pre>{}</pre></details></section>\n",
       html::changes_table(story), markup_text(cells_key(story, false, true)),
-      markup_text(trace_file));
+      markup_text(story.document()));
 }
 
 }  // namespace
@@ -143,20 +150,19 @@ std::string render_html(const Story& story, const RenderOptions& options) {
   const diagram::Diagram drawn = diagram::lay_out(pictured, options);
   const std::string title = fmt::format("{}: {}", story.variant, verdict_words(story));
   const bool is_good = story.kind == PropertyKind::reachable;
-  const std::string trace_file = story.document();
-  const DetailsOfSteps details = story.is_of_code ? details_of_steps(trace_file) : DetailsOfSteps();
+  const DetailsOfSteps details = story.details();
   std::string page = page_start(story, title);
   page += fmt::format("<body{}>\n{}", is_good ? " class=\"good\"" : "",
                       page_head(story, title, options.parent));
   page += "<main>\n";
-  if (story.is_of_code) page += html::finding(story) + html::margin_list(story.margins);
+  if (story.is_of_code) page += html::finding(story) + margin_list(story.margins);
   page += fmt::format("<div class=\"board\" id=\"board\" style=\"--natural: {}px\">\n{}",
                       drawn.width, picture(pictured, drawn));
   page += "<div class=\"panel\">\n" + stepper() + (story.is_of_code ? "" : html::why(story));
   for (std::size_t k = options.first(story); k <= options.last(story); ++k) {
     page += html::step_card(story, details, k);
   }
-  page += "</div>\n</div>\n" + below(story, trace_file);
+  page += "</div>\n</div>\n" + below(story);
   if (story.is_of_code)
     page += "<section class=\"below\"><h2>Bounds</h2>\n" + bounds_paragraph(story) + "</section>\n";
   page += "</main>\n";
@@ -382,13 +388,6 @@ std::string why(const Story& story, const std::string& page) {
 std::string finding(const Story& story, const std::string& page) {
   return fmt::format("<div class=\"finding\">\n{}{}</div>\n", why(story, page),
                      source_block(story, story.explanation.site));
-}
-
-std::string margin_list(const std::vector<std::string>& margins) {
-  if (margins.empty()) return "";
-  std::string text = "<section class=\"margins\"><h2>Margins</h2>\n<ul>\n";
-  for (const std::string& one : margins) text += fmt::format("<li>{}</li>\n", markup_text(one));
-  return text + "</ul></section>\n";
 }
 
 Story pictured(Story story) {

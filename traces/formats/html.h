@@ -6,7 +6,6 @@
 
 #include <cstddef>
 #include <string>
-#include <vector>
 
 #include "traces/story/node_details.h"
 #include "traces/story/story.h"
@@ -17,10 +16,8 @@ namespace scrutineer::html {
 /// for this one.
 [[nodiscard]] std::string why(const Story& story, const std::string& page = "");
 
-/// `why`, and beside it the source of the blamed step. `finding_style()` has the rules for both
-/// this and `margin_list`.
+/// `why`, and beside it the source of the blamed step. `finding_style()` has its rules.
 [[nodiscard]] std::string finding(const Story& story, const std::string& page = "");
-[[nodiscard]] std::string margin_list(const std::vector<std::string>& margins);
 
 /// The story for a page's diagram. The notes of real code are too long for its narrow column.
 [[nodiscard]] Story pictured(Story story);

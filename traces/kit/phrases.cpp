@@ -75,6 +75,10 @@ std::optional<std::string> ShownFields::change_text(kit::Value before, kit::Valu
     if (!is_named && kit::numbers_in(member, before) == kit::numbers_in(member, after)) continue;
     is_changed = true;
     if (k < leading) continue;
+    if (const auto own = own_text && is_whole ? own_text(first, after) : std::nullopt) {
+      parts.push_back(fmt::format("{} {}", first.called(), *own));
+      continue;
+    }
     // describe() leaves out a member that is back at its initial value.
     std::string text = kit::describe("", member, after);
     if (text.empty()) {

@@ -156,6 +156,8 @@ struct ShownFields {
 
   std::vector<kit::FieldPlace> fields;
   std::size_t leading = 0;
+  /// If set, this may give a member's value a text of its own, such as one with a unit.
+  std::function<std::optional<std::string>(const kit::FieldPlace&, kit::Value)> own_text;
 };
 
 /// The steps of the slice after the fork that are not possible there.

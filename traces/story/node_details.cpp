@@ -43,16 +43,4 @@ NodeDetails node_details_in(const nlohmann::json& exchange) {
   return details;
 }
 
-DetailsOfSteps details_of_steps(const std::string& trace_file) {
-  const nlohmann::json document = nlohmann::json::parse(trace_file);
-  DetailsOfSteps steps;
-  if (!document.contains("node")) return steps;
-  for (const nlohmann::json& one : document["node"].at("exchanges")) {
-    const auto server = one.at("server").get<std::size_t>();
-    if (server > 0 && !one.contains("is_preview"))
-      steps[one.at("step").get<std::size_t>()][server - 1] = node_details_in(one);
-  }
-  return steps;
-}
-
 }  // namespace scrutineer

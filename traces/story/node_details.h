@@ -27,7 +27,5 @@ using DetailsOfSteps = std::map<std::size_t, std::map<std::size_t, NodeDetails>>
 [[nodiscard]] nlohmann::json node_details_json(const NodeDetails& details);
 /// Reverses `node_details_json`. It ignores a malformed member, since only people read these.
 [[nodiscard]] NodeDetails node_details_in(const nlohmann::json& exchange);
-/// REQUIRES: the text is a story's `document()`.
-[[nodiscard]] DetailsOfSteps details_of_steps(const std::string& trace_file);
 
 }  // namespace scrutineer

@@ -15,6 +15,7 @@
 
 #include "properties/property.h"
 #include "traces/explanation.h"
+#include "traces/story/node_details.h"
 #include "traces/value.h"
 
 namespace scrutineer {
@@ -158,6 +159,8 @@ struct Story {
   std::vector<Story> passing;
   /// Writes the trace file that `replay` reads back; see docs/json.md. Most forms need none.
   std::function<std::string()> document;
+  /// Only real code has details. They cost a replay of each node, and only a page shows them.
+  std::function<DetailsOfSteps()> details = [] { return DetailsOfSteps(); };
 
   [[nodiscard]] std::size_t length() const { return moments.size() - 1; }
   [[nodiscard]] bool repeats(std::size_t moment) const { return loop && moment > loop->from; }
