@@ -46,6 +46,12 @@ std::optional<Site> erased_vote(const Story& story, const Run& run, const Culpri
   return std::nullopt;
 }
 
+// An exit loses what the node has not saved, although none of its lines changes that member.
+bool only_exits(const Exchange& one, const Culprit& culprit) {
+  return !one.answer->exit.empty() && !culprit.member.empty() &&
+         !changes(best_site(one, culprit), culprit.member);
+}
+
 // A crash or a tick has no source line. So blame the node's last change of the member, or a later
 // disk write that failed to save it.
 std::optional<Site> site_before(const Story& story, const Run& run, const Culprit& culprit) {
@@ -85,7 +91,7 @@ std::optional<Site> blamed_site(Story& story, const Run& run) {
   const std::optional<std::size_t>& actor = story.moments.at(culprit.step).actor;
   if (culprit.server == no_server && actor) culprit.server = server_named(story.lanes[*actor].name);
   for (const Exchange& one : run) {
-    if (one.step != culprit.step || one.sites.empty()) continue;
+    if (one.step != culprit.step || one.sites.empty() || only_exits(one, culprit)) continue;
     if (one.server == culprit.server || one.answer->panic)
       return placed(best_site(one, culprit), one, story);
   }

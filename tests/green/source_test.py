@@ -64,6 +64,25 @@ class Source(ProjectCase):
                 self.assertIn(function, dict(self.listed(done)), done.stdout)
                 self.assertNotRegex(done.stdout, r"scrutineer\.go:|adapter\.py:|-packages/")
 
+    def test_a_leader_that_keeps_its_role_in_a_new_term_is_blamed_for_that_term(self):
+        program = self.take(PEERS)
+        self.edit("election.py", 'self.role, self.voted_for, self.votes = "follower", None, set()',
+                  "self.voted_for, self.votes = None, set()")
+        done = self.scrutineer("check", *program, *SAFETY, "--servers", 2)
+        expect(done, 1, "kept leading")
+        self.assertEqual(self.listed(done)[0], ("receive", 'self.term = message["term"]'))
+
+    def test_a_term_that_an_exit_loses_is_blamed_where_it_rose(self):
+        program = self.take(PEERS)
+        self.edit("election.py", "src\n                self.save((self.term, self.voted_for))", "src")
+        self.edit("election.py", "import random", "import random, signal, sys")
+        self.edit("election.py", "self.votes: set[str] = set()",
+                  "self.votes = set(); signal.signal(signal.SIGTERM, lambda *_: sys.exit())")
+        done = self.scrutineer("check", *program, "--property", "term_monotonic",
+                               *sets(servers=2, max_signals=1))
+        expect(done, 1, "exits")
+        self.assertEqual(self.listed(done)[0], ("receive", 'self.term = message["term"]'))
+
     def test_a_panic_has_its_line(self):
         for example, file, old, new in [
                 (GO, "election.go", "n.votes[peer] = true", "n.votes[peer[99:]] = true"),

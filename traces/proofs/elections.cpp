@@ -294,6 +294,7 @@ Sentence election_sentence(const Timeline& h, const Election& e) {
   if (e.step == 0) return {fmt::format("n{} led term {} from the start.", e.leader, e.term), {}};
   const std::string when = h.step_and_line(e.step, cite);
   if (e.has_led_on) {
+    cite.blame({e.step, "term"});
     return cite.sentence(fmt::format(
         "n{} already led term {}, and kept leading in term {} at {}, although nobody elected it "
         "for that term.",
