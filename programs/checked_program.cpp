@@ -74,21 +74,22 @@ CheckedProgram::CheckedProgram(std::shared_ptr<ProcessPool> pool, std::string gr
   };
   described_.name = text_in("name", "node");
   described_.sentence = text_in("sentence", "a node program");
-  environment_ = Environment::of(hello);
+  dialect_.has_hashes = !is_live();
+  dialect_.environment = Environment::of(hello);
   reports_pauses_ = hello.value("reports_pauses", json()) == true;
-  has_events_ = hello.value("events", json()) == true;
-  has_real_time_ = has_events_ && hello.value("real_time", json()) == true;
-  reports_waits_ = has_events_ && hello.value("waits", json()) == true;
-  has_simulation_ = has_events_ && hello.value("simulation", json()) == true &&
-                    environment_.has_service() == environment_.has_time();
-  has_clients_ = has_events_ && hello.value("clients", json()) == true;
+  dialect_.has_events = hello.value("events", json()) == true;
+  has_real_time_ = dialect_.has_events && hello.value("real_time", json()) == true;
+  reports_waits_ = dialect_.has_events && hello.value("waits", json()) == true;
+  has_simulation_ = dialect_.has_events && hello.value("simulation", json()) == true &&
+                    dialect_.environment.has_service() == dialect_.environment.has_time();
+  dialect_.has_clients = dialect_.has_events && hello.value("clients", json()) == true;
   for (const char* format : {"go", "lcov"}) {
-    if (hello.value("coverage", json()) == format) coverage_ = format;
+    if (hello.value("coverage", json()) == format) dialect_.coverage = format;
   }
   if (hello.value("edition", json()).is_number_unsigned()) edition_ = hello["edition"];
   // Traces of release de478f2 may have any value under this name.
   if (is_live() || hello.value("hides", json()).is_array()) {
-    for (std::string& name : texts_in(hello, "hides")) hidden_.insert(std::move(name));
+    for (std::string& name : texts_in(hello, "hides")) dialect_.hidden.insert(std::move(name));
   }
   std::set<std::string> all = keys;
   try {
@@ -155,11 +156,11 @@ void CheckedProgram::add_settings(const std::set<std::string>& keys) {
     settings.push_back(std::move(setting));
   };
   for (const kit::StepVariant one : kit::step_variants) {
-    if (has_events_ || one == kit::StepVariant::delay)
+    if (dialect_.has_events || one == kit::StepVariant::delay)
       add(kit::event_setting(*kit::step_variant_bounds[one]));
   }
-  if (has_events_) add(kit::event_setting(kit::signal_bound));
-  if (has_events_ && environment_.has_service()) {
+  if (dialect_.has_events) add(kit::event_setting(kit::signal_bound));
+  if (dialect_.has_events && dialect_.environment.has_service()) {
     add({.key = local_tokens,
          .type = SettingType::boolean,
          .max = 1,
@@ -168,19 +169,19 @@ void CheckedProgram::add_settings(const std::set<std::string>& keys) {
          .is_off_at_0 = true});
     for_progress_[local_tokens] = 1;  // Searches for progress need tables, which need local tokens.
   }
-  if (has_clients_) {
+  if (dialect_.has_clients) {
     add(integer_setting(max_puts_key, 0, 255, 1, "writes of clients in a run, at most"));
     add(integer_setting(max_gets_key, 0, 255, 1, "reads of clients in a run, at most"));
   }
   add(spot_checks_setting());
-  if (environment_.has_service() && environment_.has_time()) {
+  if (dialect_.environment.has_service() && dialect_.environment.has_time()) {
     Setting runs =
         integer_setting(directed_runs_key, 0, 1'000'000, 0,
                         "the number of runs that a hunt steers to the extremes of the bounds");
     runs.is_effort = true;
     add(std::move(runs));
   }
-  if (has_simulation_ && !environment_.has_service()) {
+  if (has_simulation_ && !dialect_.environment.has_service()) {
     add({.key = max_slowdown_key,
          .type = SettingType::integer,
          .min = 1,
@@ -208,7 +209,7 @@ void CheckedProgram::add_settings(const std::set<std::string>& keys) {
         {kept(key), SettingType::boolean, 0, 1, {}, "this member is no part of state"});
   }
   for (Setting& setting : std::span(settings).subspan(declared_)) setting.is_optional = true;
-  std::ranges::move(CallBounds::settings(environment_), std::back_inserter(settings));
+  std::ranges::move(CallBounds::settings(dialect_.environment), std::back_inserter(settings));
 }
 
 std::shared_ptr<CheckedProgram> CheckedProgram::started(const std::shared_ptr<ProcessPool>& pool,
@@ -234,11 +235,11 @@ ServedProtocol CheckedProgram::served(const std::shared_ptr<CheckedProgram>& pro
   served.surroundings = surroundings;
   served.history = "elected";
   served.ready_members = all_ready_members;
-  served.property_texts =
-      listed_view_properties(program->environment_.has_service(), program->has_clients_);
+  served.property_texts = listed_view_properties(program->dialect_.environment.has_service(),
+                                                 program->dialect_.has_clients);
   served.rules = [program](const Settings& values, std::span<const std::string_view> asked,
                            unsigned) {
-    return program->rules(values, program->environment_.has_service() &&
+    return program->rules(values, program->dialect_.environment.has_service() &&
                                       std::ranges::any_of(asked, asks_for_handover));
   };
   served.properties = [program](const kit::Extent& extent) {
@@ -250,8 +251,8 @@ ServedProtocol CheckedProgram::served(const std::shared_ptr<CheckedProgram>& pro
   served.node_fields = [program](const kit::Extent& extent) {
     return shown_fields(program->rules_of(extent)->node_fields());
   };
-  if (program->environment_.has_service()) {
-    served.service_names = {program->environment_.service};
+  if (program->dialect_.environment.has_service()) {
+    served.service_names = {program->dialect_.environment.service};
     served.service_fields = [program](const kit::Extent& extent) {
       return shown_fields(program->rules_of(extent)->services()[0].fields);
     };
@@ -259,7 +260,7 @@ ServedProtocol CheckedProgram::served(const std::shared_ptr<CheckedProgram>& pro
   served.is_default = [program](const Settings& values, std::string_view name) {
     return is_default_property(program->rules(values)->words(), values, name);
   };
-  served.other_actions = [program] {
+  served.own_remark_subjects = [program] {
     std::vector<std::string> names = {"max_inputs", "leave_out", "view",    "bound",
                                       "tick",       "renewal",   "adapter", "sql"};
     for (const kit::EventBound* one : {&kit::failed_write_bound, &kit::failed_dial_bound,
@@ -269,6 +270,10 @@ ServedProtocol CheckedProgram::served(const std::shared_ptr<CheckedProgram>& pro
     }
     names.insert(names.end(), {std::string(kit::preemption_bound.key),
                                std::string(kit::preemption_bound.alias)});
+    return names;
+  };
+  served.other_actions = [program] {
+    std::vector<std::string> names;
     const std::lock_guard lock(program->mutex_);
     for (const auto& [parts, rules] : program->by_parts_) {
       for (std::string& name : kit::ActionKinds(*rules).names) names.push_back(std::move(name));
@@ -347,8 +352,8 @@ void CheckedProgram::adopt_edition_of(const CheckedProgram& recorded) {
   is_of_other_edition_ = true;
   json greeting = object_in(greeting_);
   greeting["edition"] = edition_;
-  if (environment_.reads != recorded.environment_.reads)
-    greeting["reads"] = environment_.reads = recorded.environment_.reads;
+  if (dialect_.environment.reads != recorded.dialect_.environment.reads)
+    greeting["reads"] = dialect_.environment.reads = recorded.dialect_.environment.reads;
   greeting_ = text_of_json(greeting);
 }
 
@@ -373,7 +378,7 @@ const std::shared_ptr<Program>& CheckedProgram::program_for(const Settings& valu
 std::shared_ptr<const Rules> CheckedProgram::make_rules(const Settings& values, Family& family,
                                                         bool keeps_leaders) {
   StepBounds bounds{kit::bounds_of(values), values["max_term"], values["max_entries"],
-                    CallBounds::of(values, environment_), keeps_leaders};
+                    CallBounds::of(values, dialect_.environment), keeps_leaders};
   bounds.max_puts = added_value(values, max_puts_key).value_or(1);
   bounds.max_gets = added_value(values, max_gets_key).value_or(1);
   if (simulated_run_) {

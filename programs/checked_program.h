@@ -70,9 +70,9 @@ class CheckedProgram {
   }
   [[nodiscard]] const Command& command() const { return pool().command; }
   [[nodiscard]] const std::string& greeting() const { return greeting_; }
-  [[nodiscard]] const Environment& environment() const { return environment_; }
+  [[nodiscard]] const Environment& environment() const { return dialect_.environment; }
   /// Returns the members of bodies that traces do not show.
-  [[nodiscard]] const std::set<std::string>& hidden() const { return hidden_; }
+  [[nodiscard]] const std::set<std::string>& hidden() const { return dialect_.hidden; }
   /// Returns whether a step without `pause` is known to need none.
   [[nodiscard]] bool reports_pauses() const { return reports_pauses_; }
   /// These two say whether the program supports the requests of real time, and the request `waits`.
@@ -82,10 +82,12 @@ class CheckedProgram {
   /// Returns nothing unless this program is the recording of a simulated run.
   [[nodiscard]] const std::optional<SimulatedRun>& simulated_run() const { return simulated_run_; }
   /// Returns whether its answers say which blocks of the user's code have run.
-  [[nodiscard]] bool has_coverage() const { return !coverage_.empty(); }
+  [[nodiscard]] bool has_coverage() const { return !dialect_.coverage.empty(); }
   /// Returns the options for reading answers, with no member left out.
   [[nodiscard]] Dialect dialect_for(int servers) const {
-    return {servers, {}, !is_live(), environment_, has_events_, coverage_, has_clients_, hidden_};
+    Dialect dialect = dialect_;
+    dialect.servers = servers;
+    return dialect;
   }
   /// Makes the program use the edition of a recorded trace, so that it draws the same random
   /// numbers. Call it before any search.
@@ -176,16 +178,12 @@ class CheckedProgram {
 
   std::shared_ptr<ProcessPool> pool_;
   std::string greeting_;
-  Environment environment_;
-  std::set<std::string> hidden_;
+  Dialect dialect_;  // It has no number of servers.
   bool reports_pauses_ = false;
-  bool has_events_ = false;
   bool has_real_time_ = false;
   bool reports_waits_ = false;
   bool has_simulation_ = false;
-  bool has_clients_ = false;  // The program speaks that part of the wire.
   std::atomic<bool> has_shown_clients_ = false;
-  std::string coverage_;
   int edition_ = 1;
   /// `edition_` comes from a trace, and differs from the program's own.
   bool is_of_other_edition_ = false;

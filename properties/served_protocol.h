@@ -126,6 +126,8 @@ struct ServedProtocol {
   std::vector<std::string_view> bounds_to_raise = {};
   /// Names the actions that only other settings than the defaults have.
   std::function<std::vector<std::string>()> other_actions = {};
+  /// Names what this protocol's own remarks are about.
+  std::function<std::vector<std::string>()> own_remark_subjects = {};
   /// False for an action that these settings rule out, so that nobody misses it.
   std::function<bool(const Settings&, std::string_view action)> may_happen = {};
   /// Returns a text where a guard that is off counts as put to the test, even if nobody could

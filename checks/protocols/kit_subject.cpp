@@ -295,14 +295,22 @@ std::vector<std::string> KitSubject::remark_subjects() const {
   for (const Setting& one : settings) {
     if (may_cut_behaviour(one.key)) all.emplace_back(one.key);
   }
-  if (!rulebook_.described.has_costly_rules) {
-    const served::Settings usual = rulebook_.configured(variants.front().settings);
-    if (usual.rules->types().empty()) all.emplace_back("max_cuts");
-    for (const std::string& action : usual.machine->kinds().names) all.push_back(action);
-  }
-  if (const auto& other_actions = rulebook_.described.other_actions) {
-    for (const std::string& action : other_actions()) all.push_back(action);
-  }
+  const ServedProtocol& described = rulebook_.described;
+  if (!described.has_costly_rules &&
+      rulebook_.configured(variants.front().settings).rules->types().empty())
+    all.emplace_back("max_cuts");
+  if (described.own_remark_subjects)
+    std::ranges::move(described.own_remark_subjects(), std::back_inserter(all));
+  return all;
+}
+
+std::vector<std::string> KitSubject::action_names() const {
+  const ServedProtocol& described = rulebook_.described;
+  std::vector<std::string> all;
+  if (!described.has_costly_rules)
+    all = rulebook_.configured(variants.front().settings).machine->kinds().names;
+  if (described.other_actions)
+    std::ranges::move(described.other_actions(), std::back_inserter(all));
   return all;
 }
 

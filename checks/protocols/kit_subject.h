@@ -95,6 +95,7 @@ class KitSubject : public Subject {
   [[nodiscard]] WalkRemarks remark_on_walks(const Values& values, const WalkOutcome& outcome,
                                             const std::atomic<bool>* stop) const override;
   [[nodiscard]] std::vector<std::string> remark_subjects() const override;
+  [[nodiscard]] std::vector<std::string> action_names() const override;
 
   [[nodiscard]] std::shared_ptr<const TraceModel> model(
       const Values& values, std::string_view property = no_property) const override;

@@ -271,10 +271,15 @@ class OwnSubject final : public Subject {
   }
 
   [[nodiscard]] std::vector<std::string> remark_subjects() const override {
+    std::vector<std::string> all;
+    for (const PropertyText& text : properties) all.emplace_back(text.name);
+    return all;
+  }
+
+  [[nodiscard]] std::vector<std::string> action_names() const override {
     const auto usual = own_.model(variants.front().settings);
     std::vector<std::string> all;
     for (const std::string_view kind : usual->action_kinds()) all.emplace_back(kind);
-    for (const PropertyText& text : properties) all.emplace_back(text.name);
     return all;
   }
 

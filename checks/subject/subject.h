@@ -119,6 +119,10 @@ class Subject : public Catalogue {
   [[nodiscard]] virtual bool has_simulator() const { return false; }
   /// Whether its outcomes say which of the user's code has run.
   [[nodiscard]] virtual bool has_coverage() const { return false; }
+  /// Returns the code that has run in the searches so far. A hunt's outcome does not have it.
+  [[nodiscard]] virtual std::shared_ptr<const Coverage> coverage(const Settings& /*values*/) const {
+    return nullptr;
+  }
 
   /// How a suite's file names a subject.
   struct Origin {
@@ -241,8 +245,10 @@ class Subject : public Catalogue {
   [[nodiscard]] virtual WalkRemarks remark_on_walks(const Settings& values,
                                                     const WalkOutcome& outcome,
                                                     const std::atomic<bool>* stop) const = 0;
-  /// Returns all that `allow` may name: guards, properties, actions and bounds.
+  /// Returns what `allow` may name beside actions: guards, properties and bounds.
   [[nodiscard]] virtual std::vector<std::string> remark_subjects() const = 0;
+  /// A program has only the actions that its searches have met so far.
+  [[nodiscard]] virtual std::vector<std::string> action_names() const = 0;
 
   // ---- traces
 

@@ -336,22 +336,25 @@ std::string without_number(const std::string& word) {
   return last < word.size() - 1 && word[last] == '_' ? word.substr(0, last) : word;
 }
 
-// What is wrong with the word; empty if nothing is. `is_open`: there may be further actions, so
-// only a word that is close to a known one is wrong.
+void add_new(std::vector<std::string> names, std::vector<std::string>& all) {
+  for (std::string& name : names) {
+    if (std::ranges::count(all, name) == 0) all.push_back(std::move(name));
+  }
+}
+
+// What is wrong with the word; empty if nothing is. `is_open`: there may be further actions. Their
+// names are often close to a known action's, so only a word close to another name is then wrong.
 std::string fault_of(const std::string& word, bool is_open) {
   std::vector<std::string> accepted;
-  for (const Subject* protocol : known_protocols()) {
-    for (std::string& subject : protocol->remark_subjects()) {
-      const bool is_new = std::find(accepted.begin(), accepted.end(), subject) == accepted.end();
-      if (is_new) accepted.push_back(std::move(subject));
-    }
-  }
+  for (const Subject* protocol : known_protocols()) add_new(protocol->remark_subjects(), accepted);
+  const std::size_t before_actions = accepted.size();
+  for (const Subject* protocol : known_protocols()) add_new(protocol->action_names(), accepted);
   if (std::ranges::count(accepted, word) + std::ranges::count(accepted, without_number(word)) > 0)
     return "";
   const std::vector<std::string_view> names(accepted.begin(), accepted.end());
-  // The common prefix makes the deliveries of unrelated messages look like typos of each other.
-  if (is_open && word.starts_with("Receive")) return "";
-  if (is_open && !word.empty() && nearest_name(without_number(word), names).empty()) return "";
+  if (is_open && !word.empty() &&
+      nearest_name(without_number(word), std::span(names).first(before_actions)).empty())
+    return "";
   return fmt::format("'{}'{}; accepted: {}", word, did_you_mean(word, names),
                      fmt::join(names, ", "));
 }
