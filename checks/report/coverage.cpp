@@ -125,19 +125,20 @@ SharedCoverage coverage_in(std::span<const CheckOutcome* const> outcomes) {
   return all;
 }
 
-std::string coverage_text(const SharedCoverage& coverage, std::size_t indent,
-                          std::size_t shown_max) {
+std::string coverage_text(const SharedCoverage& coverage, std::size_t indent, std::size_t shown_max,
+                          std::string_view searches) {
   const auto [all, ran] = coverage == nullptr ? BlockCounts() : block_counts(*coverage);
   if (all == 0) return "";
-  std::string text =
-      fmt::format("{:<{}}{} of {} of your code ran ({} %)\n", "coverage", indent, count_text(ran),
-                  count_text(all, "block", "blocks"), 100 * ran / all);
+  std::string text = fmt::format("{:<{}}{} of {} of your code ran{}{} ({} %)\n", "coverage", indent,
+                                 count_text(ran), count_text(all, "block", "blocks"),
+                                 searches.empty() ? "" : " in ", searches, 100 * ran / all);
+  const char* const label = searches.empty() ? "never ran" : "they missed";
   std::vector<UnrunCode> unrun = unrun_code(*coverage);
   // A closure splits the function around it, but "all of main" is said once.
   std::erase_if(unrun, [](const UnrunCode& one) { return one.is_repeat && !one.is_branch; });
   for (std::size_t k = 0; k < std::min(unrun.size(), shown_max); ++k) {
     const UnrunCode& one = unrun[k];
-    text += printable(fmt::format("{:<{}}{}:{}, {} {}", k == 0 ? "never ran" : "", indent, one.path,
+    text += printable(fmt::format("{:<{}}{}:{}, {} {}", k == 0 ? label : "", indent, one.path,
                                   one.line, one.is_branch ? "a branch of" : "all of",
                                   one.function.empty() ? "a function" : one.function)) +
             '\n';

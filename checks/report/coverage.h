@@ -18,9 +18,9 @@ using SharedCoverage = std::shared_ptr<const Coverage>;
 [[nodiscard]] SharedCoverage coverage_in(std::span<const CheckOutcome* const> outcomes);
 
 /// The share that ran, and the first few branches that never did. The label takes `indent`
-/// columns. Empty for null.
+/// columns. Empty for null. If the coverage is that of only some searches, `searches` names them.
 [[nodiscard]] std::string coverage_text(const SharedCoverage& coverage, std::size_t indent,
-                                        std::size_t shown_max = 5);
+                                        std::size_t shown_max = 5, std::string_view searches = "");
 /// `docs/json.md` has the members.
 [[nodiscard]] nlohmann::ordered_json coverage_json(const Coverage& coverage);
 /// A profile for `go tool cover` if all the code is Go; else LCOV.

@@ -24,6 +24,7 @@ CheckOutcome hunt_of(const SuiteRun& run, const SearchOptions& options) {
       run.expectation.verdict == Verdict::sampled) {
     found.verdict = Verdict::sampled;
   }
+  found.coverage = run.protocol->coverage(run.settings);
   return static_cast<CheckOutcome&&>(found);
 }
 

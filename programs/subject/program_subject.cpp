@@ -342,6 +342,10 @@ HuntOutcome ProgramSubject::hunt(const Values& values, const PropertyChoice& cho
   return outcome;
 }
 
+std::shared_ptr<const Coverage> ProgramSubject::coverage(const Values& values) const {
+  return coverage_of(*program_->program_for(values));
+}
+
 std::optional<CheckOutcome> ProgramSubject::follow(const Values& values,
                                                    const PropertyChoice& choice,
                                                    const Schedule& schedule) const {

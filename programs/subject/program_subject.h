@@ -27,6 +27,7 @@ class ProgramSubject final : public served::KitSubject {
            !leaves_states_out;
   }
   [[nodiscard]] bool has_coverage() const override { return program_->has_coverage(); }
+  [[nodiscard]] std::shared_ptr<const Coverage> coverage(const Values& values) const override;
   [[nodiscard]] Origin origin() const override;
 
   [[nodiscard]] Standing standing_of(const PropertyText& property) const override;
