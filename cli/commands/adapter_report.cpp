@@ -28,7 +28,8 @@ std::string trial_text(const node::Trial& trial, const node::Guesses& guesses) {
     text += labelled(text.empty() ? "trial" : "", line);
   for (const std::string& line : trial.nodes) text += labelled("", line);
   for (const std::string& line : trial.log) text += labelled("", line);
-  return text + guesses_text("check first", guesses_about(guesses, trial.suspects), suspects_max);
+  return text + labelled("warning", trial.warning) +
+         guesses_text("check first", guesses_about(guesses, trial.suspects), suspects_max);
 }
 
 AdapterReport::AdapterReport(const Check& check, const Deadline& deadline) {
@@ -46,6 +47,7 @@ bool AdapterReport::has_failed() const {
 
 // A panic and a second leader get a finding at once, which says more.
 std::string AdapterReport::opening_text() const {
+  if (trial_.stage == Stage::elected) return labelled("warning", trial_.warning);
   if (trial_.nodes.empty() || trial_.stage == Stage::several_leaders) return "";
   return trial_text(trial_, guesses_);
 }

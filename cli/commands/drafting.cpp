@@ -28,7 +28,10 @@ class Drafting {
                    << std::flush;
     }
     if (is_name_taken(offer_.path) && !request_.skips_trial) {
-      say(trial_text(try_file(), guesses()));
+      const node::Trial trial = try_file();
+      say(trial_text(trial, guesses()));
+      if (trial.stage == node::Trial::Stage::elected)
+        say(labelled("", "so the adapter works, and you can sweep now"));
       throw OutputError(
           fmt::format("{} exists, so init has only tried it; nothing was written{}", offer_.path,
                       request_.name.empty() ? "" : ". For a new draft, delete it first"));

@@ -60,6 +60,10 @@ Exit status:
   1 a property is violated   2 the time was too short   3 the bounds cannot test a property
   others: {0} help)"};
 
+bool lacks_terms(const sweep::SweepResult& result) {
+  return !result.tables.empty() && result.tables[0].plan.lacks_terms;
+}
+
 class SweepCommand final : public Command {
  public:
   SweepCommand() : Command(sweep_help) {
@@ -282,8 +286,8 @@ class SweepCommand final : public Command {
         !result.tables[0].simulation_obstacle.empty())
       return {};
     // More time cannot prove an election without terms, or code that no search can run.
-    const bool wants_gate = !suite_file_.empty() || !result.search_obstacle.empty() ||
-                            (!result.tables.empty() && result.tables[0].plan.lacks_terms);
+    const bool wants_gate =
+        !suite_file_.empty() || !result.search_obstacle.empty() || lacks_terms(result);
     if (result.verdict == Verdict::incomplete &&
         !(wants_gate && obstacle_to_gate(result).empty())) {
       const auto minutes = std::chrono::ceil<std::chrono::minutes>(*limits_.time_max * 5);
@@ -407,6 +411,18 @@ class SweepCommand final : public Command {
            streams);
   }
 
+  void report_next(const sweep::SweepResult& result, const Check& check,
+                   const Streams& streams) const {
+    const Words next = next_after(result);
+    if (next.empty()) return;
+    const bool may_lack_term = result.findings.empty() && lacks_terms(result);
+    if (may_lack_term)
+      report("next         add term to the view, and sweep again. Only if there are no terms:\n",
+             check, streams);
+    out(streams) << command_text(may_lack_term ? "             " : "next         ", next,
+                                 view_of(check, streams).columns);
+  }
+
   void write_results(const sweep::SweepResult& result, const Check& check, const Streams& streams) {
     const sweep::Finding* const first =
         result.findings.empty() ? nullptr : &result.findings.front();
@@ -417,8 +433,7 @@ class SweepCommand final : public Command {
       is_saved_ = save_last_finding(story, node_options().words(), streams);
     }
     if (!gate_file_.empty()) add_findings(result, check, streams);
-    if (const Words next = next_after(result); !is_quiet_ && !next.empty())
-      out(streams) << command_text("next         ", next, view_of(check, streams).columns);
+    if (!is_quiet_) report_next(result, check, streams);
     if (!json_.empty()) write_text(json_, json_text(result, invocation_), streams);
     write_traces(trace_, view_, first != nullptr ? first->attempt.check : check,
                  first != nullptr ? &first->property() : nullptr, streams, margin_texts(result));
@@ -462,6 +477,9 @@ class SweepCommand final : public Command {
       const std::string done = add_to_gate(gate_file_, one, settings_file);
       if (!is_quiet_) report("gate         " + printable(done) + "\n", check, streams);
     }
+    if (!is_quiet_ && !result.others.empty())
+      report("             it does not have the other findings, so sweep again after the fix\n",
+             check, streams);
   }
 
   // Returns why no gate may be written. A gate must not pass despite a known bug, or for lack of

@@ -8,6 +8,7 @@
 #include <fmt/ranges.h>
 #include <nlohmann/json.hpp>
 
+#include "programs/properties/view_properties.h"
 #include "programs/simulation/runs/driver.h"
 #include "programs/wire/plain_text.h"
 #include "traces/explain/wording.h"
@@ -44,6 +45,8 @@ class TrialRun {
     } while (!is_settled() && cluster_.requests < requests_max && driver_->advance(Time::max()));
     Trial trial = result();
     if (trial.stage != Stage::elected && !cluster_.is_over()) describe_nodes(trial.nodes);
+    if (trial.stage == Stage::elected && !setup_.is_lease && !cluster_[1].view.has_term)
+      trial.warning = warning_without_terms;
     return trial;
   } catch (const WorkStopped& stopped) {
     if ((election_ || !rivals_.empty()) && !cluster_.messages.empty()) return result();

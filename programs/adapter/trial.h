@@ -36,6 +36,7 @@ struct Trial {
   std::vector<std::string> nodes = {};
   Topics suspects = {};  // Guesses with these topics may explain a failure, the likeliest first.
   std::vector<std::string> log = {};  // These lines quote the end of one node's log.
+  std::string warning = {};           // It says what the adapter lacks, although a node leads.
 };
 
 /// Throws kit::Refusal. REQUIRES: the program has a simulation.

@@ -45,6 +45,10 @@ struct Offered {
 void classify(Cause& cause, bool has_time_fault, bool has_failed_call);
 /// Returns whether peers show a role, and nothing suggests that their view has forgotten a term.
 [[nodiscard]] bool is_election_without_terms(const Vocabulary& words);
+/// A user who has forgotten the term must learn that from `init`, from a sweep and from a gate.
+inline constexpr std::string_view warning_without_terms =
+    "the view has no term, so nothing looks for two leaders in one term. If your nodes have terms, "
+    "add term to the view";
 
 /// Lists all properties and premises that any program may have. They cannot be evaluated.
 [[nodiscard]] std::vector<Property<kit::Cluster>> listed_view_properties(bool has_service,

@@ -59,6 +59,9 @@ class ProgramSimulator final : public Simulator {
       if (node::is_client_property(one.name) && !is_allowed) client_properties_.insert(one.name);
     }
     tally_.remarks = std::move(remarks);
+    if (node::is_election_without_terms(rules_->words()) &&
+        std::ranges::count(choice.names, node::without_terms) == 0)
+      add(warning("no term", std::string(node::warning_without_terms)));
     tally_.relies_on = program.program_for(check.settings)->caveats().relies_on;
     setup_.asks_recovery = choice.recovery() != nullptr;
   }

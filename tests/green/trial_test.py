@@ -31,7 +31,8 @@ class Trial(Case):
         (self.folder / "election.py").write_text(PEERS[:PEERS.index("def start")])
         start, view = f"check first {ADAPTER}:1: it runs", f"check first {ADAPTER}:2: it shows"
         for text, change, *parts in [
-            (PEERS, ("", ""), "leads after 0."),
+            (PEERS, ("", ""), "leads after 0.", "the adapter works"),
+            (PEERS, ('"term": node.term', '"round": node.term'), "warning the view has no term"),
             (PEERS, NOT_RUN, "no node sends anything", "waits", "n1 logs: no port", start),
             (PEERS, NO_PEERS, "fails before any node has sent anything: TypeError", start),
             (PEERS, ALL_LEAD, "n1, n2 and n3 lead at the same time", view),
