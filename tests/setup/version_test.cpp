@@ -14,7 +14,7 @@ TEST_CASE("version: the program, the changelog and the adapters' packages have t
   };
   CHECK(run_scrutineer("--version").out == fmt::format("scrutineer {}\n", version));
   const std::string changelog = text_of("CHANGELOG.md");
-  CHECK(changelog.find(fmt::format("\n## {}\n", version)) == changelog.find("\n## "));
+  CHECK(changelog.find(fmt::format("\n## {} (", version)) == changelog.find("\n## "));
   CHECK(text_of("adapters/js/package.json").find(fmt::format(R"("version": "{}")", version)) !=
         std::string::npos);
   CHECK(
