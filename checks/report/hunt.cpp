@@ -21,7 +21,7 @@ std::string hunt_details(const Check& check, const HuntOutcome& outcome) {
     }
     const std::string result =
         one.trace ? fmt::format("{} {}; found {}", is_witness ? "witnessed after" : "violated in",
-                                steps_text(one.length()),
+                                length_text(one),
                                 outcome.found_at.empty()
                                     ? "by a walk"
                                     : fmt::format("at width {}", outcome.found_at[p]))
@@ -48,7 +48,7 @@ std::string hunt_verdict(const Check& check, const HuntOutcome& outcome) {
   std::vector<std::string> violated;
   for (const CheckedProperty& one : outcome.properties) {
     if (one.verdict != PropertyVerdict::violated) continue;
-    violated.push_back(fmt::format("{} in {}", one.name, steps_text(one.length())));
+    violated.push_back(fmt::format("{} in {}", one.name, length_text(one)));
   }
   std::string end = stop_text(outcome, check.limits);
   if (outcome.stop == StopReason::exhausted) end = "the last width ended, so try check";

@@ -135,13 +135,11 @@ std::string cause_text(const Cause& cause) {
                      cause.symptom.empty() ? "" : "; " + cause.symptom);
 }
 
-std::string causes_text(std::span<const Cause> causes) {
-  if (causes.size() < 2) return "";
+std::string findings_text(std::span<const std::string> findings) {
+  if (findings.size() < 2) return "";
   std::string text;
-  for (const Cause& one : causes) {
-    text += labelled(text.empty() ? "findings" : "",
-                     fmt::format("{}. {}", &one - causes.data() + 1, cause_text(one)));
-  }
+  for (std::size_t k = 0; k < findings.size(); ++k)
+    text += labelled(k == 0 ? "findings" : "", fmt::format("{}. {}", k + 1, findings[k]));
   return text;
 }
 

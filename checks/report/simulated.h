@@ -27,8 +27,8 @@ namespace scrutineer {
 
 /// Returns a text such as "two leaders: election_safety at node.go:83".
 [[nodiscard]] std::string cause_text(const Cause& cause);
-/// Returns a numbered list with each cause's harm, property and line; "" for a single cause.
-[[nodiscard]] std::string causes_text(std::span<const Cause> causes);
+/// Returns a numbered list of these texts; "" for a single finding.
+[[nodiscard]] std::string findings_text(std::span<const std::string> findings);
 [[nodiscard]] nlohmann::ordered_json cause_json(const Cause& cause);
 
 }  // namespace scrutineer

@@ -23,8 +23,7 @@ std::string walk_result_text(const One& one, const std::optional<WalkEvidence>& 
     text = fmt::format(
         "{} {}; met by walk {} at step {}",
         one.verdict == PropertyVerdict::violated ? "violated in" : "holds: witness after",
-        steps_text(one.length()), count_text(evidence->found.walk + 1),
-        count_text(evidence->found.step));
+        length_text(one), count_text(evidence->found.walk + 1), count_text(evidence->found.step));
   }
   return text;
 }
@@ -69,8 +68,7 @@ std::string names_of(const WalkOutcome& outcome, PropertyVerdict verdict) {
   std::vector<std::string> names;
   for (const One& one : outcome.properties) {
     if (one.verdict != verdict) continue;
-    names.push_back(one.trace ? fmt::format("{} in {}", one.name, steps_text(one.length()))
-                              : one.name);
+    names.push_back(one.trace ? fmt::format("{} in {}", one.name, length_text(one)) : one.name);
   }
   return fmt::format("{}", fmt::join(names, ", "));
 }

@@ -207,7 +207,7 @@ std::string violations_text(const CheckOutcome& outcome) {
   std::vector<std::string> parts;
   for (const One& one : outcome.properties) {
     if (one.verdict != PropertyVerdict::violated) continue;
-    parts.push_back(fmt::format("{} in {}", one.name, steps_text(one.length())));
+    parts.push_back(fmt::format("{} in {}", one.name, length_text(one)));
   }
   return fmt::format("{}", fmt::join(parts, ", "));
 }
@@ -266,7 +266,7 @@ Comparison compare_property(const PropertyExpectation& expected, const One* one)
   result.found = verdict_name(found);
   bool is_length_met = !expected.length;
   if (one != nullptr && one->trace) {
-    result.found += fmt::format(" in {}", steps_text(one->length()));
+    result.found += fmt::format(" in {}", length_text(*one));
     is_length_met = is_length_met || one->length() == *expected.length ||
                     (expected.is_length_bound && one->length() < *expected.length);
   }

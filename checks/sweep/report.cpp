@@ -182,10 +182,16 @@ std::set<std::string> fixed_choices_in(const SweepResult& result) {
   return all;
 }
 
-bool shows_coverage(const SweepResult& result) {
+// A hunt may have run the code that these searches have missed, so the text names them.
+std::string coverage_lines(const SweepResult& result, std::size_t shown_max) {
   const auto is_simulated = [](const ResultTable& one) { return !one.simulations.empty(); };
-  return result.verdict == Verdict::holds || (result.verdict == Verdict::incomplete &&
-                                              std::ranges::any_of(result.tables, is_simulated));
+  if (result.verdict == Verdict::holds)
+    return coverage_text(coverage_of(result), label_width, shown_max, "the proofs");
+  if (result.verdict != Verdict::incomplete || std::ranges::none_of(result.tables, is_simulated))
+    return "";
+  return coverage_text(
+      coverage_of(result), label_width, shown_max,
+      proved_runs(result).empty() ? "the simulated runs" : "the proofs and simulated runs");
 }
 
 // Returns the lines below the verdict.
@@ -297,9 +303,10 @@ std::string needs_text(const Finding& finding) {
   std::vector<std::string> sure, unsure;
   for (const Need& one : finding.needs) (one.is_sure ? sure : unsure).push_back(one.text);
   if (finding.needs.empty()) sure.emplace_back("nothing unusual");
-  if (sure.empty()) return fmt::format("may need     {}\n", fmt::join(unsure, ", "));
-  return fmt::format("needs        {}{}{}\n", fmt::join(sure, ", "),
-                     unsure.empty() ? "" : "; may need ", fmt::join(unsure, ", "));
+  const std::string others = fmt::format("{}, which the bug may not need", fmt::join(unsure, ", "));
+  if (sure.empty()) return fmt::format("the run has  {}\n", others);
+  return fmt::format("needs        {}{}\n", fmt::join(sure, ", "),
+                     unsure.empty() ? "" : "; the run also has " + others);
 }
 
 std::string table_text(const SweepResult& result, const Invocation& invocation) {
@@ -323,8 +330,8 @@ std::string table_text(const SweepResult& result, const Invocation& invocation) 
   text += labelled("fixed", fixed_choices_text(fixed_choices_in(result), false));
   for (const std::string& one : invocation.relies_on) text += labelled("assumes", one);
   for (const std::string& one : invocation.assumptions) text += labelled("assumes", one);
-  if (!shows_coverage(result)) return text;
-  return text + coverage_text(coverage_of(result), label_width);
+  constexpr std::size_t branches_max = 5;
+  return text + coverage_lines(result, branches_max);
 }
 
 std::string summary_text(const SweepResult& result, const Invocation& invocation) {
@@ -362,9 +369,8 @@ std::string summary_text(const SweepResult& result, const Invocation& invocation
                fmt::format("{} and {}; --full lists them, and all bounds",
                            count_text(invocation.assumptions.size(), "assumption", "assumptions"),
                            count_text(caveats, "remark", "remarks")));
-  if (!shows_coverage(result)) return text;
   constexpr std::size_t branches_max = 2;
-  return text + coverage_text(coverage_of(result), label_width, branches_max);
+  return text + coverage_lines(result, branches_max);
 }
 
 std::vector<std::string> margin_texts(const SweepResult& result) {
@@ -390,15 +396,22 @@ SharedCoverage coverage_of(const SweepResult& result) {
 }
 
 std::string causes_text(const SweepResult& result) {
-  std::vector<Cause> causes;
+  std::vector<std::string> lines;
   for (const auto* list : {&result.findings, &result.others}) {
     for (const Finding& one : *list) {
-      if (one.cause) causes.push_back(*one.cause);
+      if (!one.cause) continue;
+      std::string& line = lines.emplace_back(cause_text(*one.cause));
+      // The report shows no run of these findings, so only their faults hint at their causes.
+      if (list == &result.findings || one.needs.empty()) continue;
+      std::vector<std::string> faults;
+      for (const Need& need : one.needs) faults.push_back(need.text);
+      line += fmt::format(" (with {})", fmt::join(faults, ", "));
     }
   }
-  const std::string text = scrutineer::causes_text(causes);
+  const std::string text = findings_text(lines);
   if (text.empty() || result.others.empty()) return text;
-  return text + labelled("", "--continue shows the run of each");
+  return text +
+         labelled("", "fix the first and sweep again, or add --continue to see a run of each");
 }
 
 std::string verdict_text(const SweepResult& result) {

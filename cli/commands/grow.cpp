@@ -55,7 +55,7 @@ std::string verdict_text(const CheckOutcome& outcome) {
   std::vector<std::string> parts;
   for (const CheckedProperty& one : outcome.properties) {
     if (one.verdict != PropertyVerdict::violated) continue;
-    parts.push_back(fmt::format("{} in {}", one.name, steps_text(one.length())));
+    parts.push_back(fmt::format("{} in {}", one.name, length_text(one)));
   }
   if (!parts.empty()) return fmt::format("violated: {}", fmt::join(parts, ", "));
   if (is_limit(outcome.stop)) {

@@ -332,13 +332,13 @@ class SimulateCommand final : public PartialSearchCommand {
     if (!needs_timers && !tally.obstacle.empty()) return std::nullopt;
 
     std::vector<CheckedProperty> shown;
-    std::vector<Cause> causes;
+    std::vector<std::string> causes;
     for (const simulation::Found& one : result.findings) {
       if (shown.empty() || keeps_going()) shown.push_back(one.property);
-      causes.push_back(one.cause);
+      causes.push_back(cause_text(one.cause));
     }
     const std::string verdict = simulated_verdict(result.outcome, result.findings, options_.seed);
-    const auto report = [check, tally, end = causes_text(causes) + verdict](
+    const auto report = [check, tally, end = findings_text(causes) + verdict](
                             const std::vector<Story>& stories, const RenderOptions& view) {
       std::string text = printable(check.variant) + "\n\n";
       for (const Story& one : stories) text += text_of_trace(one, view) + '\n';

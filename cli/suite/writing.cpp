@@ -114,6 +114,13 @@ std::string simulation_lines(const Settings& settings, const Settings& usual,
   return text.append(expectation_of_hunt);
 }
 
+// Without its comment, `allow = ["election_safety"]` would seem to allow two leaders.
+std::string allow_line(const std::set<std::string>& allowed) {
+  if (allowed.empty()) return "";
+  return fmt::format("allow = {}  # accepts remarks on these, but no violation\n",
+                     toml_list(allowed));
+}
+
 std::string subject_line(const Subject& subject, const fs::path& folder) {
   const Subject::Origin origin = subject.origin();
   return fmt::format("{} = {}\n", origin.key, origin_text(origin, folder));
@@ -143,7 +150,7 @@ std::string run_text(const SuiteRun& run, const sweep::Attempt& proof,
   if (run.is_hunt()) return text.append(usual_budget).append(expectation_of_hunt);
   text += fmt::format("budget = {{ time = \"{:.0f}m\" }}\n",
                       1 + std::ceil(proof.outcome.seconds * slower / 60));
-  if (!run.allowed.empty()) text += fmt::format("allow = {}\n", toml_list(run.allowed));
+  text += allow_line(run.allowed);
   for (const PropertyExpectation& one : run.expectation.properties) {
     text += fmt::format("expect.{} = {}\n", toml_text(one.property),
                         toml_text(verdict_name(one.verdict)));
@@ -218,8 +225,7 @@ std::string finding_run_text(const sweep::Finding& finding, const std::string& s
     text += fmt::format("{} = {}\n{}", node::directed_runs_key,
                         std::max(runs, node::directed_runs_of_gate), expectation_of_hunt);
   }
-  if (!check.allowed.empty()) text += fmt::format("allow = {}\n", toml_list(check.allowed));
-  return text.append(usual_budget);
+  return text.append(allow_line(check.allowed)).append(usual_budget);
 }
 
 }  // namespace scrutineer::cli

@@ -94,9 +94,12 @@ void remark_on_roles(const Vocabulary& words, CheckOutcome& outcome) {
   }
 }
 
-void remark_on_view(const Vocabulary& words, const Check& check, std::vector<Remark>& remarks) {
+void remark_on_view(const Vocabulary& words, const Check& check, CheckOutcome& outcome) {
+  std::vector<Remark>& remarks = outcome.remarks;
   const std::vector<std::string_view>& asked = check.properties.names;
   for (const std::string_view name : asked) {
+    const auto found = std::ranges::find(outcome.properties, name, &CheckedProperty::name);
+    if (found != outcome.properties.end() && found->verdict == PropertyVerdict::violated) continue;
     for (const std::string_view premise : check.protocol->premises_of(name)) {
       const std::string why = obstacle_to(words, premise);
       if (why.empty()) continue;
@@ -236,7 +239,7 @@ void add_remarks(const std::shared_ptr<const Rules>& rules, const Check& check,
   const std::vector<Remark> on_sql = remarks_on_sql(rules->program(), check);
   outcome.remarks.insert(outcome.remarks.begin(), on_sql.begin(), on_sql.end());
   remark_on_roles(rules->words(), outcome);
-  remark_on_view(rules->words(), check, outcome.remarks);
+  remark_on_view(rules->words(), check, outcome);
   if (!check.properties.companions_stop) remark_on_defaults(rules->words(), check, outcome.remarks);
   remark_on_settings(*rules, check, tests, outcome);
   remark_on_events(*rules, check, outcome);

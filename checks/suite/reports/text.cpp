@@ -90,8 +90,7 @@ std::string suite_run_text(const SuiteRun& run, const RunResult& result, bool ha
                     result.outcome->seconds);
   } else if (result.outcome) {
     text +=
-        fmt::format("  ({}{} states, {}{:.2f} s)",
-                    run.method == Method::check ? "" : fmt::format("{}, ", name_of(run.method)),
+        fmt::format("  ({}{} states, {}{:.2f} s)", run.is_hunt() ? "a partial search of " : "",
                     count_text(result.outcome->distinct),
                     result.is_cached ? "from the cache, originally " : "", result.outcome->seconds);
   }

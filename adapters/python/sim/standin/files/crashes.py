@@ -112,7 +112,10 @@ class Host(wire.Host):
         if Disk.loses_power and Scheduler.ran:
             self.add_crash_points(first=1)
             if Writes.count and (unsynced := images()[-1].items() - images()[0].items()):
-                choice.explain(f"{self.name} has not synced {max(path for path, _ in unsynced)}")
+                path, content = max(unsynced, key=lambda one: one[0])
+                kind = "folder" if content is True else "file"
+                choice.explain(f'{self.name} has not synced the {kind} "{path}", or the folder '
+                               "that has it")
         # A real machine would have the folder, and code that ignores the error would lose its disk.
         while missed_folders and "unsupported" not in (Failure.answer or ()):
             folder, place = missed_folders.popitem()
