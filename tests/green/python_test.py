@@ -30,7 +30,7 @@ class Bugs(unittest.TestCase):
         with tempfile.TemporaryDirectory() as folder:
             gate = pathlib.Path(folder) / "gate.toml"
             proof = (f'[defaults]\npython = "{HERE}/python/lease_adapter.py"\n'
-                     '[[run]]\nname = "proof"\n')
+                     'properties = ["no_panic"]\n[[run]]\nname = "proof"\n')
             gate.write_text(proof)
             expect(run("suite", gate), 0, "all of Client.stop")
             gate.write_text(proof + '[[run]]\nname = "signal"\nsearch = "hunt"\nmax_signals = 1\n'
