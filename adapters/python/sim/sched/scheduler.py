@@ -144,6 +144,7 @@ class SchedulerGlobals:
     unstoppable: list[Strand] = []  # These strands catch every Stop, so we keep them suspended.
 
 
+# This is an object, because CPython drops its caches for a class at each write to that class.
 Scheduler = SchedulerGlobals()
 
 
