@@ -84,6 +84,7 @@ Simulated run_simulation(const Check& check, const SearchOptions& options) {
   CheckOutcome& outcome = result.outcome;
   outcome.simulated = std::make_shared<const Tally>(tally);
   outcome.remarks = tally.remarks;
+  if (result.findings.empty()) outcome.coverage = simulator->coverage();
   if (!result.findings.empty()) {
     outcome.stop = StopReason::violation;
   } else if (tally.runs < check.simulation.runs && tally.obstacle.empty()) {

@@ -154,6 +154,8 @@ std::optional<Cause> RealSearches::cause_of(const Attempt& violation) const {
   return offer_of(violation.check).cause_of(violation);
 }
 
+void RealSearches::list_faults(Finding& finding) const { sweep::list_faults(finding); }
+
 const Fault* RealSearches::state_erasing_fault(const Attempt& violation) const {
   return sweep::state_erasing_fault(violation);
 }

@@ -28,6 +28,7 @@ class RealSearches final : public Searches {
   [[nodiscard]] std::optional<simulation::Found> simulate(simulation::Simulator& simulator,
                                                           simulation::Effort effort) override;
   [[nodiscard]] std::optional<Cause> cause_of(const Attempt& violation) const override;
+  void list_faults(Finding& finding) const override;
   [[nodiscard]] const Fault* state_erasing_fault(const Attempt& violation) const override;
   [[nodiscard]] LeastBounds least_bounds_of(const Attempt& violation) const override;
   [[nodiscard]] Finding refined(Attempt violation, const BoundsPlan& plan, const Bounds& bounds,

@@ -51,6 +51,36 @@ Uses uses_of(const Attempt& attempt) {
   return {served::uses_of(here, path), offer_of(attempt.check).needs_pause(here, path)};
 }
 
+// A finished search has shown that the violation is impossible without each of these.
+struct ProvedNeeds {
+  std::set<const Fault*> faults;
+  bool has_duplicate = false;
+  bool has_reordering = false;
+  bool has_servers = false;
+};
+
+void list_needs(const Uses& uses, const ProvedNeeds& proved, Finding& finding) {
+  const auto add = [&](const Fault& fault) {
+    if (uses.has(fault)) finding.add_need(fault, proved.faults.contains(&fault));
+  };
+  const Settings& settings = finding.attempt.check.settings;
+  const Setting* const power = faults::power_loss.setting_in(settings);
+  const bool loses_power = power != nullptr && settings.get(*power) != 0;
+  add(faults::crash);
+  if (loses_power) add(faults::power_loss);
+  if (uses.pause) finding.add_need("a pause", false);
+  if (uses.has(faults::preemption)) {
+    finding.needs.push_back(Need::of_preemption(proved.faults.contains(&faults::preemption)));
+  }
+  for (const Fault* one : faults::events) add(*one);
+  if (uses.duplicate > 0) finding.add_need("a duplicate", proved.has_duplicate);
+  if (uses.reordering > 0) finding.add_need("reordering", proved.has_reordering);
+  const int servers = finding.attempt.check.settings["servers"];
+  if (servers > usual_servers || (servers == 2 && proved.has_servers)) {
+    finding.add_need_of_servers(servers, proved.has_servers);
+  }
+}
+
 class Refiner {
  public:
   Refiner(Attempt found, const BoundsPlan& plan, Bounds bounds, Searches& searches,
@@ -75,7 +105,7 @@ class Refiner {
     const std::string panic(best_.check.protocol->ending_property);
     Finding finding = Finding::of(std::move(best_), is_shortest);
     finding.follows_panic = sample == nullptr && name_ != panic && searches_.closed.contains(panic);
-    list_needs(uses, finding);
+    list_needs(uses, proved_, finding);
     if (sample != nullptr && !sample->sequel.setback->down.is_empty()) {
       const Setback& setback = *sample->sequel.setback;
       finding.add_need(recovery::Scenario{setback.down, setback.is_silent}.need(), true);
@@ -96,28 +126,6 @@ class Refiner {
            best_.outcome.stop == StopReason::violation;
   } catch (const WorkStopped&) {
     return false;
-  }
-
-  void list_needs(const Uses& uses, Finding& finding) const {
-    const auto add = [&](const Fault& fault) {
-      if (uses.has(fault)) finding.add_need(fault, needed_.contains(&fault));
-    };
-    const Settings& settings = finding.attempt.check.settings;
-    const Setting* const power = faults::power_loss.setting_in(settings);
-    const bool loses_power = power != nullptr && settings.get(*power) != 0;
-    add(faults::crash);
-    if (loses_power) add(faults::power_loss);
-    if (uses.pause) finding.add_need("a pause", false);
-    if (uses.has(faults::preemption)) {
-      finding.needs.push_back(Need::of_preemption(needed_.contains(&faults::preemption)));
-    }
-    for (const Fault* one : faults::events) add(*one);
-    if (uses.duplicate > 0) finding.add_need("a duplicate", is_duplicate_needed_);
-    if (uses.reordering > 0) finding.add_need("reordering", is_reordering_needed_);
-    const int servers = finding.attempt.check.settings["servers"];
-    if (servers > usual_servers || (servers == 2 && are_servers_needed_)) {
-      finding.add_need_of_servers(servers, are_servers_needed_);
-    }
   }
 
   [[nodiscard]] Assignments settings_of(const Bounds& bounds) const {
@@ -173,11 +181,11 @@ class Refiner {
     const Axis& servers = plan_.servers();
     if (plan_.servers_of(bounds_) == 2 && bounds_.position_on(servers) < servers.last_position()) {
       const Bounds more = bounds_.with(servers, bounds_.position_on(servers) + 1);
-      are_servers_needed_ = seek(more, Method::cover, time_per_search_) == Result::absent;
+      proved_.has_servers = seek(more, Method::cover, time_per_search_) == Result::absent;
     }
     while (plan_.servers_of(bounds_) > usual_servers && bounds_.raises(servers)) {
       const Result result = seek(lower(servers), Method::cover, time_per_search_);
-      are_servers_needed_ = result == Result::absent;
+      proved_.has_servers = result == Result::absent;
       if (result != Result::found) break;
     }
   }
@@ -188,16 +196,16 @@ class Refiner {
     try_without(faults::preemption);
     for (const Fault* one : faults::events) try_without(*one);
     if (searches_.target.fixed.contains("network") || has_key(plan_.varied, "network")) return;
-    if (uses_of(best_).duplicate > 0) is_duplicate_needed_ = is_absent_in("at-most-once");
+    if (uses_of(best_).duplicate > 0) proved_.has_duplicate = is_absent_in("at-most-once");
     const Uses uses = uses_of(best_);
-    if (uses.reordering > 0 && uses.duplicate == 0) is_reordering_needed_ = is_absent_in("fifo");
+    if (uses.reordering > 0 && uses.duplicate == 0) proved_.has_reordering = is_absent_in("fifo");
   }
 
   void try_without(const Fault& fault) {
     const Axis* const axis = plan_.axis_of(fault);
     if (axis == nullptr || !bounds_.raises(*axis)) return;
     if (seek(bounds_.with(*axis, 0), Method::cover, time_per_search_) == Result::absent)
-      needed_.insert(&fault);
+      proved_.faults.insert(&fault);
   }
 
   // Returns whether the violation is proved impossible in this network. A cover is the same for all
@@ -218,15 +226,13 @@ class Refiner {
   Searches& searches_;
   const Seconds time_per_search_;
   Assignments changes_;  // In these settings, the original search differed from its bounds.
-  // A finished search has shown that the violation is impossible without each of these.
-  std::set<const Fault*> needed_;
-  bool is_duplicate_needed_ = false;
-  bool is_reordering_needed_ = false;
-  bool are_servers_needed_ = false;
+  ProvedNeeds proved_;
   std::string network_;  // Unless it is empty, this network overrides the target's.
 };
 
 }  // namespace
+
+void list_faults(Finding& finding) { list_needs(uses_of(finding.attempt), {}, finding); }
 
 const Fault* state_erasing_fault(const Attempt& violation) {
   if (!offer_of(violation.check).lacks_disk(violation.check)) return nullptr;

@@ -6,6 +6,9 @@
 
 namespace scrutineer::sweep {
 
+/// Adds the faults of the finding's run to its needs. It runs no search, so none of them is sure.
+void list_faults(Finding& finding);
+
 /// Returns the fault that takes down a node without a disk in this violation's run, so that the
 /// node loses its state. Returns null if there is none.
 [[nodiscard]] const Fault* state_erasing_fault(const Attempt& violation);

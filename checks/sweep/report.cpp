@@ -186,12 +186,13 @@ std::set<std::string> fixed_choices_in(const SweepResult& result) {
 std::string coverage_lines(const SweepResult& result, std::size_t shown_max) {
   const auto is_simulated = [](const ResultTable& one) { return !one.simulations.empty(); };
   if (result.verdict == Verdict::holds)
-    return coverage_text(coverage_of(result), label_width, shown_max, "the proofs");
+    return coverage_text(coverage_of(result), label_width, shown_max,
+                         "the searches up to the last proof");
   if (result.verdict != Verdict::incomplete || std::ranges::none_of(result.tables, is_simulated))
     return "";
   return coverage_text(
       coverage_of(result), label_width, shown_max,
-      proved_runs(result).empty() ? "the simulated runs" : "the proofs and simulated runs");
+      proved_runs(result).empty() ? "the simulated runs" : "the simulated runs and some searches");
 }
 
 // Returns the lines below the verdict.

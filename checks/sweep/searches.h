@@ -67,7 +67,8 @@ class Searches {
                                                                   simulation::Effort effort) = 0;
   [[nodiscard]] virtual std::optional<Cause> cause_of(const Attempt& violation) const = 0;
 
-  /// `refining.h` describes the next three functions.
+  /// `refining.h` describes the next four functions.
+  virtual void list_faults(Finding& finding) const = 0;
   [[nodiscard]] virtual const Fault* state_erasing_fault(const Attempt& violation) const = 0;
   [[nodiscard]] virtual LeastBounds least_bounds_of(const Attempt& violation) const = 0;
   [[nodiscard]] virtual Finding refined(Attempt violation, const BoundsPlan& plan,

@@ -85,6 +85,7 @@ void take_finding(Scheduler& scheduler, const ResultTable& table, const Bounds& 
   if (scheduler.has_finding() && (scheduler.looks_further() || !scheduler.options.continues)) {
     Finding rough = Finding::of(attempt, false);
     rough.cause = searches.cause_of(rough.attempt);
+    searches.list_faults(rough);
     if (const Fault* const fault = searches.state_erasing_fault(attempt))
       rough.note_lost_state(*fault);
     if (!scheduler.is_worst(rough)) return scheduler.add_finding(std::move(rough));

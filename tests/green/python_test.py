@@ -26,18 +26,19 @@ class Bugs(unittest.TestCase):
             with self.subTest(bug):
                 expect(run(*LEASE, *sets(bug=bug, **bounds)), 1, "VIOLATED: single_leader", step)
 
-    def test_the_coverage_of_a_gate_counts_its_partial_searches(self):
+    def test_the_coverage_of_a_gate_counts_its_samples(self):
         with tempfile.TemporaryDirectory() as folder:
             gate = pathlib.Path(folder) / "gate.toml"
             proof = (f'[defaults]\npython = "{HERE}/python/lease_adapter.py"\n'
                      'properties = ["no_panic"]\n[[run]]\nname = "proof"\n')
             gate.write_text(proof)
             expect(run("suite", gate), 0, "all of Client.stop")
-            gate.write_text(proof + '[[run]]\nname = "signal"\nsearch = "hunt"\nmax_signals = 1\n'
-                            'directed_runs = 50\nexpect.verdict = "sampled"\n')
-            done = run("suite", gate)
-            expect(done, 0, "of your code ran")
-            self.assertNotIn("all of Client.stop", done.stdout)
+            for search in '"hunt"\ndirected_runs = 50', '"simulate"\nruns = 50':
+                gate.write_text(f'{proof}[[run]]\nname = "signal"\nsearch = {search}\n'
+                                'max_signals = 1\nexpect.verdict = "sampled"\n')
+                done = run("suite", gate)
+                expect(done, 0, "of your code ran")
+                self.assertNotIn("all of Client.stop", done.stdout)
 
     def test_the_correct_lease_holds_and_says_what_never_ran(self):
         lines = (HERE / "python/lease.py").read_text().splitlines()

@@ -147,6 +147,7 @@ class FakeSearches : public sweep::Searches {
     return new_simulator ? std::optional(Cause{one.violated()->name}) : std::nullopt;
   }
 
+  void list_faults(sweep::Finding&) const override {}
   [[nodiscard]] const sweep::Fault* state_erasing_fault(const sweep::Attempt& one) const override {
     return lacks_disk && one.check.settings["max_crashes"] > 0 ? &sweep::faults::crash : nullptr;
   }
