@@ -478,8 +478,8 @@ class SweepCommand final : public Command {
       if (!is_quiet_) report("gate         " + printable(done) + "\n", check, streams);
     }
     if (!is_quiet_ && !result.others.empty())
-      report("             it does not have the other findings, so sweep again after the fix\n",
-             check, streams);
+      report("             it does not test for the others, so sweep again after the fix\n", check,
+             streams);
   }
 
   // Returns why no gate may be written. A gate must not pass despite a known bug, or for lack of

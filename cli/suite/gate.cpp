@@ -88,7 +88,8 @@ std::string add_to_gate(const std::string& path, const sweep::Finding& finding,
   const toml::table suite = gate_table(path);
   for (const toml::table* run : runs_in(suite)) {
     if (keeps_finding(path, *run, toml::parse(subject), found))
-      return fmt::format("{} has this finding already, at line {}", path, run->source().begin.line);
+      return fmt::format("{} already tests for this bug, at line {}", path,
+                         run->source().begin.line);
   }
   constexpr std::size_t name_max = 40;  // a question is its own name
   const std::filesystem::path trace =
@@ -101,7 +102,8 @@ std::string add_to_gate(const std::string& path, const sweep::Finding& finding,
   write_file(
       path,
       text + finding_run_text(finding, subject, trace.filename()).substr(text.empty() ? 1 : 0));
-  return fmt::format("{} has this finding now; commit {} with it", path, trace.string());
+  return fmt::format("{} now tests for this bug; commit it with the saved run, {}", path,
+                     trace.string());
 }
 
 std::string kept_runs_in(const std::string& path) {

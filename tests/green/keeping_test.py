@@ -100,9 +100,9 @@ class Keeping(ProjectCase):
         settings.write_text("servers = 3\nmax_term = 2\n[guards]\nwait_for_quorum = false\n")
         gate.write_text("# our incident")
         sweep = ["sweep", "mine.toml", *QUICK]
-        expect(self.scrutineer(*sweep, "--add-to-suite", gate), 1, "has this finding now")
+        expect(self.scrutineer(*sweep, "--add-to-suite", gate), 1, "now tests for this bug")
         kept = gate.read_text()
-        expect(self.scrutineer(*sweep, "--add-to-suite", gate), 1, "has this finding already")
+        expect(self.scrutineer(*sweep, "--add-to-suite", gate), 1, "already tests for this bug")
         self.assertEqual(gate.read_text(), kept)
         self.gate(3, AT_ONCE)
         settings.write_text(settings.read_text().replace("false", "true"))

@@ -303,7 +303,7 @@ func (d *drafter) viewAndWrite() string {
 		if before, log = d.logAndCommit(); before+log != "" {
 			write = d.clientWrite()
 		}
-		first, comment = before+first, ofView.guess("these fields mean what their names suggest")
+		first, comment = before+first, ofView.guess("the view's fields mean what their names say")
 	}
 	if log != "" || len(all) > 75 {
 		all = "\n" + strings.Join(members, ",\n") + ",\n" + log
