@@ -20,7 +20,7 @@ set(first_tier
   scripts/suite scripts/threads scripts/verdicts scripts/json scripts/why_not scripts/completion
   released/checkpoints released/files
   setup/bootstrap setup/skipping setup/version tidy
-  go/first go/unit nodes/peers nodes/sql)
+  go/first nodes/peers nodes/sql)
 
 # Only `./bootstrap test --all` runs these. The first may have to fetch a Go.
 set(go_versions 1.19 1.20 1.21 1.22 1.23 1.24 1.25 1.26 1.27)
