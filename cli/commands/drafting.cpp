@@ -108,7 +108,8 @@ class Drafting {
   }
 
   [[nodiscard]] node::Trial try_file() try {
-    const node::ProgramSubject& subject = program_on_trial(drafted());
+    const node::Code code = drafted();
+    const node::ProgramSubject& subject = program_on_trial(code);
     if (!subject.has_simulator()) return {.summary = "this adapter has no real timers"};
     servers_ = subject.variants.front().settings["servers"];
     const Activity trying([] { return "trying an election without faults"; });
