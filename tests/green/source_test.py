@@ -74,7 +74,7 @@ class Source(ProjectCase):
 
     def test_a_term_that_an_exit_loses_is_blamed_where_it_rose(self):
         program = self.take(PEERS)
-        self.edit("election.py", "src\n                self.save((self.term, self.voted_for))", "src")
+        self.edit("election.py", "src\n                self.save(", "src\n                str(")
         self.edit("election.py", "import random", "import random, signal, sys")
         self.edit("election.py", "self.votes: set[str] = set()",
                   "self.votes = set(); signal.signal(signal.SIGTERM, lambda *_: sys.exit())")
