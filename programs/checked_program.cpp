@@ -270,6 +270,11 @@ ServedProtocol CheckedProgram::served(const std::shared_ptr<CheckedProgram>& pro
     }
     names.insert(names.end(), {std::string(kit::preemption_bound.key),
                                std::string(kit::preemption_bound.alias)});
+    // A program names its inputs itself, so a word that is close to one of them is a typo.
+    const std::lock_guard lock(program->mutex_);
+    for (const auto& [parts, rules] : program->by_parts_) {
+      for (const auto& [name, most] : rules->words().inputs) names.push_back(identifier_of(name));
+    }
     return names;
   };
   served.other_actions = [program] {
