@@ -92,7 +92,8 @@ class Example(unittest.TestCase):
     def test_a_worker_that_leads_only_without_a_session_does_not_pass(self):
         self.edit_worker("w.leads.Store(true)", "_ = session.Close(); w.leads.Store(true)")
         expect(run("check", "--go", PROJECT.folder, "--property", "single_session_leader",
-                   *sets(max_delay=0, max_failures=0)), 3, "leader_has_session")
+                   *sets(max_delay=0, max_failures=0)), 3,
+               "no reachable state in which a node leads while it has a session")
 
     def make_mistake(self, name):
         self.edit_worker("<-session.Done()", MISTAKES[name])
