@@ -215,7 +215,10 @@ examples/nodes/run "$3"
 node=examples/nodes/$3/node
 [ "$3" = incident ] || grep -q build-python "examples/nodes/$3/build" || assumptions_of "$node"
 case $3 in
-  pysyncobj) "$SCRUTINEER" sweep --node "$node" | grep 'commit_monotonic in 12 steps' ;;
+  pysyncobj)
+    "$SCRUTINEER" sweep --node "$node" | grep -A 1 '^VIOLATED: election_safety in 8 steps' |
+      grep 'also violated: commit_monotonic in 12 steps'
+    ;;
   # A candidate stores its term and then its vote, and a crash may come between these writes.
   c-raft)
     answer_of "$node" timeout | grep -F '"crash_points":[{"sent":0,"disk":{"term":2,"vote":0}}]'
