@@ -271,16 +271,14 @@ ServedProtocol CheckedProgram::served(const std::shared_ptr<CheckedProgram>& pro
     names.insert(names.end(), {std::string(kit::preemption_bound.key),
                                std::string(kit::preemption_bound.alias)});
     // A program names its inputs itself, so a word that is close to one of them is a typo.
-    const std::lock_guard lock(program->mutex_);
-    for (const auto& [parts, rules] : program->by_parts_) {
+    for (const auto& rules : program->rules_so_far()) {
       for (const auto& [name, most] : rules->words().inputs) names.push_back(identifier_of(name));
     }
     return names;
   };
   served.other_actions = [program] {
     std::vector<std::string> names;
-    const std::lock_guard lock(program->mutex_);
-    for (const auto& [parts, rules] : program->by_parts_) {
+    for (const auto& rules : program->rules_so_far()) {
       for (std::string& name : kit::ActionKinds(*rules).names) names.push_back(std::move(name));
     }
     return names;
@@ -292,6 +290,13 @@ ServedProtocol CheckedProgram::served(const std::shared_ptr<CheckedProgram>& pro
     require_in_view(*program->rules(values), choice);
   };
   return served;
+}
+
+std::vector<std::shared_ptr<const Rules>> CheckedProgram::rules_so_far() {
+  const std::lock_guard lock(mutex_);
+  std::vector<std::shared_ptr<const Rules>> all;
+  for (const auto& [parts, rules] : by_parts_) all.push_back(rules);
+  return all;
 }
 
 void CheckedProgram::require_sensible(const Settings& values) {

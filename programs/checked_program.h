@@ -174,6 +174,7 @@ class CheckedProgram {
   [[nodiscard]] Growth walk(const std::shared_ptr<const Rules>& rules, const Settings& values,
                             Family& family) const;
   void share_words(const Settings& values, Family& family);
+  [[nodiscard]] std::vector<std::shared_ptr<const Rules>> rules_so_far();
   void require_sensible(const Settings& values);
 
   std::shared_ptr<ProcessPool> pool_;

@@ -45,6 +45,7 @@ class TrialRun {
     } while (!is_settled() && cluster_.requests < requests_max && driver_->advance(Time::max()));
     Trial trial = result();
     if (trial.stage != Stage::elected && !cluster_.is_over()) describe_nodes(trial.nodes);
+    // A search also asks whether the term has another name, but a trial has no vocabulary.
     if (trial.stage == Stage::elected && !setup_.is_lease && !cluster_[1].view.has_term)
       trial.warning = warning_without_terms;
     return trial;
