@@ -104,6 +104,15 @@ class Drafts(unittest.TestCase):
             '.equals("2")', "node.init(hostName)", 'Sim.invoke(node, "run")')
 
     @only_with_all
+    def test_peers_may_be_uris(self):
+        self.expect_compiling_draft({"Elector.java": """
+            class Elector {
+              boolean isLeader;
+              Elector(java.util.Map<String, java.net.URI> peers) {}
+              void start() {}
+            }"""}, 'peers.put(peer, URI.create("http://" + peer + ":7000"));')
+
+    @only_with_all
     def test_type_that_the_adapter_cannot_name_gives_the_template(self):
         self.expect_compiling_draft({"Elector.java": """
             class Elector {

@@ -3,6 +3,7 @@ package scrutineer.draft;
 import java.io.File;
 import java.lang.classfile.MethodModel;
 import java.lang.reflect.AccessFlag;
+import java.net.URI;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -100,7 +101,9 @@ final class Arguments {
     }
     Type item = parts.getLast();
     boolean isMap = one.type().is("Map");
-    boolean fits = network.isPeer(item) || item.isId() && one.isNamed(PEERS + "|" + CLUSTER);
+    boolean isUri = item.name().equals(URI.class.getName());
+    boolean fits =
+        network.isPeer(item) || (item.isId() || isUri) && one.isNamed(PEERS + "|" + CLUSTER);
     if (!fits || isMap && !parts.getFirst().isId()) {
       return null;
     }
@@ -110,7 +113,9 @@ final class Arguments {
         isMap ? LinkedHashMap.class : one.type().is("Set") ? LinkedHashSet.class : ArrayList.class;
     String name = text.declare(one.type(), one.name(), "new " + text.nameOf(kind) + "<>()");
     String value = network.isPeer(item) ? network.remote(item) : Network.idOf(item, "peer");
-    if (item.is("String") && (isMap || one.isNamed(ADDRESS))) {
+    if (isUri) {
+      value = text.nameOf(URI.class) + ".create(\"http://\" + peer + \":" + PORT + "\")";
+    } else if (item.is("String") && (isMap || one.isNamed(ADDRESS))) {
       value = "peer + \":" + PORT + "\"";
     }
     String call = isMap ? ".put(" + Network.idOf(parts.getFirst(), "peer") + ", " : ".add(";
