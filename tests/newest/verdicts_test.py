@@ -43,6 +43,11 @@ class Redis(Case):
         for case in "flag", "task":
             expect(self.check(case=case, retries="default"), *TWO_LEADERS)
 
+    @only_with_all
+    def test_the_example_passes(self):
+        expect(run("suite", "--no-cache", ROOT / "examples/nodes/redis-lock/suite.toml"), 0,
+               "4 runs: 4 passed")
+
     def test_a_hash_is_a_dict(self):
         expect(self.check(case="reads_a_hash"), *HOLDS)
 
