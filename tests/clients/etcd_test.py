@@ -100,14 +100,15 @@ class Example(unittest.TestCase):
 
     def edit_worker(self, old, new):
         text = (PROJECT.example / "worker.go").read_text()
+        self.assertIn(old, text)
         (PROJECT.folder / "worker.go").write_text(text.replace(old, new))
 
     @only_with_all
     def test_the_gate_that_accepts_the_overlap_fails_for_each_other_one(self):
         gate = PROJECT.folder / "gate.toml"
         done = run("sweep", "--go", PROJECT.folder, *ONLY_OVERLAP, "--write-suite", gate,
-                   "--time-limit", "60s")
-        self.assertIn(done.returncode, (0, 2), done.stdout)
+                   calls="1M")
+        expect(done, 2, "checks these bounds")
         expect(run("suite", gate, "--strict"), 0)
         for name in MISTAKES:
             with self.subTest(name):
