@@ -9,6 +9,8 @@ from running import RUNS_ALL, expect, only_with_all, run, sample, sets
 PROJECT = Project("postgres", has_own_pins=True)
 SCRIPTS = scripts.scripts(30 if RUNS_ALL else 4)
 SEARCHED = list(SCRIPTS)[:6 if RUNS_ALL else 1]
+# These scripts keep a transaction open for more statements than a search follows.
+CUT_SHORT = {"seed1", "seed2", "seed5"}.intersection(SEARCHED)
 DRIVERS = "postgres", "pgx", "pgxpool"
 STORIES = "exec", "query", "pinned", "transaction"
 QUICKLY = "-gcflags=github.com/...=-N -l -dwarf=false"  # These flags shorten the compilation.
@@ -41,7 +43,9 @@ class Newest(unittest.TestCase):
         """Each of these outcomes occurs, and a node panics at any other."""
         words = [word for story, number in outcomes
                  for word in ("--reaches", f'a.story == "{story}" and a.outcome == {number}')]
-        expect(self.ask("check", "--property", "no_panic", *words, **settings), 0)
+        done = self.ask("check", "--property", "no_panic", *words, **settings)
+        expect(done, 0)
+        return done
 
     def test_the_scripts_meet_waits_and_errors(self):
         text = str([self.real[f"pgxpool {name}"] for name in SCRIPTS])
@@ -58,8 +62,9 @@ class Newest(unittest.TestCase):
     def test_a_search_agrees_too(self):
         for driver in sample(3, DRIVERS[::-1]):
             with self.subTest(driver):
-                self.reaches([(name, scripts.LENGTH) for name in SEARCHED], driver=driver,
-                             max_failures=0, memory=scripts.LENGTH)
+                ends = [(name, scripts.LENGTH) for name in SEARCHED if name not in CUT_SHORT]
+                done = self.reaches(ends, driver=driver, max_failures=0, memory=scripts.LENGTH)
+                self.assertEqual("a transaction overlaps" in done.stdout, bool(CUT_SHORT))
 
     def test_a_broken_connection_gives_the_same_errors_and_retries(self):
         for driver in DRIVERS:
