@@ -75,6 +75,11 @@ Replay::Replay(Server& server, Connection& restorer, ConnectionPool& pool, const
                          one.is_shared ? "_shared" : "", one.key, one.times);
     }
     if (!sql.empty()) (void)player.real->run(sql);
+    // A PREPARE would wait once another connection has locked its table.
+    const auto first = std::ranges::find(contents.journal, connection, &Entry::connection);
+    if (!session.prepared.empty() && first != contents.journal.end() &&
+        first->kind == Entry::Kind::statement)
+      begin_session(player, first->statement);
   }
 }
 
@@ -132,6 +137,7 @@ bool Replay::take(const Entry& entry) {
 }
 
 void Replay::begin_session(Player& player, const Statement& statement) {
+  if (std::exchange(player.has_begun, true)) return;
   const Session session = player.unapplied == nullptr ? Session() : *player.unapplied;
   std::string sql;
   for (const auto* settings : {&statement.options, &session.settings}) {
@@ -147,22 +153,24 @@ void Replay::begin_session(Player& player, const Statement& statement) {
 }
 
 void Replay::send(Player& player, const Statement& statement) {
-  if (!std::exchange(player.has_begun, true)) begin_session(player, statement);
+  begin_session(player, statement);
   Connection& real = *player.real;
   if (real.status() == Status::idle) player.first_open = position_;
   player.running = position_;
   if (statement.is_prepare) return real.send_describe(statement.sql, statement.types);
   if (!statement.arguments) return real.send(statement.sql);
-  std::vector<Oid> types;
-  if (std::ranges::count(*statement.arguments, Value::Kind::bytes, &Value::kind) > 0) {
-    real.send_describe(statement.sql, statement.types);
-    const std::vector<Result> description = real.await();
-    if (!description.back().error.empty()) return finish(player, description);
-    types = description.back().parameters;
-  }
-  types.resize(statement.arguments->size());
+  player.asks_types =
+      std::ranges::count(*statement.arguments, Value::Kind::bytes, &Value::kind) > 0;
+  if (player.asks_types) return real.send_describe(statement.sql, statement.types);
+  send_with_arguments(real, statement, {});
+}
+
+void Replay::send_with_arguments(Connection& real, const Statement& statement,
+                                 std::vector<Oid> types) const {
+  const std::vector<Value>& arguments = statement.arguments.value();
+  types.resize(arguments.size());
   std::vector<Text> texts;
-  for (const Value& one : *statement.arguments) {
+  for (const Value& one : arguments) {
     const bool is_bytea = one.kind == Value::Kind::bytes && types[texts.size()] == types::bytea;
     texts.push_back(is_bytea ? as_bytea(one.text) : one.text_at(present_));
   }
@@ -171,13 +179,18 @@ void Replay::send(Player& player, const Statement& statement) {
 
 void Replay::cancel(Player& player, const Error& error) {
   std::vector<Result> results = cancelled(*player.real);
+  player.asks_types = false;
   if (!results.back().error.empty() && !error.empty()) results.back().error = error;
-  finish(player, results);
+  take_results(player, results);
 }
 
-void Replay::finish(Player& player, const std::vector<Result>& results) {
-  const std::size_t entry = std::exchange(player.running, std::nullopt).value();
-  finished[entry] = {Reply::of(contents_.journal[entry].statement, results, present_), position_};
+void Replay::take_results(Player& player, const std::vector<Result>& results) {
+  const std::size_t entry = player.running.value();
+  const Statement& statement = contents_.journal[entry].statement;
+  if (std::exchange(player.asks_types, false) && results.back().error.empty())
+    return send_with_arguments(*player.real, statement, results.back().parameters);
+  player.running.reset();
+  finished[entry] = {Reply::of(statement, results, present_), position_};
 }
 
 std::vector<std::string> Replay::blockers_of(const Player& player) {
@@ -196,7 +209,7 @@ bool Replay::moves(Player& player, microseconds patience) {
   const auto end = std::chrono::steady_clock::now() + statement_time_max;
   for (bool has_run = false; player.running; has_run = true, patience = usual_time) {
     if (const auto results = player.real->receive(patience)) {
-      finish(player, *results);
+      take_results(player, *results);
     } else if (!blockers_of(player).empty()) {
       return has_run;
     } else if (std::chrono::steady_clock::now() > end) {

@@ -42,6 +42,9 @@ class Replay {
     std::optional<std::size_t> running = {};  // The statement of this entry has not finished.
     std::size_t first_open = 0;  // The transaction or the wait has begun with this entry.
     bool is_stopped = false;
+    /// The text of a byte argument depends on its type, so the server first describes the running
+    /// statement. That may wait for a lock too.
+    bool asks_types = false;
   };
   struct Finished {
     Reply reply;
@@ -68,9 +71,11 @@ class Replay {
   Player& player_of(const std::string& connection);
   [[nodiscard]] bool take(const Entry& entry);
   void send(Player& player, const Statement& statement);
+  void send_with_arguments(Connection& real, const Statement& statement,
+                           std::vector<Oid> types) const;
   void begin_session(Player& player, const Statement& statement);
   void cancel(Player& player, const Error& error);
-  void finish(Player& player, const std::vector<Result>& results);
+  void take_results(Player& player, const std::vector<Result>& results);
   [[nodiscard]] bool moves(Player& player, std::chrono::microseconds patience);
   [[nodiscard]] std::vector<Player*> waiting_players();
   void settle(bool stops);

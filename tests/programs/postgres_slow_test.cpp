@@ -142,6 +142,32 @@ TEST_CASE("the statement that has waited longest gets a lock first") {
   CHECK(db.due() == R"(["n3 c1"])");
 }
 
+TEST_CASE("a statement with bytes among its arguments waits for a locked table") {
+  if (lacks_postgres()) return;
+  const std::string read = "SELECT length($1::bytea) FROM t LIMIT 1";
+  const json bytes = json::array({{{"bytes", "a\\\\b"}}});
+  PlayedDatabase db(two_rows);
+  db.run("n1", "BEGIN; LOCK TABLE t");
+  db.run("n2", "SET lock_timeout = '1s'");
+  CHECK(db.run("n2", read, bytes) == "waits");
+  CHECK(db.run("n3", read, bytes) == "waits");
+  db.tick();
+  CHECK(db.run("n2", read, bytes) == "55P03");
+  db.run("n1", "COMMIT");
+  CHECK(db.run("n3", read, bytes) == R"([["4"]])");
+}
+
+TEST_CASE("a session with a prepared statement goes on beside a locked table") {
+  if (lacks_postgres()) return;
+  PlayedDatabase db(two_rows);
+  db.run("n2", "PREPARE counted AS SELECT count(*) FROM t");
+  db.run("n1", "BEGIN; LOCK TABLE t");
+  CHECK(db.run("n2", "SELECT 1") == R"([["1"]])");
+  CHECK(db.run("n2", "EXECUTE counted") == "waits");
+  db.run("n1", "COMMIT");
+  CHECK(db.run("n2", "EXECUTE counted") == R"([["2"]])");
+}
+
 TEST_CASE("the server's timeouts follow the ticks") {
   if (lacks_postgres()) return;
   for (const auto& [setting, code] :
