@@ -14,9 +14,9 @@ namespace {
 
 // Correct code expects these errors: a rival has the row or the lock, the transaction has failed
 // already, an object exists already, or the code's own trigger says no.
-constexpr auto expected_codes =
-    std::to_array<std::string_view>({"23505", "23P01", "40001", "40P01", "55P03", "57014", "25P02",
-                                     "42P06", "42P07", "42701", "42710", "42723", "P0001"});
+constexpr auto expected_codes = std::to_array<std::string_view>(
+    {"23505", "23P01", "40001", "40P01", "55P03", "57014", "25P02", "42P05", "42P06", "42P07",
+     "42701", "42710", "42723", "P0001"});
 
 }  // namespace
 

@@ -39,11 +39,11 @@ class Newest(unittest.TestCase):
         return run(command, "--node", f"'{self.program}'", "--servers", 1, "--threads", 1, *words,
                    *sets(max_delay=0, **settings))
 
-    def reaches(self, outcomes, **settings):
+    def reaches(self, outcomes, *options, **settings):
         """Each of these outcomes occurs, and a node panics at any other."""
         words = [word for story, number in outcomes
                  for word in ("--reaches", f'a.story == "{story}" and a.outcome == {number}')]
-        done = self.ask("check", "--property", "no_panic", *words, **settings)
+        done = self.ask("check", "--property", "no_panic", *words, *options, **settings)
         expect(done, 0)
         return done
 
@@ -63,7 +63,9 @@ class Newest(unittest.TestCase):
         for driver in sample(3, DRIVERS[::-1]):
             with self.subTest(driver):
                 ends = [(name, scripts.LENGTH) for name in SEARCHED if name not in CUT_SHORT]
-                done = self.reaches(ends, driver=driver, max_failures=0, memory=scripts.LENGTH)
+                # Some scripts have a wrong statement on purpose.
+                done = self.reaches(ends, "--allow", "sql", driver=driver, max_failures=0,
+                                    memory=scripts.LENGTH)
                 self.assertEqual("a transaction overlaps" in done.stdout, bool(CUT_SHORT))
 
     def test_a_broken_connection_gives_the_same_errors_and_retries(self):

@@ -185,6 +185,12 @@ func (c *Conn) command(sql string) { c.call(link.Statement{SQL: sql}, func(link.
 
 // A statement that is bound at once needs no call of its own.
 func (c *Conn) parse(r request) {
+	if r.isRepeated {
+		// The server has to raise the error, since an error also fails the open transaction.
+		c.command(`DO $do$BEGIN RAISE duplicate_prepared_statement USING MESSAGE = ` +
+			`$text$prepared statement "` + r.name + `" already exists$text$; END$do$`)
+		return
+	}
 	if r.name != "" || len(c.requests) == 0 || c.requests[0].kind != 'B' {
 		r.statement.IsPrepare = true
 		description := c.call(r.statement, func(link.Result) {})

@@ -18,6 +18,7 @@ type request struct {
 	kind       byte
 	name       string `state:"-"` // The statement says all that matters.
 	isOfPortal bool
+	isRepeated bool // The connection has already prepared a statement of this name.
 	statement  link.Statement
 }
 
@@ -86,7 +87,9 @@ func (c *Conn) requestIn(kind byte, body reader) request {
 		for count := body.short(); count > 0; count-- {
 			r.statement.Types = append(r.statement.Types, uint32(body.long()))
 		}
-		c.statements[r.name] = &statement{sql: r.statement.SQL, types: r.statement.Types}
+		if r.isRepeated = c.keeps(r.name); !r.isRepeated {
+			c.statements[r.name] = &statement{sql: r.statement.SQL, types: r.statement.Types}
+		}
 	case 'B':
 		body.text()
 		r.statement = c.boundIn(body)
@@ -97,6 +100,16 @@ func (c *Conn) requestIn(kind byte, body reader) request {
 		sched.Refuse("COPY is not played; use INSERT or SELECT")
 	}
 	return r
+}
+
+// keeps says whether the server still has this named statement after the requests so far.
+func (c *Conn) keeps(name string) bool {
+	for _, one := range c.requests {
+		if one.kind == 'C' && !one.isOfPortal && one.name == name {
+			return false
+		}
+	}
+	return name != "" && c.statements[name] != nil && c.statements[name].description != nil
 }
 
 func requireTexts(body *reader) {
