@@ -11,6 +11,9 @@ SCRIPTS = scripts.scripts(30 if RUNS_ALL else 4)
 SEARCHED = list(SCRIPTS)[:6 if RUNS_ALL else 1]
 # These scripts keep a transaction open for more statements than a search follows.
 CUT_SHORT = {"seed1", "seed2", "seed5"}.intersection(SEARCHED)
+READ = {"session": 0, "verb": "query", "sql": "SELECT $1::text", "args": ["a"]}
+SCRIPTS["prepares_again"] = [READ, {"session": 0, "verb": "forget"}, READ,
+                             {"session": 0, "verb": "close"}]
 DRIVERS = "postgres", "pgx", "pgxpool"
 STORIES = "exec", "query", "pinned", "transaction"
 QUICKLY = "-gcflags=github.com/...=-N -l -dwarf=false"  # These flags shorten the compilation.

@@ -208,6 +208,11 @@ func (n native) Begin(isolation string) (Client, string) {
 	return native{tx}, "ok"
 }
 
+// forget closes all statements that pgx has prepared on this connection.
+func (n native) forget() string {
+	return errorText(n.on.(*pgxpool.Conn).Conn().DeallocateAll(ctx))
+}
+
 func (n native) Pin() Client { return native{must(n.on.(*pgxpool.Pool).Acquire(ctx))} }
 
 func (n native) End(commits bool) string {

@@ -61,6 +61,10 @@ func (s *session) take(step Step, open func() Client) (result string) {
 		return on.Query(step.SQL, argumentsOf(step.Args)...)
 	case "prepared":
 		return on.Prepared(step.SQL, argumentsOf(step.Args)...)
+	case "forget":
+		if connection, ok := s.connection.(native); ok {
+			return connection.forget()
+		}
 	case "close":
 		s.close()
 	case "begin":

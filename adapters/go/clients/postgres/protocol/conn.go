@@ -41,6 +41,7 @@ type statement struct {
 	sql         string
 	types       []uint32
 	description *link.Reply
+	isKept      bool // A real server would still have it.
 }
 
 // Watch lets the next calls end with this context, or with none if it is nil.
@@ -177,6 +178,11 @@ func (c *Conn) run(statement link.Statement, describes bool) {
 		for _, row := range result.Rows {
 			c.send(reply{kind: 'D', row: row, columns: result.Columns})
 		}
+		if result.Tag == "DEALLOCATE ALL" || result.Tag == "DISCARD ALL" {
+			for _, one := range c.statements {
+				one.isKept = false
+			}
+		}
 		c.send(completion(result.Tag))
 	})
 }
@@ -198,7 +204,7 @@ func (c *Conn) parse(r request) {
 			delete(c.statements, r.name)
 			return
 		}
-		c.statements[r.name] = &statement{r.statement.SQL, r.statement.Types, description}
+		c.statements[r.name] = &statement{r.statement.SQL, r.statement.Types, description, true}
 		c.prepared[r.statement.SQL] = 1
 	}
 	c.send(reply{kind: '1'})

@@ -109,7 +109,7 @@ func (c *Conn) keeps(name string) bool {
 			return false
 		}
 	}
-	return name != "" && c.statements[name] != nil && c.statements[name].description != nil
+	return name != "" && c.statements[name] != nil && c.statements[name].isKept
 }
 
 func requireTexts(body *reader) {
