@@ -47,7 +47,7 @@ class Incident(unittest.TestCase):
     @only_with_all
     def test_a_sweep_offers_no_debugger(self):
         done = run("sweep", "--java", INCIDENT, "--no-recovery", calls="2k")
-        expect(done, 1, "see also     show --full; sweep")
+        expect(done, 1, "see also show --full; sweep")
 
     def test_a_simulation_is_the_same_for_any_number_of_threads(self):
         words = ["simulate", "--java", INCIDENT, *sets(fixed="true"), "--walks", 12, "--seed", 1]
