@@ -42,8 +42,9 @@ class Planted(unittest.TestCase):
     def test_a_sweep_finds_each_bug(self):
         for bug, (_, texts) in BUGS.items():
             with self.subTest(bug):
-                expect(run("sweep", *PLANTED, "--no-recovery", *sets(bug=bug),
-                           SCRUTINEER_SWEEP_CALLS="200k"), 1, texts[0])
+                # A node leads with one vote beside its own, which is a majority only of three.
+                expect(run("sweep", *PLANTED, "--no-recovery", *sets(bug=bug, servers=3),
+                           calls="200k"), 1, texts[0])
 
 
 if __name__ == "__main__":
