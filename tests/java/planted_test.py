@@ -43,7 +43,9 @@ class Planted(unittest.TestCase):
         for bug, (_, texts) in BUGS.items():
             with self.subTest(bug):
                 # A node leads with one vote beside its own, which is a majority only of three.
-                expect(run("sweep", *PLANTED, "--no-recovery", *sets(bug=bug, servers=3),
+                # The ballot of "future" has no disk, so a crash would lead to a worse finding.
+                bounds = sets(servers=3, **({"max_crashes": 0} if bug == "future" else {}))
+                expect(run("sweep", *PLANTED, "--no-recovery", *sets(bug=bug), *bounds,
                            calls="200k"), 1, texts[0])
 
 
