@@ -111,6 +111,7 @@ class Source(ProjectCase):
         self.assertEqual(result["locations"][0]["physicalLocation"], place)
         step = result["codeFlows"][0]["threadFlows"][0]["locations"][0]
         self.assertEqual(step["location"]["physicalLocation"], place)
+        self.assertRegex(step["location"]["message"]["text"], r"^1\. n1: timeout")
         failure = ElementTree.parse(here / "j").find(".//failure")
         self.assertTrue(failure.get("message").startswith("election/node.go:142: "))
         self.assertIn("142 >", (here / "m").read_text())

@@ -16,6 +16,7 @@
 #include "checks/suite/reports/sarif_parts.h"
 #include "checks/suite/reports/source_place.h"
 #include "checks/suite/reports/suite_report.h"
+#include "traces/formats/text/steps.h"
 
 namespace scrutineer {
 namespace {
@@ -75,12 +76,19 @@ std::string actor_name(const Story& story, const Moment& moment) {
 
 Json code_flow_json(const SuiteReport& report, const SourcePlace& place, const SuiteRun& run,
                     const Story& story) {
+  // GitHub rejects a file if one result has over 10,000 steps, and shows only 1,000 of them. So
+  // this keeps the end, where the violation is.
+  constexpr std::size_t steps_max = 1000, columns = 200;
+  const std::size_t left_out = story.length() - std::min(story.length(), steps_max);
   std::map<std::string, Json> flows;  // by actor; n1 ... n7 sort as they should
-  for (std::size_t k = 1; k <= story.length(); ++k) {
+  for (std::size_t k = left_out + 1; k <= story.length(); ++k) {
     const Moment& moment = story.moments[k];
     Json location = location_json(place_of(report, run, moment, place), run);
-    location["message"] = sarif_message(fmt::format("{}. {}", k, moment.action));
     const std::string actor = actor_name(story, moment);
+    const std::string text = story.is_of_code
+                                 ? (moment.actor ? actor + ": " : "") + step_text(story, k, columns)
+                                 : moment.action;
+    location["message"] = sarif_message(fmt::format("{}. {}", k, text));
     Json& flow = flows[actor];
     flow["id"] = actor;
     flow["locations"].push_back({{"location", std::move(location)}, {"executionOrder", k}});

@@ -141,6 +141,18 @@ TEST_CASE("reports: SARIF has a result for each bug that nobody expects, a flow 
         "tight/servers=5 was not decided: the budget of 1,000 states was used up.");
 }
 
+TEST_CASE("reports: SARIF has only the end of a run that is too long for GitHub") {
+  SuiteReport report = mixed_report();
+  for (RunResult& result : report.results) {
+    for (Bug& bug : result.bugs) bug.story.moments.resize(10'002, bug.story.moments.back());
+  }
+  const auto json = parse_json(suite_sarif(report));
+  const auto& flows = json["runs"][0]["results"][0]["codeFlows"][0]["threadFlows"];
+  REQUIRE(flows.size() == 1);
+  CHECK(flows[0]["locations"].size() == 1000);
+  CHECK(flows[0]["locations"].back()["executionOrder"] == 10'001);
+}
+
 TEST_CASE("reports: with a baseline SARIF and the text tell new bugs from known ones") {
   const auto first = mixed_report();
   const Baseline baseline(Baseline().updated(first.suite, first.results));

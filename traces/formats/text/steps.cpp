@@ -41,25 +41,6 @@ std::string fitting_label(const std::string& label, std::size_t columns) {
   return cut_to(text, columns);
 }
 
-std::string step_text(const Story& story, std::size_t k, std::size_t columns) {
-  constexpr std::size_t label_columns_min = 28;
-  const Moment& moment = story.moments[k];
-  std::string rest;
-  for (const std::string& one : moment.twists) rest += ", " + one;
-  rest += effects_text(story, k);
-  if (moment.delivered.empty()) {
-    const std::string& action = moment.actor ? moment.action_kind : moment.action;
-    return cut_to((moment.event.empty() ? action : moment.event) + rest, columns);
-  }
-  const Transit& message = story.transits[moment.delivered.front()];
-  rest = fmt::format(" from {} (step {}){}{}", story.lanes[message.from].name, message.sent,
-                     message.delivered.front() == k ? "" : " again", rest);
-  const std::string verb = "gets ";
-  const std::size_t room = columns - std::min(columns, columns_of(verb + rest));
-  return cut_to(verb + fitting_label(message.label, std::max(room, label_columns_min)) + rest,
-                columns);
-}
-
 // A long list would push the reason off the screen. So it keeps only its end, and the steps that
 // the reason cites. A reader who has chosen a range gets all of that range.
 bool is_left_out(const Story& story, const RenderOptions& options, std::size_t k) {
@@ -79,6 +60,25 @@ std::string site_text(const Site& site, std::size_t columns) {
 }
 
 }  // namespace
+
+std::string step_text(const Story& story, std::size_t k, std::size_t columns) {
+  constexpr std::size_t label_columns_min = 28;
+  const Moment& moment = story.moments[k];
+  std::string rest;
+  for (const std::string& one : moment.twists) rest += ", " + one;
+  rest += effects_text(story, k);
+  if (moment.delivered.empty()) {
+    const std::string& action = moment.actor ? moment.action_kind : moment.action;
+    return cut_to((moment.event.empty() ? action : moment.event) + rest, columns);
+  }
+  const Transit& message = story.transits[moment.delivered.front()];
+  rest = fmt::format(" from {} (step {}){}{}", story.lanes[message.from].name, message.sent,
+                     message.delivered.front() == k ? "" : " again", rest);
+  const std::string verb = "gets ";
+  const std::size_t room = columns - std::min(columns, columns_of(verb + rest));
+  return cut_to(verb + fitting_label(message.label, std::max(room, label_columns_min)) + rest,
+                columns);
+}
 
 std::string with_short_ids(std::string text) {
   static const RE2 id(R"(\b([0-9a-f]{8})[0-9a-f-]{24,28}\b)");
