@@ -2,12 +2,16 @@
 #
 # 1. Copy this file to .github/workflows/.
 # 2. Commit gate.toml at the root of your repository. A sweep writes it: --write-suite gate.toml
-# 3. Set the repository's variable SCRUTINEER_REPOSITORY to OWNER/NAME, or to a URL for git.
+# 3. Fill in SCRUTINEER_REPOSITORY below.
 #
 # The first run builds Scrutineer. Later runs take it from the cache, until that repository changes.
 name: leader election
 
 on: [push, pull_request]
+
+env:
+  # OWNER/NAME, or a URL for git. It stands here because a fork's pull request gets no variables.
+  SCRUTINEER_REPOSITORY: ''
 
 permissions:
   contents: read
@@ -23,11 +27,10 @@ jobs:
 
       - name: Fetch Scrutineer
         id: source
-        env:
-          REPOSITORY: ${{ vars.SCRUTINEER_REPOSITORY }}
         run: |
+          REPOSITORY=$SCRUTINEER_REPOSITORY
           case $REPOSITORY in
-            '') echo "::error::set the variable SCRUTINEER_REPOSITORY"; exit 1 ;;
+            '') echo "::error::fill in SCRUTINEER_REPOSITORY in this workflow"; exit 1 ;;
             *:* | /*) ;;
             *) REPOSITORY=$GITHUB_SERVER_URL/$REPOSITORY ;;
           esac
@@ -63,11 +66,12 @@ jobs:
           tar -xzf "$RUNNER_TEMP"/package/*.tar.gz -C "$RUNNER_TEMP/scrutineer" --strip-components 1
           echo "$RUNNER_TEMP/scrutineer/bin" >> "$GITHUB_PATH"
 
-      # A file at the root picks the steps of each language. The runner has PostgreSQL and Maven.
+      # Your files pick the steps of each language. The runner has PostgreSQL and Maven.
+      # go.mod may name a Go that is too old for Scrutineer. A newer Go keeps its semantics.
       - if: hashFiles('go.mod') != ''
         uses: actions/setup-go@v7
         with:
-          go-version-file: go.mod
+          go-version: '1.27'
 
       # A check of Go never uses the network. The second line gets the simulated Redis.
       - name: Get the modules for Go
@@ -76,15 +80,26 @@ jobs:
           go mod download
           go mod download github.com/alicebob/miniredis/v2@v2.41.0 github.com/yuin/gopher-lua@v1.1.1
 
-      - if: hashFiles('requirements.txt') != ''
+      - if: hashFiles('**/*.py') != ''
         uses: actions/setup-python@v6
         with:
           python-version: '3.13'
 
-      # Every check of Python needs greenlet. The other two are the simulated Redis.
+      # Every check of Python needs greenlet. The other two are the simulated Redis. If you list
+      # your dependencies elsewhere, as in Poetry's own table, install them here.
       - name: Get the packages for Python
-        if: hashFiles('requirements.txt') != ''
-        run: python3 -m pip install -r requirements.txt greenlet fakeredis lupa
+        if: hashFiles('**/*.py') != ''
+        run: |
+          list=$RUNNER_TEMP/requirements.txt
+          touch "$list"
+          if [ -f requirements.txt ]; then
+            list=requirements.txt
+          elif [ -f pyproject.toml ]; then
+            python3 -c 'import sys, tomllib
+          project = tomllib.load(sys.stdin.buffer).get("project", {})
+          print(*project.get("dependencies", []), sep="\n")' < pyproject.toml > "$list"
+          fi
+          python3 -m pip install -r "$list" greenlet fakeredis lupa
 
       # Older code needs JDK 25 too. The check lets Maven get the jars.
       - if: hashFiles('pom.xml') != ''

@@ -16,7 +16,7 @@ import venv
 import yaml
 from gated_projects import GatedProjects
 from projects import INCIDENT, ProjectCase
-from running import ROOT, expect
+from running import ROOT, expect, only_with_all
 
 WORKFLOW = ROOT / "examples" / "github-actions.yml"
 ACTIONLINT = "github.com/rhysd/actionlint/cmd/actionlint@v1.7.1"  # Debian has no package
@@ -45,7 +45,7 @@ class Workflow(GatedProjects, ProjectCase):
         known = {"always()": True, "steps.package.outputs.cache-hit != 'true'": not is_cached}
         for term in terms:
             if file := re.fullmatch(r"hashFiles\('(.*)'\) != ''", term):
-                known[term] = (self.root / file[1]).exists()
+                known[term] = any(self.root.glob(file[1]))
         return (is_good or "always()" in terms) and all(known[term] for term in terms)
 
     def empty_caches(self, action, temp, path):
@@ -64,8 +64,11 @@ class Workflow(GatedProjects, ProjectCase):
         `self.is_green` says how the job ends.
         """
         temp = pathlib.Path(tempfile.mkdtemp(dir=self.scratch))
-        context = {"vars.SCRUTINEER_REPOSITORY": repository, "runner.temp": str(temp)}
-        variables = {**os.environ, "CI": "true", "GITHUB_ACTIONS": "true", "RUNNER_TEMP": temp,
+        context = {"runner.temp": str(temp)}  # A fork's pull request has no `vars` or `secrets`.
+        workflow = yaml.safe_load(WORKFLOW.read_text().replace(
+            "SCRUTINEER_REPOSITORY: ''", f"SCRUTINEER_REPOSITORY: '{repository}'"))
+        variables = {**os.environ, **workflow["env"],
+                     "CI": "true", "GITHUB_ACTIONS": "true", "RUNNER_TEMP": temp,
                      "GITHUB_WORKSPACE": self.root, "GITHUB_SERVER_URL": self.scratch.as_uri()}
         files = {name: temp / name for name in ("GITHUB_OUTPUT", "GITHUB_PATH")}
         is_cached, is_good, self.uploads = False, True, []
@@ -74,7 +77,7 @@ class Workflow(GatedProjects, ProjectCase):
             return {name: re.sub(r"\${{ (\S+) }}", lambda found: context[found[1]], value)
                     for name, value in values.items()}
 
-        for step in yaml.safe_load(WORKFLOW.read_text())["jobs"]["scrutineer"]["steps"]:
+        for step in workflow["jobs"]["scrutineer"]["steps"]:
             if not self.is_taken(step, is_good, is_cached):
                 continue
             action, given = step.get("uses", ""), filled(step.get("with", {}))
@@ -108,7 +111,7 @@ class Workflow(GatedProjects, ProjectCase):
         expect(self.scrutineer("check", *self.take(INCIDENT / "split-brain"), "--trace", "t"), 1)
         (self.root / "gate.toml").write_text('[[run]]\ntrace = "t"\ngo = "election"\n')
 
-        expect(self.job(""), 1, "set the variable SCRUTINEER_REPOSITORY")
+        expect(self.job(""), 1, "fill in SCRUTINEER_REPOSITORY")
         expect(self.job("owner/scrutineer"), 3, "::error file=election/node.go,line=142")
         self.assertIn('"uri": "election/node.go"', self.uploads[0])
         self.assertFalse(self.is_green)
@@ -117,6 +120,22 @@ class Workflow(GatedProjects, ProjectCase):
         self.assertIn('"results": []', self.uploads[0])
         self.assertTrue(self.is_green)
         self.assertEqual(self.builds.read_text(), "dist\n")
+
+    def test_its_go_is_a_tested_one_whatever_go_mod_says(self):
+        steps = yaml.safe_load(WORKFLOW.read_text())["jobs"]["scrutineer"]["steps"]
+        given, = (one["with"] for one in steps if "setup-go" in one.get("uses", ""))
+        tested = re.search(r"set\(go_versions (.*)\)", (ROOT / "tests" / "tiers.cmake").read_text())
+        self.assertEqual(given, {"go-version": tested[1].split()[-1]})
+
+    @only_with_all
+    def test_python_with_only_a_pyproject_toml(self):
+        (self.root / "pyproject.toml").write_text('[project]\ndependencies = ["redis", "six"]\n')
+        (self.root / "adapter.py").write_text(
+            "import sim, six, time\nsim.main('idle', lambda host: sim.Node(\n"
+            "    run=lambda: time.sleep(1), view=lambda: {'up': six.PY3}))\n")
+        (self.root / "gate.toml").write_text(
+            '[[run]]\npython = "adapter.py"\nservers = 1\nproperties = ["no_panic"]\n')
+        self.expect_gate_to_pass()
 
     def expect_gate_to_pass(self):
         expect(self.job("owner/scrutineer"), 0, "PASSED")
