@@ -25,8 +25,9 @@ constexpr std::uint64_t blocks_min = 25;
 constexpr std::uint64_t endless = 1'000'000;  // With this factor, only the time ends the patience.
 constexpr std::uint64_t thorough_factor = 3;  // It applies with --continue, and without proofs.
 constexpr std::uint64_t runs_min = 100;       // The report warns if the time allows fewer.
-// These runs have each likely form of a long outage, so a slow lease gets more time for them.
-constexpr std::uint64_t first_runs_of_lease = 10;
+// These runs have each likely form of a long outage, so a slow lease gets more time for them. Other
+// code gets that time only until its runs have tested something.
+constexpr std::uint64_t first_runs = 10;
 // A gate repeats about this many events at most, which takes seconds to a minute.
 constexpr std::uint64_t events_of_gate = 600'000;
 
@@ -44,6 +45,10 @@ struct Session final : Section {
 
   [[nodiscard]] const Tally& tally() const { return running.value().simulator->tally(); }
   [[nodiscard]] bool has_runs() const { return running && error.empty() && tally().runs > 0; }
+  [[nodiscard]] bool lacks_first_run() const {
+    return is_first && error.empty() &&
+           (!running || (tally().runs == 0 && tally().obstacle.empty()));
+  }
 
   [[nodiscard]] Topic topic() const override { return Topic::sample; }
   [[nodiscard]] std::string text() const override { return lines(false); }
@@ -171,6 +176,12 @@ class Simulating final : public Strategy {
     }
     record(table);
     if (!all.empty() && all[0]->running) table.simulation_obstacle = all[0]->tally().obstacle;
+    // No search has the code's real timers, and no other phase may have asked about recovery.
+    if (!all.empty() && all[0]->lacks_first_run() &&
+        earned_verdict(table.evidence) == Verdict::holds) {
+      table.evidence = {};
+      table.reason = "no simulated run came to its end in time";
+    }
     auto attempt = table.simulations.begin();
     for (const auto& session : all) {
       if (session->has_runs() && !scheduler.has_finding())
@@ -223,7 +234,9 @@ class Simulating final : public Strategy {
       const Seconds share = scheduler.left_until(end) * one->plan.weight /
                             std::exchange(weights, weights - one->plan.weight);
       const bool is_in_turn = !one->plan.is_extra || one == all[0] || all[0]->has_runs();
-      if (share > Seconds() && one->error.empty() && is_in_turn)
+      const bool is_overdue =
+          one->lacks_first_run() && !scheduler.has_finding() && scheduler.time_left() > Seconds();
+      if ((share > Seconds() || is_overdue) && one->error.empty() && is_in_turn)
         run(scheduler, table, *one, Deadline(scheduler.searches.now()).later_by(share), patience);
     }
     record(table);
@@ -245,8 +258,8 @@ class Simulating final : public Strategy {
     Searches& searches = scheduler.searches;
     if (!session.running) begin(scheduler, table, session);
     Deadline last = end;
-    if (table.plan.has_margins && session.is_first && session.tally().runs == 0)
-      last = scheduler.within_share({}, time_budget::first_runs_of_lease).not_before(end.end());
+    if (session.lacks_first_run())
+      last = scheduler.within_share({}, time_budget::first_runs).not_before(end.end());
     simulation::Effort effort{.deadline = searches.deadline.not_after(last.end()),
                               .of_finding = searches.deadline};
     const auto is_patient = [&](const Tally& tally) {
@@ -257,7 +270,9 @@ class Simulating final : public Strategy {
     const auto is_unfit = [&] { return session.plan.is_extra && session.tally().may_list_three; };
     effort.goes_on = [&](const Tally& tally) {
       const bool is_in_overtime = last.end() > end.end() && searches.now() >= end.end();
-      if (is_in_overtime && tally.runs >= first_runs_of_lease) return false;
+      const bool has_tested =
+          !table.plan.has_margins && tally.runs > 0 && tally.shortcoming().empty();
+      if (is_in_overtime && (has_tested || tally.runs >= first_runs)) return false;
       return scheduler.time_left() > Seconds() && !is_unfit() && is_patient(tally);
     };
     for (;;) {

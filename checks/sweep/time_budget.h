@@ -58,8 +58,8 @@ inline constexpr double recovery_sample = 0.14;
 inline constexpr double first_simulation = recovery_sample;
 /// It gets this share if no proof can make the sweep hold: without terms, or after a violation.
 inline constexpr double simulation_without_proof = 0.4;
-/// The first few runs of a lease may take this share, since a lease that slow gets no proof anyway.
-inline constexpr double first_runs_of_lease = 0.4;
+/// The first few simulated runs may take this share, since the sweep cannot hold without one.
+inline constexpr double first_runs = 0.4;
 /// After a finding, a simulation leaves this share for the last finding and the report.
 inline constexpr double after_simulation = 0.05;
 /// Each search that tries to simplify a violation gets this share.

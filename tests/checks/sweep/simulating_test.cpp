@@ -18,7 +18,8 @@ struct SimulatedSweep {
 
     std::optional<simulation::Found> go_on(const simulation::Effort& effort) override {
       simulation::Tally& sum = owner.tally;
-      while (effort.goes_on(sum) && effort.deadline.left(owner.fake.now()) > sweep::Seconds()) {
+      while (owner.has_time_for_runs && effort.goes_on(sum) &&
+             effort.deadline.left(owner.fake.now()) > sweep::Seconds()) {
         owner.fake.clock += owner.seconds_of_run;
         if (owner.fake.clock > seconds_of_sweep) break;
         sum.events += 100;
@@ -44,9 +45,11 @@ struct SimulatedSweep {
     fake.change_plan = [this](sweep::BoundsPlan& plan) {
       plan.simulations.emplace_back();
       plan.has_margins = is_lease;
+      fake.clock += seconds_of_start;
     };
     fake.new_simulator = [this] {
       ++simulators;
+      first_run_at = fake.clock;
       return std::make_unique<FakeSimulator>(*this);
     };
     sweep::Strategies strategies = sweep::Offer().strategies();
@@ -61,8 +64,8 @@ struct SimulatedSweep {
 
   const sweep::Target target = fake_target();
   FakeSearches fake{target, seconds_of_sweep};
-  double seconds_of_run = 0.01;
-  bool has_walks = false, is_lease = false;
+  double seconds_of_run = 0.01, seconds_of_start = 0, first_run_at = 0;
+  bool has_walks = false, is_lease = false, has_time_for_runs = true;
   int simulators = 0;
   simulation::Tally tally;
   std::map<std::uint64_t, Cause> causes;
@@ -89,6 +92,22 @@ TEST_CASE_FIXTURE(SimulatedSweep, "simulating: a run that outlasts the sweep get
   CHECK(std::ranges::any_of(result.tables.at(0).sections, [](const auto& one) {
     return one->text().find("no run has ended in time") != std::string::npos;
   }));
+}
+
+TEST_CASE_FIXTURE(SimulatedSweep, "simulating: proofs without a simulated run do not hold") {
+  has_time_for_runs = false;
+  const sweep::SweepResult result = run();
+  CHECK(!result.tables.at(0).validated_results().empty());
+  CHECK(result.verdict == Verdict::incomplete);
+  CHECK(result.reason == "no simulated run came to its end in time");
+}
+
+TEST_CASE_FIXTURE(SimulatedSweep, "simulating: a slow start does not take the first run's turn") {
+  seconds_of_start = 0.5 * seconds_of_sweep;
+  fake.cost_of_proof = [](const Settings&) { return 1e6; };
+  (void)run();
+  CHECK(tally.runs > 0);
+  CHECK(first_run_at < seconds_of_start + 1);
 }
 
 TEST_CASE_FIXTURE(SimulatedSweep, "simulating: a long proof that can end keeps its time") {
