@@ -125,11 +125,13 @@ std::vector<ProvedRun> gate_runs(const SweepResult& result) {
   return all;
 }
 
-std::string gate_text(const std::vector<ProvedRun>& runs, const std::string& file,
-                      bool has_others) {
-  std::string text = printable(fmt::format(
-      "gate         {} {}:", file == "-" ? "the suite" : file,
-      has_others ? "keeps its other runs, and also checks" : "checks these bounds, and no others"));
+std::string gate_text(const std::vector<ProvedRun>& runs, const std::string& file, std::size_t kept,
+                      std::size_t replaced) {
+  const char* const news = runs.empty() ? "already checks all that this sweep would add"
+                           : kept > 0   ? "keeps its other runs, and also checks:"
+                                        : "checks these bounds, and no others:";
+  std::string text =
+      printable(fmt::format("gate         {} {}", file == "-" ? "the suite" : file, news));
   for (const ProvedRun& one : runs) {
     if (const simulation::Request& request = one.run.simulation;
         one.run.method == Method::simulate) {
@@ -144,6 +146,10 @@ std::string gate_text(const std::vector<ProvedRun>& runs, const std::string& fil
                  ? bounds_text(*one.proof) + (one.run.is_hunt() ? ": sampled, not proved" : "")
                  : fmt::format("recovers, sampled in {}",
                                count_text(sample->situations, "situation", "situations")));
+  }
+  if (replaced > 0) {
+    text += fmt::format("\ngate         it loses {} that another run includes",
+                        count_text(replaced, "older run", "older runs"));
   }
   return text + '\n';
 }

@@ -24,10 +24,10 @@ struct ProvedRun {
 /// sample or of the simulations. An incomplete sweep has only its simulations, since its proofs are
 /// too small for a gate to say that anything holds.
 [[nodiscard]] std::vector<ProvedRun> gate_runs(const SweepResult& result);
-/// Returns the report's lines that list the bounds which the suite in `file` will check.
-/// `has_others` says that the file keeps its earlier runs.
+/// Returns the report's lines that list the new `runs` of the suite in `file`. The two counts are
+/// of its earlier runs.
 [[nodiscard]] std::string gate_text(const std::vector<ProvedRun>& runs, const std::string& file,
-                                    bool has_others);
+                                    std::size_t kept, std::size_t replaced);
 /// Reports each proof and each finding as one run. If the sweep neither holds nor is violated, one
 /// more run gives the reason.
 [[nodiscard]] SuiteReport suite_report_of(const SweepResult& result, const Check& check);

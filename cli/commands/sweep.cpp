@@ -32,7 +32,6 @@
 #include "cli/options/view.h"
 #include "cli/suite/gate.h"
 #include "cli/suite/outputs.h"
-#include "cli/suite/writing.h"
 #include "cli/system/running_program.h"
 #include "cli/system/signals.h"
 #include "model/user_text.h"
@@ -209,8 +208,13 @@ class SweepCommand final : public Command {
     if (is_file_name(target_.name)) files.emplace_back("the target", target_.name);
     std::erase_if(files, [](const auto& one) { return one.second.empty() || one.second == "-"; });
     require_outputs(outputs_, files);
-    if (!gate_file_.empty()) require_gate(gate_file_);
-    if (!suite_file_.empty()) (void)kept_runs_in(suite_file_);
+    if (gate_file_ == "-" || is_special(gate_file_)) {
+      throw UsageError(fmt::format(
+          "--add-to-suite is '{}'; accepted: a file, since the trace goes beside it", gate_file_));
+    }
+    for (const std::string& file : {gate_file_, suite_file_}) {
+      if (!file.empty()) require_gate(file, *check.protocol);
+    }
     return check;
   }
 
@@ -390,13 +394,7 @@ class SweepCommand final : public Command {
                     const Streams& streams) const {
     if (is_quiet_) return report(verdict_text(result), check, streams);
     std::string text = (is_brief_ ? sweep::summary_text : sweep::table_text)(result, invocation_);
-    if (!suite_file_.empty() && obstacle_to_gate(result).empty()) {
-      const WrittenGate gate = gate_after(result, properties_.names(), suite_file_);
-      if (!gate.new_runs.empty())
-        text += gate_text(gate.new_runs, suite_file_, gate.has_all_old_runs);
-      if (gate.new_runs.size() < gate_runs(result).size())
-        text += "gate         its older samples stay as they are; delete one to get it anew\n";
-    }
+    text += gate_.report;
     if (is_brief_) report(std::exchange(text, {}), check, streams);
     for (const sweep::Finding& one : result.findings) {
       if (reports_findings_last_) report(one, streams);
@@ -426,14 +424,18 @@ class SweepCommand final : public Command {
   void write_results(const sweep::SweepResult& result, const Check& check, const Streams& streams) {
     const sweep::Finding* const first =
         result.findings.empty() ? nullptr : &result.findings.front();
+    if (!suite_file_.empty() && obstacle_to_gate(result).empty()) {
+      edit_gate(
+          [&] { gate_ = gate_after(result, *check.protocol, properties_.names(), suite_file_); });
+    }
     write_report(result, check, streams);
     if (first != nullptr) {
       Story story = story_of(first->attempt.check, first->property());
       story.margins = margin_texts(result);
       is_saved_ = save_last_finding(story, node_options().words(), streams);
     }
-    if (!gate_file_.empty()) add_findings(result, check, streams);
-    if (!is_quiet_) report_next(result, check, streams);
+    if (!gate_file_.empty()) edit_gate([&] { add_findings(result, check, streams); });
+    if (!is_quiet_ && gate_error_.empty()) report_next(result, check, streams);
     if (!json_.empty()) write_text(json_, json_text(result, invocation_), streams);
     write_traces(trace_, view_, first != nullptr ? first->attempt.check : check,
                  first != nullptr ? &first->property() : nullptr, streams, margin_texts(result));
@@ -449,6 +451,12 @@ class SweepCommand final : public Command {
     write_outputs(outputs_, suite_report, {}, streams, [&](const SuiteReport& runs) {
       return sweep::sweep_html(result, invocation_, runs);
     });
+    if (!gate_error_.empty()) throw ConfigurationError(gate_error_);
+  }
+
+  // An error in the gate waits, so that the sweep's other results are not lost.
+  void edit_gate(FunctionRef<void()> edit) try { edit(); } catch (const ConfigurationError& error) {
+    gate_error_ = error.what();
   }
 
   // Returns the settings file, the protocol file, the script or the adapter; empty if there is
@@ -505,7 +513,7 @@ class SweepCommand final : public Command {
                                  why);
       return;
     }
-    write_text(suite_file_, gate_after(result, properties_.names(), suite_file_).text, streams);
+    if (!gate_.text.empty()) write_text(suite_file_, gate_.text, streams);
     if (!was_typed(option::node_timeout)) return;
     streams.err
         << "scrutineer: a suite's file has no --node-timeout; give it to the command suite\n";
@@ -529,6 +537,8 @@ class SweepCommand final : public Command {
   sweep::SweepOptions options_;
   sweep::Invocation invocation_;
   AdapterReport adapter_;
+  WrittenGate gate_;
+  std::string gate_error_;
 };
 
 }  // namespace

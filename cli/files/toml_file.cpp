@@ -12,8 +12,10 @@
 namespace scrutineer::cli {
 
 toml::table read_toml(const std::string& path, std::string_view kind) {
-  constexpr std::uint64_t bytes_max = std::uint64_t{1} << 20U;
-  const std::string text = read_input(path, kind, bytes_max);
+  return parse_toml(path, kind, read_input(path, kind, toml_bytes_max));
+}
+
+toml::table parse_toml(const std::string& path, std::string_view kind, const std::string& text) {
   if (const auto fault = toml_fault(text)) {
     throw ConfigurationError(fmt::format("{}:{}: {}", path, fault->line, fault->reason));
   }

@@ -13,9 +13,14 @@
 
 namespace scrutineer::cli {
 
+inline constexpr std::size_t toml_bytes_max = std::size_t{1} << 20U;
+
 /// The file's table. `kind` is what is accepted, "a settings file". Throws ConfigurationError for a
 /// path that is no regular file, is larger than 1 MiB, cannot be read, is not TOML or is empty.
 [[nodiscard]] toml::table read_toml(const std::string& path, std::string_view kind);
+/// Does the same with a text that is, or will be, that file's.
+[[nodiscard]] toml::table parse_toml(const std::string& path, std::string_view kind,
+                                     const std::string& text);
 
 /// Throws ConfigurationError with file and line of `node`.
 [[noreturn]] void reject_node(const std::string& path, const toml::node& node,

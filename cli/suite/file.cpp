@@ -54,9 +54,10 @@ std::size_t count_nodes(const toml::node& node) {
 
 class SuiteReader {
  public:
-  SuiteReader(const std::string& path, std::optional<std::chrono::milliseconds> deadline)
+  SuiteReader(const std::string& path, toml::table table,
+              std::optional<std::chrono::milliseconds> deadline = {})
       : path_(path),
-        table_(read_toml(path, "a suite's file")),
+        table_(std::move(table)),
         deadline_(Deadline::after(deadline, Deadline::Clock::now())) {}
 
   Suite read() {
@@ -86,6 +87,21 @@ class SuiteReader {
     require_all_asked();
     limit_programs(deadline_);  // each search has its run's budget
     return suite;
+  }
+
+  void read_last(std::size_t count) {
+    Suite suite;
+    questions_ = read_questions(path_, table_);
+    defaults_ = table_["defaults"].as_table();
+    const toml::array& runs = *table_["run"].as_array();
+    for (std::size_t k = runs.size() - count; k < runs.size(); ++k)
+      add_runs(suite, *runs[k].as_table());
+  }
+
+  void require_run_keys(const toml::table& run) const {
+    std::vector<std::string_view> keys = keys_of_run;
+    keys.insert(keys.end(), keys_of_any.begin(), keys_of_any.end());
+    require_keys(run, keys, settings(), "a run");
   }
 
  private:
@@ -212,9 +228,7 @@ class SuiteReader {
     // What a protocol file brings is known from then on.
     if (const toml::node* node = value(table, "protocol")) (void)protocol_in(path_, *node);
     (void)program_in(path_, {&table, defaults_});
-    std::vector<std::string_view> keys = keys_of_run;
-    keys.insert(keys.end(), keys_of_any.begin(), keys_of_any.end());
-    require_keys(table, keys, settings(), "a run");
+    require_run_keys(table);
     static const toml::table nothing;
     const std::optional<KeptTrace> trace = trace_of(table);
     const auto cells = cells_of(path_, table, defaults_ == nullptr ? nothing : *defaults_, trace);
@@ -519,7 +533,16 @@ Suite suite_of_protocol(const std::string& path) {
 }
 
 Suite read_suite_file(const std::string& path, std::optional<std::chrono::milliseconds> deadline) {
-  return is_protocol_file(path) ? suite_of_protocol(path) : SuiteReader(path, deadline).read();
+  if (is_protocol_file(path)) return suite_of_protocol(path);
+  return SuiteReader(path, read_toml(path, "a suite's file"), deadline).read();
+}
+
+void require_last_runs(const std::string& path, toml::table suite, std::size_t count) {
+  SuiteReader(path, std::move(suite)).read_last(count);
+}
+
+void require_keys_of_run(const std::string& path, const toml::table& run) {
+  SuiteReader(path, {}).require_run_keys(run);
 }
 
 }  // namespace scrutineer::cli

@@ -40,6 +40,12 @@ inline const std::vector<std::string_view> keys_of_suite = {"title", "about", "q
 [[nodiscard]] Suite read_suite_file(const std::string& path,
                                     std::optional<std::chrono::milliseconds> deadline = {});
 
+/// Throws what `read_suite_file` would for the last `count` runs of a suite that is no file yet. It
+/// starts only the programs of these runs.
+void require_last_runs(const std::string& path, toml::table suite, std::size_t count);
+/// Throws ConfigurationError for a key that neither suites nor the known protocols have.
+void require_keys_of_run(const std::string& path, const toml::table& run);
+
 // -------------------------------------------------------------------------------------------------
 // What a run of a suite's file stands for: the cells of its matrix.
 

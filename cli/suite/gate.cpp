@@ -2,8 +2,9 @@
 
 #include <algorithm>
 #include <filesystem>
-#include <map>
-#include <sstream>
+#include <ranges>
+#include <set>
+#include <span>
 #include <vector>
 
 #include <fmt/format.h>
@@ -11,12 +12,15 @@
 
 #include "checks/report/text.h"
 #include "cli/files/input.h"
+#include "cli/files/node_programs.h"
 #include "cli/files/output.h"
 #include "cli/files/toml_file.h"
 #include "cli/suite/file.h"
 #include "cli/suite/kept_trace.h"
+#include "cli/suite/swept_run.h"
 #include "cli/suite/writing.h"
 #include "cli/system/errors.h"
+#include "model/user_text.h"
 #include "programs/wire/wire.h"
 
 namespace scrutineer::cli {
@@ -24,13 +28,15 @@ namespace {
 
 std::string gate_file_text(const std::string& path) {
   if (path == "-" || is_special(path)) return "";
-  return read_input_if_there(path, "a suite's file", std::uint64_t{1} << 20U).value_or("");
+  std::string text = read_input_if_there(path, "a suite's file", toml_bytes_max).value_or("");
+  if (!text.empty() && !text.ends_with('\n')) text += '\n';
+  return text;
 }
 
 // A file with nothing but comments is a gate that has no runs yet.
-toml::table gate_table(const std::string& path) {
-  const bool has_keys = RE2::PartialMatch(gate_file_text(path), R"((?m)^\s*[^#\s])");
-  return has_keys ? read_toml(path, "a suite's file") : toml::table();
+toml::table gate_table(const std::string& path, const std::string& text) {
+  const bool has_keys = RE2::PartialMatch(text, R"((?m)^\s*[^#\s])");
+  return has_keys ? parse_toml(path, "a suite's file", text) : toml::table();
 }
 
 std::vector<const toml::table*> runs_in(const toml::table& suite) {
@@ -41,11 +47,6 @@ std::vector<const toml::table*> runs_in(const toml::table& suite) {
     }
   }
   return runs;
-}
-
-// A new simulated run could have fewer runs, or lack an achievement that the code has just lost.
-bool is_kept(const toml::table& run) {
-  return run.contains("trace") || run["search"] == name_of(Method::simulate);
 }
 
 // The command `suite` says what is wrong with a trace.
@@ -59,25 +60,132 @@ bool keeps_finding(const std::string& path, const toml::table& run, const toml::
   return false;
 }
 
-}  // namespace
-
-void require_gate(const std::string& path) {
-  if (path == "-" || is_special(path))
-    throw UsageError(fmt::format(
-        "--add-to-suite is '{}'; accepted: a file, since the trace goes beside it", path));
-  const toml::table suite = gate_table(path);
+void require_appendable(const std::string& path, const toml::table& suite) {
   for (const auto& [key, node] : suite) {
     if (std::ranges::count(keys_of_suite, key.str()) > 0) continue;
     reject_node(
         path, node,
-        fmt::format(
-            "a suite has no key '{}'; accepted for --add-to-suite: a suite's file, or a new one",
-            key.str()));
+        fmt::format("a suite has no key '{}'; accepted: a suite's file, or a new one", key.str()));
   }
+  if (suite.contains("defaults") && !suite["defaults"].is_table())
+    reject_node(path, *suite.get("defaults"), "defaults is no table; accepted: [defaults]");
   const std::vector<const toml::table*> runs = runs_in(suite);
   if (suite.contains("run") && (runs.empty() || runs[0]->is_inline()))
     reject_node(path, *suite.get("run"),
                 "no run can be added to this; accepted: tables, written as [[run]]");
+}
+
+// Makes sure that the command `suite` takes the last runs of a text that is about to be written.
+void read_back(const std::string& path, const std::string& text, std::size_t new_runs) try {
+  if (text.size() > toml_bytes_max) throw ConfigurationError("it would be larger than 1 MiB");
+  require_last_runs(path, gate_table(path, text), new_runs);
+} catch (const ConfigurationError& error) {
+  throw ConfigurationError(
+      fmt::format("{} was not written, since it would not be readable: {}", path, error.what()));
+} catch (const WorkStopped&) {
+  // After a signal no program answers, and the user still wants the proofs so far.
+}
+
+// Returns whether the run names the same program or protocol as `wanted`, which has just that key.
+bool has_subject(const std::string& path, const toml::table& suite, const toml::table& run,
+                 const toml::table& wanted) {
+  const bool has_own = names_program(run) || run.contains("protocol") || run.contains("variant") ||
+                       run.contains("file");
+  const std::string_view key = wanted.begin()->first.str();
+  const auto named = has_own ? run[key] : suite["defaults"][key];
+  if (!named.is_string() || !wanted[key].is_string())
+    return named.is_array() && wanted[key].is_array() &&
+           *named.as_array() == *wanted[key].as_array();
+  const auto place = [&](const auto& name) {
+    return place_of(std::filesystem::path(path).parent_path() / name.value_or(std::string())) / "";
+  };
+  return place(named) == place(wanted[key]);
+}
+
+// The user may fix the first three bounds, and then the plan has no axis for them.
+std::set<std::string> bound_keys_of(const sweep::SweepResult& result) {
+  std::set<std::string> keys = {"max_term", "max_entries", "max_crashes"};
+  for (const sweep::ResultTable& table : result.tables) {
+    for (const sweep::Axis& axis : table.plan.other_axes())
+      keys.insert(axis.keys.begin(), axis.keys.end());
+  }
+  return keys;
+}
+
+// One run of the gate, old or new.
+struct GateEntry {
+  std::optional<SweptRun> swept;  // Only runs that a sweep of this subject could write have one.
+  std::string name;
+  // If a sweep may delete the run, it lies between these offsets of the old text.
+  std::size_t begin = 0, end = 0;
+  bool stays = true;
+};
+
+// Sets the offsets if the run stands between empty lines as a sweep has left it: without a comment
+// or a key that only a user writes.
+void find_untouched(GateEntry& entry, const std::string& text, const toml::table& run) try {
+  for (const char* key : {"about", "show", "continue", "reductions"}) {
+    if (run.contains(key)) return;
+  }
+  if (run["budget"]["memory"] || run["budget"]["states"]) return;
+  std::size_t header = 0;
+  for (std::size_t line = 1; line < run.source().begin.line; ++line)
+    header = text.find('\n', header) + 1;
+  const std::size_t gap = text.rfind("\n\n", header);
+  const std::size_t begin = gap == std::string::npos ? 0 : gap + 1;
+  const std::size_t end = std::min(text.find("\n\n", header), text.size() - 1) + 1;
+  const std::string lines = text.substr(begin, end - begin);
+  if (has_users_comment(lines) || toml::parse(lines) != toml::table{{"run", toml::array{run}}})
+    return;
+  entry.begin = begin;
+  entry.end = end;
+} catch (const toml::parse_error&) {
+  // The empty line is inside a value, where no sweep writes one.
+}
+
+std::vector<GateEntry> entries_in(const std::string& path, const std::string& text,
+                                  const Subject& subject, const std::set<std::string>& bound_keys) {
+  const toml::table suite = gate_table(path, text);
+  require_appendable(path, suite);
+  const toml::table wanted = toml::parse(subject_line(subject, path));
+  std::vector<GateEntry> all;
+  for (const toml::table* run : runs_in(suite)) {
+    GateEntry& entry = all.emplace_back();
+    entry.name = (*run)["name"].value_or((*run)["trace"].value_or(std::string()));
+    if (!has_subject(path, suite, *run, wanted)) continue;
+    entry.swept = read_swept_run(path, suite, *run, subject.variants.front().settings, bound_keys);
+    if (entry.swept) find_untouched(entry, text, *run);
+  }
+  return all;
+}
+
+// Drops each run that another one includes. Of two equal runs the earlier stays, so that baselines
+// find its name. Returns whether a new simulation has given way to an older one: the new one could
+// lack an achievement that the code has just lost, or undo the user's number of runs.
+bool drop_needless(std::vector<GateEntry>& all, std::size_t old_count) {
+  bool keeps_simulation = false;
+  const auto old_entries = std::span(all).first(old_count);
+  for (GateEntry& one : std::span(all).subspan(old_count)) {
+    one.stays = std::ranges::none_of(old_entries, [&](const GateEntry& old) {
+      // A list in the defaults may make a matrix of a new run, and then only its name tells.
+      return one.swept ? old.swept && old.swept->simulates_same(*one.swept) : old.name == one.name;
+    });
+    keeps_simulation |= !one.stays;
+  }
+  for (std::size_t k = all.size(); k-- > 0;) {
+    GateEntry& one = all[k];
+    if (!one.stays || !one.swept || (k < old_count && one.end == 0)) continue;
+    one.stays = std::ranges::none_of(all, [&](const GateEntry& other) {
+      return &other != &one && other.stays && other.swept && other.swept->includes(*one.swept);
+    });
+  }
+  return keeps_simulation;
+}
+
+}  // namespace
+
+void require_gate(const std::string& path, const Subject& subject) {
+  (void)entries_in(path, gate_file_text(path), subject, {});
 }
 
 std::string add_to_gate(const std::string& path, const sweep::Finding& finding,
@@ -85,7 +193,8 @@ std::string add_to_gate(const std::string& path, const sweep::Finding& finding,
   const std::string document = story_of(finding.attempt.check, finding.property()).document();
   const std::string subject = subject_text(finding, settings_file, path);
   const KeptTrace found = kept_trace_in(document);
-  const toml::table suite = gate_table(path);
+  std::string text = gate_file_text(path);
+  const toml::table suite = gate_table(path, text);
   for (const toml::table* run : runs_in(suite)) {
     if (keeps_finding(path, *run, toml::parse(subject), found))
       return fmt::format("{} already tests for this bug, at line {}", path,
@@ -97,59 +206,65 @@ std::string add_to_gate(const std::string& path, const sweep::Finding& finding,
                       node::identifier_of(finding.property().name).substr(0, name_max),
                   ".json");
   write_file(trace, document);
-  std::string text = gate_file_text(path);
-  if (!text.empty() && !text.ends_with('\n')) text += '\n';
-  write_file(
-      path,
-      text + finding_run_text(finding, subject, trace.filename()).substr(text.empty() ? 1 : 0));
+  // The file may still have a run whose trace was deleted. That run now has a trace again.
+  const auto names_trace = [&](const toml::table* run) {
+    return (*run)["trace"] == trace.filename().string();
+  };
+  if (std::ranges::none_of(runs_in(suite), names_trace)) {
+    text += finding_run_text(finding, subject, trace.filename()).substr(text.empty() ? 1 : 0);
+    read_back(path, text, 1);
+    write_file(path, text);
+  }
   return fmt::format("{} now tests for this bug; commit it with the saved run, {}", path,
                      trace.string());
 }
 
-std::string kept_runs_in(const std::string& path) {
-  std::istringstream lines(gate_file_text(path));
-  if (!RE2::PartialMatch(lines.str(), R"(\btrace["']?\s*=|=\s*["']simulate)")) return "";
-  require_gate(path);
-  const toml::table suite = gate_table(path);
-  std::map<std::size_t, bool> beginnings;  // of tables, by line: whether the table stays
-  for (const auto& [key, node] : suite) beginnings[node.source().begin.line] = false;
-  for (const toml::table* run : runs_in(suite))
-    beginnings[run->source().begin.line] = is_kept(*run);
-  std::string text, comments;  // a comment belongs to what follows it
-  bool stays = false;
-  std::size_t number = 0;
-  for (std::string line; std::getline(lines, line);) {
-    if (beginnings.contains(++number)) stays = beginnings[number];
-    comments += line + '\n';
-    if (RE2::FullMatch(line, R"(\s*(#.*)?)")) continue;
-    if (stays) text += comments;
-    comments.clear();
-  }
-  return text.empty() || text.starts_with('\n') ? text : '\n' + text;
-}
-
-WrittenGate gate_after(const sweep::SweepResult& result, const std::vector<std::string>& properties,
-                       const std::string& path) {
-  const bool keeps_all = result.verdict == Verdict::incomplete;
-  const std::string kept = kept_runs_in(path);
-  // A file of which nothing stays is replaced, so it need not be readable.
-  const toml::table suite = keeps_all || !kept.empty() ? gate_table(path) : toml::table();
-  const std::vector<const toml::table*> old_runs = runs_in(suite);
+WrittenGate gate_after(const sweep::SweepResult& result, const Subject& subject,
+                       const std::vector<std::string>& properties, const std::string& path) {
   std::vector<sweep::ProvedRun> runs = gate_runs(result);
-  // Baselines identify a run by its name, so a run keeps the long name that its gate already has.
-  const std::string old_text = gate_file_text(path);
-  for (sweep::ProvedRun& one : runs) {
-    if (old_text.find(one.run.name + '"') == std::string::npos) one.run.name = short_name(one);
+  for (sweep::ProvedRun& one : runs) one.run.name = short_name(one);
+  std::string text = gate_file_text(path);
+  if (gate_table(path, text).empty())
+    text += (text.empty() ? "" : "\n") + suite_head(runs.front(), properties, path);
+  const toml::table suite = gate_table(path, text);
+  const std::size_t old_count = runs_in(suite).size();
+  const toml::table nothing;
+  const toml::table& defaults =
+      suite["defaults"].is_table() ? *suite["defaults"].as_table() : nothing;
+  const auto text_of_run = [&](const sweep::ProvedRun& one) {
+    return run_text(one, properties, path, defaults);
+  };
+  std::string with_all = text;
+  for (const sweep::ProvedRun& one : runs) with_all += text_of_run(one);
+  std::vector<GateEntry> all = entries_in(path, with_all, subject, bound_keys_of(result));
+  const bool keeps_simulation = drop_needless(all, old_count);
+
+  std::multiset<std::string> names;
+  for (const GateEntry& one : std::span(all).first(old_count) | std::views::reverse) {
+    if (one.stays) names.insert(one.name);
+    if (!one.stays) text.erase(one.begin, one.end - one.begin);
   }
-  for (const toml::table* old : old_runs) {
-    std::erase_if(runs, [&](const sweep::ProvedRun& one) {
-      return (keeps_all || (is_kept(*old) && one.run.method == Method::simulate)) &&
-             (*old)["name"] == one.run.name;
-    });
+  const std::size_t kept = names.size();
+  std::vector<sweep::ProvedRun> added;
+  for (std::size_t k = 0; k < runs.size(); ++k) {
+    if (!all[old_count + k].stays) continue;
+    sweep::ProvedRun& one = added.emplace_back(runs[k]);
+    for (int nth = 2; names.contains(one.run.name); ++nth)
+      one.run.name = fmt::format("{}/{}", runs[k].run.name, nth);
+    names.insert(one.run.name);
+    text += text_of_run(one);
   }
-  if (!keeps_all || old_runs.empty()) return {suite_text(runs, properties, path, kept), runs};
-  require_gate(path);
-  return {old_text + further_runs_text(runs, path), runs, true};
+  std::string report = gate_text(added, path, kept, old_count - kept);
+  if (keeps_simulation)
+    report += "gate         its older samples stay as they are; delete one to get it anew\n";
+  for (const sweep::ResultTable& table : result.tables) {
+    if (table.simulations.empty()) continue;
+    if (const std::string why = table.simulations[0].outcome.simulated->shortcoming(); !why.empty())
+      report += printable(fmt::format("gate         it gains no simulation, since {}", why)) + '\n';
+  }
+  if (added.empty() && kept == old_count) return {"", report};
+  read_back(path, text, added.size());
+  return {text, report};
 }
 
 }  // namespace scrutineer::cli

@@ -98,89 +98,119 @@ fs::path folder_of_suite(const std::string& path) {
 
 // What a run gets if no search has shown how long it takes.
 constexpr std::string_view usual_budget = "budget = { time = \"5m\" }\n";
-constexpr std::string_view expectation_of_hunt =
-    "expect.verdict = \"sampled\"  # a sample proves nothing, but a violation fails it\n";
+constexpr std::string_view comment_on_sample =
+    "  # a sample proves nothing, but a violation fails it\n";
+// Without it, `allow = ["election_safety"]` would seem to allow two leaders.
+constexpr std::string_view comment_on_allow = "  # accepts remarks on these, but no violation\n";
+const std::string expectation_of_hunt =
+    fmt::format("expect.verdict = \"sampled\"{}", comment_on_sample);
+
+bool has_default(const toml::table& defaults, const Setting& row) {
+  const std::size_t dot = row.key.find('.');
+  if (dot == std::string_view::npos)
+    return defaults.contains(row.key) || defaults.contains(row.stored_key());
+  return defaults[row.key.substr(0, dot)][row.key.substr(dot + 1)].node() != nullptr;
+}
 
 // A simulation must repeat each bound that the user has set, even if it has its default.
 std::string simulation_lines(const Settings& settings, const Settings& usual,
-                             const simulation::Request& request) {
+                             const simulation::Request& request, const toml::table& defaults = {}) {
   std::string text = sample_lines(settings, request.seed, "runs", request.runs);
   for (const Setting& row : settings.table()) {
     const bool is_changed = settings.get(row) != usual[row.key] && row.key != "max_entries";
-    if (is_changed || request.given_keys.contains(std::string(row.key)))
+    // A simulation has no value for "not set", so it keeps a bound that the defaults set.
+    const bool is_overridden = has_default(defaults, row) && !row.key.starts_with("max_");
+    if (is_changed || is_overridden || request.given_keys.contains(std::string(row.key)))
       text += setting_line(row, settings.get(row));
   }
   if (!request.keeps.empty()) text += fmt::format("keeps = {}\n", toml_list(request.keeps));
   return text.append(expectation_of_hunt);
 }
 
-// Without its comment, `allow = ["election_safety"]` would seem to allow two leaders.
 std::string allow_line(const std::set<std::string>& allowed) {
-  if (allowed.empty()) return "";
-  return fmt::format("allow = {}  # accepts remarks on these, but no violation\n",
-                     toml_list(allowed));
+  return allowed.empty() ? "" : fmt::format("allow = {}{}", toml_list(allowed), comment_on_allow);
 }
 
-std::string subject_line(const Subject& subject, const fs::path& folder) {
+std::string properties_line(const Check& check, const std::vector<std::string>& typed) {
+  return fmt::format(
+      "properties = {}\n",
+      toml_list(typed.empty() ? check.properties_in_file : with_questions(typed, check.questions)));
+}
+
+constexpr std::string_view default_properties = "properties = []\n";
+
+// Returns the line, unless the defaults say the same.
+std::string unless_default(const std::string& line, const toml::table& defaults) {
+  const toml::table parsed = toml::parse(line);
+  const std::string_view key = parsed.begin()->first.str();
+  const bool is_same = defaults.contains(key) ? toml::table{{key, *defaults.get(key)}} == parsed
+                                              : line == default_properties;
+  return is_same ? "" : line;
+}
+
+}  // namespace
+
+std::string subject_line(const Subject& subject, const std::string& path) {
   const Subject::Origin origin = subject.origin();
-  return fmt::format("{} = {}\n", origin.key, origin_text(origin, folder));
+  return fmt::format("{} = {}\n", origin.key, origin_text(origin, folder_of_suite(path)));
 }
 
-std::string run_text(const SuiteRun& run, const sweep::Attempt& proof,
-                     std::string_view subject = "") {
+bool has_users_comment(const std::string& lines) {
+  for (std::size_t at = lines.find('#'); at != std::string::npos; at = lines.find('#', at + 1)) {
+    const std::string_view rest = std::string_view(lines).substr(at);
+    if (!rest.starts_with(comment_on_sample.substr(2)) &&
+        !rest.starts_with(comment_on_allow.substr(2)))
+      return true;
+  }
+  return false;
+}
+
+std::string run_text(const sweep::ProvedRun& one, const std::vector<std::string>& properties,
+                     const std::string& path, const toml::table& defaults) {
   constexpr double slower = 10;  // a machine of CI may be, before the run is undecided
+  const SuiteRun& run = one.run;
+  const sweep::Attempt& proof = *one.proof;
   std::string text = fmt::format("\n[[run]]\nname = {}\n{}search = {}\n", toml_text(run.name),
-                                 subject, toml_text(name_of(run.method)));
+                                 unless_default(subject_line(*run.protocol, path), defaults),
+                                 toml_text(name_of(run.method)));
+  if (defaults.contains("within")) text += "within = []\n";
   const Settings& usual = run.protocol->variants.front().settings;
   if (run.method == Method::simulate) {
     // The list makes the gate fail if the view loses a member.
     std::vector<std::string> names = run.properties.asked();
-    for (std::string& one : names) one = asked_as(run.protocol->properties, one);
+    for (std::string& name : names) name = asked_as(run.protocol->properties, name);
     text += fmt::format("properties = {}\n", toml_list(names)) +
-            simulation_lines(run.settings, usual, run.simulation);
+            simulation_lines(run.settings, usual, run.simulation, defaults);
   } else if (const LivenessQuestion* const sample = run.properties.recovery()) {
     text += fmt::format("properties = [{}]\n", toml_text(sample->name()));
     text += sample_lines(run.settings, sample->seed, "situations", sample->situations);
+  } else {
+    text += unless_default(properties_line(proof.check, properties), defaults);
   }
   for (const Setting& row : run.settings.table()) {
     const int value = run.settings.get(row);
-    const bool is_usual = value == usual[row.key] && !sweep::has_key(proof.settings, row.key);
+    const bool is_usual = value == usual[row.key] && !sweep::has_key(proof.settings, row.key) &&
+                          !has_default(defaults, row);
     if (!is_usual && run.method != Method::simulate) text += setting_line(row, value);
   }
   if (run.is_hunt()) return text.append(usual_budget).append(expectation_of_hunt);
   text += fmt::format("budget = {{ time = \"{:.0f}m\" }}\n",
                       1 + std::ceil(proof.outcome.seconds * slower / 60));
   text += allow_line(run.allowed);
-  for (const PropertyExpectation& one : run.expectation.properties) {
-    text += fmt::format("expect.{} = {}\n", toml_text(one.property),
-                        toml_text(verdict_name(one.verdict)));
+  for (const PropertyExpectation& expected : run.expectation.properties) {
+    text += fmt::format("expect.{} = {}\n", toml_text(expected.property),
+                        toml_text(verdict_name(expected.verdict)));
   }
   return text;
 }
 
-}  // namespace
-
-std::string suite_text(const std::vector<sweep::ProvedRun>& proofs,
-                       std::vector<std::string> properties, const std::string& path,
-                       const std::string& kept) {
-  const Check& check = proofs.front().proof->check;
-  const fs::path folder = folder_of_suite(path);
+std::string suite_head(const sweep::ProvedRun& first, const std::vector<std::string>& properties,
+                       const std::string& path) {
+  const Check& check = first.proof->check;
   const char* const title = can_prove(check.method) ? "the proved bounds of " : "sampled runs of ";
-  std::string text = fmt::format("title = {}\n\n[defaults]\n{}", toml_text(title + check.variant),
-                                 subject_line(*check.protocol, folder));
-  properties =
-      properties.empty() ? check.properties_in_file : with_questions(properties, check.questions);
-  if (!properties.empty()) text += fmt::format("properties = {}\n", toml_list(properties));
-  text += kept;
-  for (const auto& [run, proof] : proofs) text += run_text(run, *proof);
-  return text;
-}
-
-std::string further_runs_text(const std::vector<sweep::ProvedRun>& runs, const std::string& path) {
-  std::string text;
-  for (const auto& [run, proof] : runs)
-    text += run_text(run, *proof, subject_line(*run.protocol, folder_of_suite(path)));
-  return text;
+  return fmt::format("title = {}\n\n[defaults]\n{}{}", toml_text(title + check.variant),
+                     subject_line(*check.protocol, path),
+                     unless_default(properties_line(check, properties), {}));
 }
 
 // The fix of a model lies in its settings file, so the run has to read that again.
@@ -189,7 +219,7 @@ std::string subject_text(const sweep::Finding& finding, const std::string& setti
   const Check& check = finding.attempt.check;
   const fs::path folder = folder_of_suite(path);
   if (settings_file.empty() || check.protocol->runs_code())
-    return subject_line(*check.protocol, folder);
+    return subject_line(*check.protocol, path);
   std::string text = fmt::format("file = {}\n", toml_text(seen_from(folder, settings_file)));
   const Settings in_file = read_settings_file(settings_file).settings;
   for (const Setting& row : in_file.table()) {

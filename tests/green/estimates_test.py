@@ -2,6 +2,7 @@
 import pathlib
 import re
 import shlex
+import shutil
 import tempfile
 import unittest
 
@@ -122,6 +123,19 @@ class Gates(unittest.TestCase):
         short.write_text(self.gate.read_text().replace('time = "5m"', "states = 100"))
         expect(run("suite", short, "--only", "/sampled"), 2, "budget")
         expect(self.gate_with("releases_early = true"), 3, "violated: single_leader")
+
+    def test_margins_with_the_same_bounds_share_a_sample_and_a_second_sweep_adds_none(self):
+        code = shutil.copytree(ROOT / "examples/go/incident", self.gate.parent / "code") / "lease"
+        short = (code / "node.go").read_text()  # With these times, it has a proof.
+        (code / "node.go").write_text(short.replace("= 3 * time.Second", "= 15 * time.Second")
+                                      .replace("= time.Second", "= 2 * time.Second"))
+        sweep = ["sweep", "--go", code, "--write-suite", self.gate,
+                 *sets(max_delay="any", max_pause="any", max_drift=0)]
+        expect(run(*sweep, calls="400k"), 2, "max_delay any, max_pause any, max_drift 0: sampled")
+        expect(run("suite", self.gate, "--list"), 0, "/sampled")
+        self.assertNotRegex(first := self.gate.read_text(), '/2"')
+        expect(run(*sweep, calls="400k"), 2, "already checks all")
+        self.assertEqual(self.gate.read_text(), first)
 
     def test_a_kept_finding_passes_after_the_fix_although_no_proof_ends(self):
         expect(self.sweep("--add-to-suite", hoards="true", releases_early="true"), 1)
