@@ -204,6 +204,21 @@ class Elector:
         self.change("interface/elector.py", "self.on_lost()\n", "pass\n")
         expect(run(*check), 1, "VIOLATED: single_leader", "SIGTERM")
 
+    def test_a_draft_counts_the_callbacks_as_well_as_the_flag(self):
+        check = ["check", "--python", self.init("flagged", "--dry-run"), "--threads", 1,
+                 "--property", "single_leader", *sets(max_delay=0, max_failures=2)]
+        expect(run(*check), 0)
+        mended = (self.folder / "flagged/elector.py").read_text()
+        for slip in "self.on_lost()  # error", "self.is_leader = False\n" + " " * 16 + "self.on_":
+            self.change("flagged/elector.py", slip, "self.on_" if "\n" in slip else "pass")
+            expect(run(*check), 1, "VIOLATED: single_leader")
+            (self.folder / "flagged/elector.py").write_text(mended)
+        self.change("flagged/elector.py", ", on_elected, on_lost):", "):")
+        self.change("flagged/elector.py", "self.on_elected, self.on_lost = on_elected, on_lost", "")
+        self.change("flagged/elector.py", "    def run",
+                    "    def on_elected(self): pass\n    def on_lost(self): pass\n    def run")
+        self.assertRegex(self.texts("flagged")[0], r"(?s)set_by\(.*node.is_leader or leading")
+
     def check_interface(self, change):
         adapter = self.init("interface", "--dry-run")
         self.change(adapter, *change)

@@ -192,12 +192,16 @@ func (d *drafter) leaderTest() string {
 // roles returns the expressions that could be the view's role, the likeliest first.
 func (d *drafter) roles() (all []string) {
 	flags, heard := d.flags(), d.heardRole()
-	switch asked := d.getter(d.node, leadsNames, ofKind(types.IsBoolean)); {
+	asked := d.getter(d.node, leadsNames, ofKind(types.IsBoolean))
+	if asked == nil { // A service may also read an exported field.
+		asked = d.field(d.node, leadsNames, isFlag)
+	}
+	switch {
 	case d.hasTerms() && d.field(d.node, leadsNames, isFlag) == nil:
 		flags = append([]string{d.namedRole()}, flags...)
 	case d.isFunction() && d.entry != d.main(): // The caller never sees the node.
 		flags = append([]string{heard, d.leaderTest()}, flags...)
-	case heard != "" && asked != nil && asked.Exported() && !d.mayWait(asked):
+	case heard != "" && asked != nil && asked.Exported() && !d.mayWait(asked) && flags != nil:
 		// A service may rely on either, so neither may be true at two nodes.
 		flags = append([]string{flags[0] + " || " + heard}, flags...)
 	default:

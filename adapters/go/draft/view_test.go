@@ -69,3 +69,25 @@ func TestADraftKeepsWhatMayBeTheBug(t *testing.T) {
 		}
 	}
 }
+
+func TestTheRoleCountsTheCallbacksAndWhatAServiceCanAsk(t *testing.T) {
+	const elector = `type Store interface{ TryAcquire(key, holder string) (bool, error) }
+		type Elector struct{ store Store; id string; onElected, onLost func(); FLAG bool }
+		func New(store Store, id string, onElected, onLost func()) *Elector {
+			return &Elector{store: store, id: id, onElected: onElected, onLost: onLost}
+		}
+		func (e *Elector) Run() { for {
+			if e.FLAG, _ = e.store.TryAcquire("k", e.id); e.FLAG { e.onElected() } else { e.onLost() }
+		} }
+		`
+	const getter = "func (e *Elector) IsLeader() bool { return e.held }"
+	for code, want := range map[string]string{
+		strings.ReplaceAll(elector, "FLAG", "held"):          `"role": leads}`,
+		strings.ReplaceAll(elector, "FLAG", "held") + getter: `"role": node.IsLeader() || leads}`,
+		strings.ReplaceAll(elector, "FLAG", "IsLeader"):      `"role": node.IsLeader || leads}`,
+	} {
+		if got := draftFor(t, code); !strings.Contains(got, want) {
+			t.Errorf("the draft for %s lacks %s:\n%s", code, want, got)
+		}
+	}
+}

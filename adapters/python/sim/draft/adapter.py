@@ -147,6 +147,7 @@ class Draft:
         if starter and is_driven:
             leads = View(self.arguments, *made).by_driver(runs, starter)
             view = View(self.arguments, *made) if leads else view
+            leads = leads and view.or_heard(leads, view.by_arguments())
         leads, is_own = (leads, False) if leads else self.leads(view)
         if not leads and candidate.store and (ask := names.best(candidate.functions, names.ASKS)):
             leads = runner.poll(ask) if runs is candidate else ""

@@ -70,9 +70,14 @@ class View:
                 return f"{self.subject}.{leadership.attribute(field)} is not None"
         return ""
 
+    def by_arguments(self) -> str:
+        """Uses the callbacks that the adapter has passed."""
+        passed = self.arguments.callbacks
+        return "leading" * ("put" in passed or {"set", "clear"} <= passed)
+
     def by_callbacks(self) -> str:
-        """Uses the callbacks that the adapter has passed, or that it can register."""
-        if "put" in self.arguments.callbacks or {"set", "clear"} <= self.arguments.callbacks:
+        """Uses those, or else the callbacks that the adapter can register."""
+        if self.by_arguments():
             return "leading"
         functions, reach = self.candidate.functions, self.candidate.reach
         hooks = {name: f"{self.subject}.{name}(" for name, one in functions.items()
@@ -96,10 +101,10 @@ class View:
         owner, name = self.sheet.name_of(function.owner), leadership.attribute(function)
         self.sheet.start.insert(at, f'{flag}.{verb}({owner}, "{name}")')
 
-    def by_hooks(self, reach: Reach) -> str:
+    def by_hooks(self, reach: Reach, pattern: str = "_*(on|become|handle)_") -> str:
         """Watches the functions that the code calls when it wins and when it loses."""
         known = {one.name: one for one in reach.scopes if one.parent is one.owner
-                 and re.match("_*(on|become|handle)_", one.name)}
+                 and re.match(pattern, one.name)}
         for call in reach.calls("Config"):
             for position, name in (4, "onstarted_leading"), (5, "onstopped_leading"):
                 hook = type_of(argument(call, position, name) or call)
@@ -152,6 +157,12 @@ class View:
             self.watch("cleared_by", release)
         return "leading"
 
+    def or_heard(self, test: str, heard: str) -> str:
+        """A service may rely on its flag or its callbacks, so neither may be true at two nodes."""
+        if not heard:
+            return test
+        return f"({test} or {heard})" if self.guard else f"{test} or {heard}"
+
     def leads(self, reach: Reach, rank: int) -> tuple[str, bool]:
         """Returns the test, and whether it is the one that the service itself makes."""
         if self.readings:
@@ -159,7 +170,10 @@ class View:
             # Such a test ends by itself, although the leader's work may go on.
             expires = isinstance(reading.source, Scope) and Reach([reading.source]).library_calls(
                 r"time\.|datetime.*now$")
-            return self.test(reading), not expires and bool(
+            # With terms, a callback may rightly come after the node has taken a later term.
+            heard = "" if self.candidate.term and not self.candidate.store else (
+                self.by_callbacks() or self.by_hooks(reach, "on_"))
+            return self.or_heard(self.test(reading), heard), not (expires or heard) and bool(
                 reading.leader or reading.state_class
                 or names.fits(reading.source.name, *names.LEADS))
         return (self.by_callbacks() or self.by_hooks(reach) or self.by_frames(reach)
