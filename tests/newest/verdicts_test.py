@@ -31,6 +31,16 @@ class Case(unittest.TestCase):
         self.assertIn("view", node.start())
 
 
+class Engine(unittest.TestCase):
+    @only_with_all
+    def test_a_global_engine_of_sqlalchemy_hides_no_bug(self):
+        simulate = ["simulate", "--python", HERE / "engine_elector.py", "--seed", 1, "--walks", 40,
+                    "--property", "single_leader"]
+        expect(run(*simulate), *TWO_LEADERS)
+        expect(done := run(*simulate, *sets(fixed="true")), 2, "40 runs met no violation")
+        self.assertNotIn("may show a bug", done.stdout)
+
+
 class Redis(Case):
     adapter = HERE / "redis_elector.py"
 

@@ -44,6 +44,20 @@ BEGIN = time.time()
 class Row(Base):
     __tablename__, id = "rows", sa.Column(sa.Integer, primary_key=True)
 """}
+ENGINE = {"db.py": """
+import sqlalchemy as sa
+from unittest import mock
+class Link:
+    def __init__(self): HEARD.append("opened")
+    def __getattr__(self, name): return mock.Mock()
+HEARD, engine = [], sa.create_engine("sqlite:///file", creator=Link, poolclass=sa.pool.QueuePool)
+sa.event.listen(engine, "first_connect", lambda *_: HEARD.append("first"))
+sa.event.listen(engine, "connect", lambda *_: HEARD.append("once"), once=True)
+engine.dialect.initialize = lambda _: HEARD.append("asks for the version")
+def work():
+    for _ in range(2): engine.connect().close()
+    return sorted(HEARD)
+"""}
 
 
 class Services(Case):
@@ -63,6 +77,13 @@ class Services(Case):
     def test_an_api_with_settings_models_and_metrics(self):
         self.project("import api", files=API)
         self.require_fresh_starts("api.work()")
+
+    def test_each_start_finds_an_engine_that_has_never_connected(self):
+        for top, start in ("import db", "pass"), ("", "import db"):
+            self.project(top, start, files=ENGINE)
+            for node in "n1", "n2", "n1":
+                self.assertEqual(self.seen("sys.modules['db'].work()", node),
+                                 ["asks for the version", "first", "once", "opened"])
 
 
 if __name__ == "__main__":

@@ -16,6 +16,7 @@ from ..base.pins import codes_in
 from ..compat.editions import Quirks
 from ..instrument import coverage
 from ..standin.chance.lazy_ids import LazyIds
+from ..state import unrecorded
 from ..state.changes import Changes
 from ..state.heap import Heap, Route
 from ..state.snapshots import MISSING, OfCache, OfGenerator, OfNamespace, OfSlots, Snapshot
@@ -64,6 +65,7 @@ class ModuleGlobals:
             heap.follow(other, name, Route("", "", is_in_function=True))
         heap.walk()
         self.heap, self.changes = heap, Changes()
+        self.unrecorded = unrecorded.changes_of(heap.unrecorded, [*heap.seen, *heap.known])
         self.is_large = size_of(heap.snapshots) > LARGE_IMPORT
         self.names = {object.__hash__(one.value): one.label for one in heap.snapshots
                       if one.is_reported and one.anchor is None and type(one) is not OfGenerator
@@ -118,6 +120,7 @@ class ModuleGlobals:
         kept = [(one, one.read()) for one in self.changes.find()
                 if one.is_in_function] if Quirks.shares_lazy_ids else []
         self.changes.undo()
+        self.unrecorded.undo()
         for snapshot, contents in kept:
             snapshot.write(contents)
         return not any(getattr(one, "is_spoiled", False) for one in self.changes.suspects)

@@ -25,7 +25,7 @@ from ..base.places import is_users_class, owner_of
 from ..clock import timestamps
 from ..clock.readings import RealDatetime
 from ..sched.scheduler import Strand
-from .registry import CACHE, OPAQUE, PARTS, key_of_address, shape_of
+from .registry import CACHE, OPAQUE, PARTS, is_reset, key_of_address, shape_of
 from .snapshots import (CONSTANTS, DESCRIPTORS, OfCache, OfCell, OfDict, OfGenerator, OfNamespace,
                         OfSequence, OfSet, OfSlots, Snapshot, is_pythons)
 
@@ -70,6 +70,8 @@ def is_users_function(function: Any) -> bool:
 class Heap:
     """`known` has the addresses of the objects that an earlier walk has found."""
 
+    is_end = staticmethod(is_end)
+
     def __init__(self, leave_out: Collection[str], known: Collection[int] = ()) -> None:
         self.leave_out, self.known = leave_out, known
         self.snapshots: list[Snapshot] = []
@@ -78,6 +80,7 @@ class Heap:
             object.__hash__(one): (one, "") for one in (sys.modules, sys.path, sys.argv)}
         self.sharers: dict[str, set[str]] = collections.defaultdict(set)
         self.natives: list[tuple[Any, Route]] = []
+        self.unrecorded: list[Any] = []  # The walk has stopped at these, but they need a reset.
         self.timestamps: dict[int, Any] = {}
         self.labels: set[str] = set()
         self.queue: collections.deque[tuple[Any, Route]] = collections.deque()
@@ -107,13 +110,15 @@ class Heap:
         if kind in CONSTANTS or issubclass(kind, RealDatetime):
             if self.note_timestamp(value) and route.holder:
                 route.holder.ageing += (route.key,)
-        elif not is_end(kind):
+        elif not self.is_end(kind):
             if route.anchor is None and step != "__dict__":
                 route = Route(f"{route.label}.{step}", *route[1:])
             if type(step) is str and self.leave_out and wire.unmangled(step) in self.leave_out:
                 self.deferred.append((value, route._replace(is_reported=False)))
             else:
                 (self.queue if route.anchor is None else self.deferred).append((value, route))
+        elif is_reset(kind):
+            self.unrecorded.append(value)
 
     def walk(self, with_deferred: bool = True) -> None:
         while self.queue or with_deferred and self.deferred:

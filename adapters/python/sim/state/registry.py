@@ -46,6 +46,9 @@ OPAQUE_NAMES = (
         "db.models.options. db.models.fields. db.models.manager. db.models.query_utils.Deferred "
         "conf. db.utils.Connection urls.resolvers. apps.registry. template. contrib.admin."
     ).split()))
+# Among those, a node changes these objects in a way that the next node would notice.
+RESET_NAMES = ("filelock.", *(f"sqlalchemy.{name}" for name in (
+    "engine.base.Engine engine.interfaces.Dialect pool.base.Pool event.base._Dispatch").split()))
 CACHE: Any = type(functools.cache(id))
 taken_addresses: set[int] = set()  # The code has got these numbers from id().
 # The dump first passes an object to the function for its class, which must also be in PARTS. For
@@ -113,11 +116,20 @@ WRAPPERS = ("FutureIter", "TaskStepMethWrapper", "coroutine_wrapper",
             "async_generator_asend", "async_generator_athrow")
 
 
+def is_named(kind: Any, prefixes: tuple[str, ...]) -> bool:
+    return any(f"{one.__module__}.{one.__name__}".startswith(prefixes) for one in kind.__mro__)
+
+
+@functools.lru_cache(maxsize=2000)
+def is_reset(kind: Any) -> bool:
+    """Says whether each start resets the objects of an opaque class; see unrecorded.py."""
+    return is_named(kind, RESET_NAMES)
+
+
 @functools.cache
 def shape_of(kind: Any) -> Any:
     """Says how the dump reads the objects of a class."""
-    if any(issubclass(kind, one) for one in opaque_classes) or any(
-            f"{one.__module__}.{one.__name__}".startswith(OPAQUE_NAMES) for one in kind.__mro__):
+    if any(issubclass(kind, one) for one in opaque_classes) or is_named(kind, OPAQUE_NAMES):
         return next((base for base in kind.__mro__ if base in PARTS), OPAQUE)
     if any(issubclass(kind, one) for one in VALUES):
         return VALUE
