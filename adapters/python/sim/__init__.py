@@ -33,6 +33,7 @@ from .sched.scheduler import pick, wait_for
 from .server.node import Host, Node
 from .server.program import fill_in, main
 from .standin import patches
+from .standin.chance.hashes import fixed_hash_seed
 from .standin.files.locks import private_files
 from .standin.processes import processes_as_threads
 from .store import CallFailed, Store
@@ -42,7 +43,7 @@ __all__ = ["CallFailed", "Host", "Node", "Store", "acall", "call", "fill_in", "m
            "private_files", "processes_as_threads", "replace", "wait_for"]
 __all__ += ["Flag", "acall_peer", "aserve_peers", "auntil_signal", "call_peer", "from_body",
             "instances_of", "is_running", "run_main", "serve_peers", "this_host", "to_body",
-            "node_name", "until_signal", "variables_of", "Unused"]
+            "node_name", "until_signal", "variables_of", "Unused", "fixed_hash_seed"]
 
 patches.install()
 network.install()

@@ -49,6 +49,33 @@ class Process:
 PROCESS = Process()
 def ids(): return [by_global(), by_cache(), by_default(), by_closure(), Process.get(), PROCESS.name]
 """
+KEYS = """
+import dataclasses, enum, pathlib
+class Plain:
+    def __init__(self, name): self.name = name
+    def __eq__(self, other): return self.name == getattr(other, "name", other)
+    def __hash__(self): return self.computed()
+    def computed(self): return hash(self.name)
+class Early(Plain):
+    def __init__(self, name): self.name, self.known = name, hash(name)
+    def __hash__(self): return self.known
+class Mixed(Plain):
+    def __hash__(self): return hash(self.name) ^ 5
+class EarlyMixed(Early):
+    def __init__(self, name): self.name, self.known = name, hash(name) ^ 5
+Frozen, Color = dataclasses.make_dataclass("Frozen", ["name"], frozen=True), enum.Enum("C", "RED")
+KEY, KINDS = hash("a"), (Plain, Early, Mixed, EarlyMixed, Frozen)
+TABLE = {kind: {kind("a")} for kind in KINDS}
+def key_of(value): return hash(value)
+def by_method(value): return value.__hash__()
+def laws():
+    path = pathlib.PurePath("a")  # It caches its hash.
+    return [all(kind("a") in TABLE[kind] for kind in KINDS), KEY == hash("a") == by_method("a"),
+            all(hash(kind("b")) == hash(kind("b")) for kind in KINDS), Plain("b") in {"b"},
+            Early("b") in {"b"}, hash(Plain("b")) == hash(Early("b")) == hash("b"),
+            path in {path}, hash(path) == hash(path) == hash(pathlib.PurePath("a")),
+            hash("b") != hash("c")]
+"""
 COUNTERS = """
 __votes, _abc_votes, TURNS, ROUNDS = [], [], itertools.count(1), itertools.cycle([1, 2, 3])
 CHAIN, BOUND = itertools.chain([1], [2, 3]), functools.partial(list.append, [])
@@ -149,6 +176,37 @@ class Ids(Case):
         self.project("import tally", files={"site-packages/tally.py": text})
         self.assertEqual(self.seen("tally.ID"), self.seen("tally.ID", "n2"))
         self.assertEqual(self.node.last["fixed"], ["one id for all nodes at tally.py:2"])
+
+
+class Hashes(Case):
+    def values(self, run):
+        return [self.seen(run, node) for node in ("n1", "n2", "n1")]
+
+    def test_each_node_hashes_a_text_in_its_own_way(self):
+        self.project("from keys import *\nOWN = hash('a')", files={"keys.py": KEYS})
+        for text in ("'a'", "b'a'", "(1, ('a',))", "frozenset('a')", "Plain('a')", "Frozen('a')",
+                     "Early('a')", "Mixed('a')", "Color.RED", "(pathlib.PurePath('a'),)",
+                     "datetime.date(2020, 1, 1)"):
+            with self.subTest(text):
+                first, other, again = self.values(f"str(key_of({text}))")
+                self.assertNotEqual(int(first) % 4, int(other) % 4)
+                self.assertEqual(first, again)
+        for run in "KEY % 2", "OWN % 2", "by_method('a') % 2", "max('ab', key=key_of)":
+            first, other, again = self.values(run)
+            self.assertEqual((first == other, first == again), (False, True), run)
+
+    def test_correct_uses_keep_their_meaning(self):
+        self.project("from keys import *", files={"keys.py": KEYS})
+        self.assertEqual(self.values("laws()"), [[True] * 9] * 3)
+        for value in "7", "(1, 2.5)", "''", "Plain(7)", "Frozen(7)", "uuid.UUID(int=7)":
+            self.assertEqual(len(set(self.values(f"str(key_of({value}))"))), 1, value)
+
+    def test_one_import_keeps_its_hashes_and_a_fixed_seed_keeps_all(self):
+        self.project("from keys import *", files={"keys.py": KEYS}, more="one_import=True")
+        self.assertEqual(self.values("laws()"), [[True] * 9] * 3)
+        self.assertEqual(len(set(self.values("str(key_of('new'))"))), 2)
+        self.project("sim.fixed_hash_seed()\nfrom keys import *", files={"keys.py": KEYS})
+        self.assertEqual(len(set(self.values("str([KEY, key_of('new')])"))), 1)
 
 
 class Names(Case):

@@ -37,6 +37,10 @@ def watched(node: ast.expr, hook: str = "__sim_walks__") -> ast.expr:
     if isinstance(node, (ast.Starred, ast.Constant)) or hook == "__sim_walks__" and isinstance(
             node, (ast.Tuple, ast.List, ast.ListComp, ast.GeneratorExp, ast.Lambda)):
         return node
+    return probed(node, hook)
+
+
+def probed(node: ast.expr, hook: str) -> ast.expr:
     at: Any = dict(lineno=node.lineno, end_lineno=node.lineno, col_offset=0, end_col_offset=0)
     return ast.Call(ast.Name(hook, ast.Load(), **at), [node], [], **at)
 
@@ -51,6 +55,9 @@ def watch_call(call: ast.Call) -> None:
         call.args[0] = watched(call.args[0], "__sim_walks_as_set__")
     elif name == "pop" and not call.args and isinstance(call.func, ast.Attribute):
         call.func.value = watched(call.func.value)
+    elif name == "__hash__" and not call.args and isinstance(call.func, ast.Attribute) and (
+            not ast.unparse(call).startswith("super(")):
+        call.func.value = probed(call.func.value, "__sim_with_own_hash__")
 
 
 def nodes_in(tree: ast.AST) -> list[Any]:
@@ -78,6 +85,10 @@ def watch(tree: ast.Module) -> None:
         elif isinstance(node, ast.Call):
             watch_call(node)
             totals.redirect(node)
+        elif isinstance(node, ast.FunctionDef) and node.name == "__hash__":
+            for one in nodes_in(node):  # standin/chance/hashes.py has the two probes of hashes.
+                if isinstance(one, ast.Return) and one.value:
+                    one.value = probed(one.value, "__sim_returned_hash__")
         elif isinstance(node, ast.FormattedValue):
             replace_id(node.value)
         elif (isinstance(node, ast.YieldFrom)

@@ -37,7 +37,7 @@ from ..network.sockets import EarlySockets
 from ..sched.exits import Incarnation
 from ..sched.scheduler import Scheduler
 from ..standin import frameworks, isolation
-from ..standin.chance import import_draws
+from ..standin.chance import hashes, import_draws
 from ..standin.chance.generators import SHARED
 from ..standin.chance.import_draws import ImportDraws
 from ..standin.chance.simulated import SimulatedSource
@@ -152,6 +152,8 @@ class Imports:
                  is_shared: bool) -> None:
         if is_shared:
             remarks.rely_on("no id or host name that an import has read tells the nodes apart")
+        else:
+            hashes.Hashes.shared.clear()
         self.is_shared = is_shared
         Draws.is_importing, self.leave_out, Disk.leave_out = False, leave_out, leave_out
         self.first = self.current = Import(start, leave_out, {})
@@ -191,6 +193,7 @@ class Imports:
 
     def begin_incarnation(self) -> Import:
         self.has_node = True
+        hashes.begin_incarnation()
         with untraced():
             chosen = self.for_node()
         if chosen is not self.first:

@@ -11,7 +11,7 @@ from ..base.unsupported import refusal
 from ..instrument import coverage
 from . import (event_loop, frameworks, green_threads, isolation, iterators, jitter, loggers,
                preemptions, processes, shutdown, signals, threads, time_functions)
-from .chance import generators, identity, import_draws
+from .chance import generators, hashes, identity, import_draws
 from .event_loop import Loop
 from .files import patches as files
 
@@ -54,6 +54,7 @@ def install() -> None:
     if sys.version_info >= (3, 15):
         getattr(sys, "set_lazy_imports_filter")(may_be_lazy)
     import_draws.note_early_draws()
+    hashes.install()
     coverage.install()
     patching.watch_imports()
     loggers.install()

@@ -10,7 +10,7 @@ from ...base.places import (PACKAGE, adapter_frame, is_service, lines_in, outwar
                             package_of)
 
 FOLDER = os.path.dirname(__file__) + os.sep
-SOURCE = re.compile(r"uuid\d|u?rand\w+|secrets|token_\w+|get(randbits|hostname|fqdn|pid|node)")
+SOURCE = re.compile(r"uuid\d|u?rand\w+|secrets|token_\w+|get(randbits|hostname|fqdn|pid|node)|hash")
 MODULES_MAX = 40
 
 

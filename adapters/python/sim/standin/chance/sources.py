@@ -217,7 +217,7 @@ def is_plain() -> bool:
 
     The store and the first import belong to no node, so their draws are always plain.
     """
-    Draws.count += not sys._getframe(1).f_globals["__name__"].endswith(".identity")
+    Draws.count += not sys._getframe(1).f_globals["__name__"].endswith((".identity", ".hashes"))
     if not Draws.is_importing:
         lazy_ids.note_draw()
     elif Tokens.node == 0:
