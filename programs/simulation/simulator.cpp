@@ -79,10 +79,12 @@ class ProgramSimulator final : public Simulator {
         // Shrinking leaves most of the time, since a finding that is not confirmed is lost.
         const Context context =
             context_until(effort.of_finding.later_by(-effort.of_finding.left() * 2 / 3));
-        look_at_violations(record, context);
-        if (record.recovery) look_at_recovery(record, context);
+        look_at(record, context);
+        if (is_in_doubt_ && found_.empty()) look_with_new_processes(context);
+        is_in_doubt_ = false;
       }
     } catch (const WorkStopped& stopped) {
+      setup_.needs_new_processes = is_in_doubt_ = false;
       if (!suspicion_.empty())
         tally_.unconfirmed.add(
             fmt::format("{}, but {}", std::exchange(suspicion_, {}), stopped.text()));
@@ -295,6 +297,36 @@ class ProgramSimulator final : public Simulator {
     }
   }
 
+  void note_unconfirmed(const std::string& suspicion) {
+    tally_.unconfirmed.add(suspicion +
+                           ", but new processes do not repeat that; is the code deterministic? "
+                           "For a slow step, raise --node-timeout");
+    is_in_doubt_ = true;
+  }
+
+  // An object that survives a start changes what a used process does. New ones then cannot follow
+  // its steps, although they may have the same bug. So they take runs of their own, beginning with
+  // the seed of the doubtful one. These runs are slow, and the tally does not count them.
+  void look_with_new_processes(const Context& context) {
+    constexpr std::uint64_t runs_max = 50;
+    const std::size_t known = causes_.size();
+    const auto recovery_so_far = std::pair(tally_.recovered, tally_.undecided);
+    setup_.needs_new_processes = true;
+    auto sightings = std::exchange(sightings_, {});
+    for (std::uint64_t k = 0; k < runs_max && causes_.size() == known; ++k) {
+      const std::uint64_t number = tally_.runs - 1 + k;
+      look_at(take_run(setup_, *baseline_, shared_, seed_, number, context.deadline), context);
+    }
+    setup_.needs_new_processes = false;
+    sightings_ = std::move(sightings);
+    std::tie(tally_.recovered, tally_.undecided) = recovery_so_far;
+  }
+
+  void look_at(const RunRecord& record, const Context& context) {
+    look_at_violations(record, context);
+    if (record.recovery) look_at_recovery(record, context);
+  }
+
   // The blamed line of the whole run is cheap, and mostly spares the shrinking.
   void examine(const Steps& steps, const Violation& first, const Violation& last,
                const Context& context) {
@@ -313,10 +345,7 @@ class ProgramSimulator final : public Simulator {
       traced = trace_violation(context, steps, last.property, Use::confirmation);
     const std::string suspicion = std::exchange(suspicion_, {});
     if (traced.is_harmless) return;
-    if (!traced.found)
-      return tally_.unconfirmed.add(suspicion +
-                                    ", but new processes do not repeat that; is the code "
-                                    "deterministic? For a slow step, raise --node-timeout");
+    if (!traced.found) return note_unconfirmed(suspicion);
     if (last.steps == first.steps && !is_known(traced.found->cause)) {
       Knowledge::KnownCause& cause =
           known_.causes.emplace_back(Knowledge::KnownCause{{}, first.delivery});
@@ -344,7 +373,9 @@ class ProgramSimulator final : public Simulator {
     } catch (const WorkStopped& stopped) {
       result.inconclusive_reason = stopped.text();
     }
-    if (result.found || result.is_known) {
+    if (result.is_unconfirmed) {
+      note_unconfirmed(fmt::format("run {} has not recovered", tally_.runs));
+    } else if (result.found || result.is_known) {
       known_.stuck_states.insert(recovery.stuck_state);
     } else if (result.inconclusive_reason.empty()) {
       ++tally_.recovered;
@@ -369,8 +400,9 @@ class ProgramSimulator final : public Simulator {
   std::deque<RunRecord> records_;  // These runs have ended, and are not counted yet.
   std::map<std::uint64_t, std::uint64_t> sightings_;  // It counts signatures and stuck states.
   std::vector<Cause> causes_;
-  std::deque<Found> found_;  // The caller has not got these yet.
-  std::string suspicion_;    // It is set while a run is being examined, which a limit may end.
+  std::deque<Found> found_;   // The caller has not got these yet.
+  std::string suspicion_;     // It is set while a run is being examined, which a limit may end.
+  bool is_in_doubt_ = false;  // New processes have not confirmed what the latest run has shown.
   std::set<std::string> client_properties_;  // These need evidence.
   node::Trials trials_;
   bool has_read_after_overwrite_ = false;

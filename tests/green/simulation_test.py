@@ -68,6 +68,20 @@ class Case(unittest.TestCase):
 
 
 class Findings(Case):
+    def test_a_key_from_hash_gives_each_node_its_own_lease(self):
+        check = ["--threads", 1, *sets(max_delay=0, max_crashes=1, max_failures=0, memory=3)]
+        expect(self.call("check", *self.program("hashed-key.py"), *check), 1,
+               "VIOLATED: single_leader", "hash() at hashed-key.py:6")
+        expect(self.simulate(self.program("hashed-key.py"), "--property", "single_leader"), 1)
+        expect(self.call("check", *self.program("hashed-key.py", ("hash(", "len(")), *check), 0)
+
+    def test_a_bug_shows_although_used_processes_take_other_steps_than_new_ones(self):
+        simulate = ["--property", "single_leader", "--threads", 1, *sets(max_delay=0, max_pause=0)]
+        expect(self.simulate(self.program("warm-process.py"), *simulate), 1,
+               "VIOLATED: single_leader")
+        mended = self.program("warm-process.py", ("pass  # the bug", "self.leads = False"))
+        expect(self.simulate(mended, *simulate, runs=10), 2, "met no violation")
+
     def test_two_lines_that_break_one_property_are_two_causes(self):
         found = self.causes(self.program("second-cause-is-hidden"))
         self.assertCountEqual(found[:2], [

@@ -9,16 +9,15 @@ namespace scrutineer::simulation {
 using Purpose = node::ProcessPool::Purpose;
 
 // New processes start together, so that they load in parallel.
-Processes::Processes(const Setup& setup, Use use) : setup_(setup), use_(use) {
-  for (ServerId i = setup.is_lease ? no_server : 1; i <= setup.servers && use == Use::confirmation;
-       ++i)
+Processes::Processes(const Setup& setup, Use use)
+    : setup_(setup), use_(use), are_new_(use == Use::confirmation || setup.needs_new_processes) {
+  for (ServerId i = setup.is_lease ? no_server : 1; i <= setup.servers && are_new_; ++i)
     all_[at(i)] = std::make_unique<node::Process>(setup.program.command());
 }
 
 Processes::~Processes() {
   for (std::unique_ptr<node::Process>& one : all_) {
-    if (one != nullptr && use_ != Use::confirmation)
-      setup_.program.pool().give_back(std::move(one));
+    if (one != nullptr && !are_new_) setup_.program.pool().give_back(std::move(one));
   }
 }
 
@@ -27,12 +26,14 @@ std::string Processes::ask(ServerId party, std::string_view lines, std::size_t c
   const Purpose purpose = use_ == Use::run ? Purpose::search : Purpose::replay;
   // After an exception, the process must not go back to the pool.
   std::unique_ptr<node::Process> process = std::move(all_[at(party)]);
+  const auto hello = [&] {
+    return use_ == Use::run ? setup_.hello : node::explaining(setup_.hello);
+  };
   if (process == nullptr) {
-    process = pool.take(use_ == Use::run ? setup_.hello : node::explaining(setup_.hello),
-                        {0, std::this_thread::get_id(), party}, 0);
+    process = pool.take(hello(), {0, std::this_thread::get_id(), party}, 0);
     process->position.reset();
   } else if (process->greeting.empty()) {
-    (void)pool.greet(*process, node::explaining(setup_.hello), purpose);
+    (void)pool.greet(*process, hello(), purpose);
   }
   node::Process::Response response = pool.ask_steps(*process, lines, count, purpose);
   if (!response.end.empty()) {

@@ -36,10 +36,12 @@ class Processes {
   /// Returns the blocks that have run in these processes since anybody last asked.
   node::BlockSets take_blocks();
   [[nodiscard]] bool has_lost_one() const { return has_lost_one_; }
+  [[nodiscard]] bool are_new() const { return are_new_; }
 
  private:
   const Setup& setup_;
   const Use use_;
+  const bool are_new_;
   std::array<std::unique_ptr<node::Process>, servers_max + 1> all_;
   bool has_lost_one_ = false;
   std::string last_log_;  // The lost process has left this log.

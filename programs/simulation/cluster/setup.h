@@ -39,6 +39,9 @@ struct Setup {
   std::vector<WatchedProperty> watched;
   bool asks_recovery = false;
   bool asks_last_reads = false;
+  /// Each cluster gets new processes, because used ones seem to remember earlier runs. This changes
+  /// only while no run is under way.
+  bool needs_new_processes = false;
 
   /// Counts the nodes and the store.
   [[nodiscard]] std::size_t parties() const { return at(servers) + (is_lease ? 1 : 0); }

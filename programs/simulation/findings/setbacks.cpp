@@ -135,7 +135,7 @@ SetbackResult confirm_setback(const Context& context, const Script& script) {
       attempt_recovery(context.unlimited(), before, recovery::real_runs, patience)
           .last.is_recovered;
   std::optional<Found> found = explained_setback(context, script, failure, is_last_fatal);
-  return {found, false, found ? "" : "new processes do not repeat the run"};
+  return {found, false, found ? "" : "new processes do not repeat the run", !found};
 }
 
 SetbackResult examine_setback(const Context& context, const RunRecord& run,

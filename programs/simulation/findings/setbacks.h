@@ -13,6 +13,7 @@ struct SetbackResult {
   std::optional<Found> found = {};
   bool is_known = false;  // A simpler run ends in a stuck state that has a finding already.
   std::string inconclusive_reason = {};  // If this is empty too, the cluster does recover.
+  bool is_unconfirmed = false;  // Used processes do not recover, but new ones act otherwise.
 };
 
 /// Confirms, shrinks and explains. REQUIRES: the run's recovery has failed.

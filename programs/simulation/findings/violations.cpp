@@ -30,8 +30,9 @@ Steps shrunk_violation(const Context& context, const Steps& steps, const Violati
     for (const Fault one : {Fault::slow_call, Fault::pause})
       fails &= !faults || now[one] == 0 || (*faults)[one] > 0;
     if (fails || !faults) faults = now;
+    const bool is_slow = cluster.processes.has_lost_one() || cluster.processes.are_new();
     return Trial{fails ? std::optional(std::move(cluster.steps)) : std::nullopt,
-                 cluster.requests + (cluster.processes.has_lost_one() ? cost_of_hang : 0)};
+                 cluster.requests + (is_slow ? cost_of_hang : 0)};
   };
   return shrunk(try_steps(steps).taken.value_or(steps), context.setup.parties(), false, budget,
                 try_steps);
