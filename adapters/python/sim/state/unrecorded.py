@@ -13,14 +13,16 @@ from .heap import ENDS, TYPING, Heap, Route
 from .registry import OPAQUE, is_reset, shape_of
 
 
+@functools.lru_cache(maxsize=2000)
+def is_end(kind: Any) -> bool:
+    return issubclass(kind, (*ENDS, type)) or kind.__module__ in TYPING or (
+        shape_of(kind) is OPAQUE and not is_reset(kind))
+
+
 class LibraryHeap(Heap):
     """Also follows closures, in which a library may note that something has happened once."""
 
-    @staticmethod
-    @functools.lru_cache(maxsize=2000)
-    def is_end(kind: Any) -> bool:
-        return issubclass(kind, (*ENDS, type)) or kind.__module__ in TYPING or (
-            shape_of(kind) is OPAQUE and not is_reset(kind))
+    is_end = staticmethod(is_end)
 
     def visit_function(self, function: types.FunctionType, route: Route) -> None:
         self.seen[object.__hash__(function)] = function, ""

@@ -65,7 +65,7 @@ class Hashes:
 
 
 def has_text(value: Any) -> bool:
-    function = type(value).__hash__
+    function: Any = type(value).__hash__
     if function in OF_TEXTS:
         return len(value) > 0
     if function in OF_GROUPS:
