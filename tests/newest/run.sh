@@ -40,7 +40,7 @@ case $3 in
     fi
     "$PYTHON" -B "$here/../clients/postgres_python_test.py" Drivers \
       Elections.test_sound_leases_hold ${SCRUTINEER_TEST_ALL:+Elections}
-    "$PYTHON" -B -m unittest verdicts_test.Engine
+    "$PYTHON" -B -m unittest verdicts_test.Globals
     ;;
   python)
     cd "$here/../nodes/sim" # tests/green has files of the same names

@@ -2,6 +2,7 @@
 import pathlib
 import unittest
 
+import projects_test
 from driver import Driver
 from running import ROOT, expect, folder_of, only_with_all, run, sets
 
@@ -31,7 +32,14 @@ class Case(unittest.TestCase):
         self.assertIn("view", node.start())
 
 
-class Engine(unittest.TestCase):
+class Globals(projects_test.Case):
+    def test_each_start_finds_a_lock_of_filelock_free(self):
+        self.project("sim.private_files('app.lock')\nimport filelock\n"
+                     "LOCK = filelock.FileLock('app.lock', thread_local=False)")
+        for node in "n1", "n2", "n1":
+            self.assertEqual(self.seen("[LOCK.is_locked, LOCK.acquire() and LOCK.is_locked]", node),
+                             [False, True])
+
     @only_with_all
     def test_a_global_engine_of_sqlalchemy_hides_no_bug(self):
         simulate = ["simulate", "--python", HERE / "engine_elector.py", "--seed", 1, "--walks", 40,

@@ -78,10 +78,11 @@ def machine_stand_ins() -> list[Patch]:
         return real_platform()
 
     def pid() -> int:
-        # Loggers and pools read the pid too. That must not cause an import for each node.
+        # Loggers and pools read the pid too. That must not cause an import for each node. A
+        # global lock of filelock must see the same pid at the import and later.
         caller = sys._getframe(1)
         if Draws.is_importing and (owner_of(caller.f_code.co_filename) == "runtime"
-                                   or is_service(caller)):
+                                   or is_service(caller) and package_of(caller) != "filelock"):
             return real_pid()
         if owner_of(caller.f_code.co_filename) == "library":
             package = package_of(caller)  # It must not take the next node for a forked child.
