@@ -21,9 +21,6 @@ func Closure[F any](f F, site *program.Site, variables ...any) F {
 	return f
 }
 
-// Held returns the address of a copy of the receiver that a method value has bound.
-func Held[T any](receiver T) *T { return &receiver }
-
 // Frame appends the site and the variables of a frame.
 func (d *Dumper) Frame(frame Frame) {
 	texts := textsOf(frame.Site)

@@ -30,17 +30,15 @@ func (r *rewriter) text(n ast.Node) string {
 	case *ast.Ident:
 		return r.identifier(n)
 	//	use(n.run)
-	//	=> use(__state.Closure(n.run, &__sites[0], &*__state.Held(n)))
+	//	=> use(__state.Closure(__state.Bind(n).run, &__sites[0], __state.Receiver(...)))
 	case *ast.SelectorExpr:
+		receiver := r.bind(n)
 		text := r.selector(n)
-		if s := r.Info.Selections[n]; s != nil && s.Kind() == types.MethodVal {
-			if bound := r.boundReceiver(n); bound != "" {
-				site := r.site(n.Pos(), nil, "", hiddenVariable{"receiver", "*__state.Held(" + bound + ")"})
-				return fmt.Sprintf("__state.Closure(%s, %s)", text, site)
-			}
-			return r.closure(text, n)
+		if receiver == "" {
+			return text
 		}
-		return text
+		site := r.site(n.Pos(), nil, "", hiddenVariable{"receiver", "*" + receiver})
+		return fmt.Sprintf("__state.Closure(%s, %s)", text, site)
 	case *ast.FuncLit:
 		return r.closure(r.callee(n), n)
 	case *ast.CallExpr:

@@ -22,7 +22,7 @@ import (
 // A hiddenVariable is a variable that the rewriter adds, and that belongs to the state.
 type hiddenVariable struct {
 	label string // A dump of the state shows the variable under this name.
-	text  string // The expression must be addressable.
+	text  string // The expression must be addressable, or be a star before an address of any type.
 }
 
 type function struct {
@@ -54,7 +54,7 @@ func (r *rewriter) nameAt(name string, declared token.Pos) string {
 //	=> {Where: "node.go:4", Order: 1, Key: ..., Names: []__program.Name{"c", "&x"}}
 //
 //	use(n.run)
-//	=> &__sites[0], &*__state.Held(n)
+//	=> &__sites[0], __state.Receiver(
 //	=> Names: []__program.Name{"(receiver)"}
 func (r *rewriter) site(at token.Pos, variables []types.Object, more string,
 	hidden ...hiddenVariable) string {
@@ -69,7 +69,8 @@ func (r *rewriter) site(at token.Pos, variables []types.Object, more string,
 		if isTaken[name] = true; mayChange {
 			name = "&" + name
 		}
-		names, arguments = append(names, fmt.Sprintf("%q", name)), append(arguments, "&"+text)
+		names = append(names, fmt.Sprintf("%q", name))
+		arguments = append(arguments, strings.TrimPrefix("&"+text, "&*"))
 	}
 	for i, v := range variables {
 		if i == 0 || v != variables[i-1] {
@@ -129,7 +130,7 @@ func (r *rewriter) siteKey(at token.Pos) uint32 {
 //	=> __f.At(&__sites[0], &x); sim.CallContext(
 //
 //	work(ask() + ask())
-//	=> __f.At(&__sites[0], &*__range0.Cleared()); work(__s.Keep(&__range0, ask()) + ask())
+//	=> __f.At(&__sites[0], __range0.Cleared()); work(__s.Keep(&__range0, ask()) + ask())
 func (r *rewriter) frameUpdate(place token.Pos, code ast.Node) string {
 	r.function.hasFrame = true
 	hidden := append([]hiddenVariable(nil), r.function.positions...)

@@ -14,20 +14,52 @@ import (
 	"scrutineer/rewriter/query"
 )
 
-// boundReceiver returns an expression for the receiver that a method value like n.run binds. The
-// state needs it, since n may change before the call. The result is "" for any other expression, or
-// if evaluating the receiver again has side effects.
-func (r *rewriter) boundReceiver(e ast.Expr) string {
-	n, _ := query.Unparen(e).(*ast.SelectorExpr)
+// bind prepares the rewriting of a method value like n.run. The state needs its receiver, which may
+// be a copy, or have no name. bind returns a call that yields the address of that receiver, and has
+// to run right after the method value. It returns "" for any other expression.
+//
+//	use(struct{ *node }{n}.run)
+//	=> __state.Receiver(__state.ByPointer, "node")
+//
+//	use(http.Header{}.Get)
+//	=> __state.Receiver(__state.ByValue)
+//
+//	use(io.Closer(nil).Close)
+//	=> __state.Receiver(__state.AsItIs)
+func (r *rewriter) bind(e ast.Expr) string {
+	n, _ := e.(*ast.SelectorExpr)
 	s := r.Info.Selections[n]
-	if s == nil || s.Kind() != types.MethodVal || !r.IsPure(n.X) {
+	if s == nil || s.Kind() != types.MethodVal {
 		return ""
 	}
-	if query.Is[*types.Pointer](query.ReceiverOf(s.Obj())) && !query.Is[*types.Pointer](s.Recv()) &&
-		r.Info.Types[n.X].Addressable() {
-		return "&" + r.text(n.X)
+	r.isBound[n] = true
+	arguments := "__state.ByValue"
+	if receiver := query.ReceiverOf(s.Obj()); types.IsInterface(receiver) {
+		arguments = "__state.AsItIs"
+	} else if query.Is[*types.Pointer](receiver) {
+		arguments = "__state.ByPointer"
 	}
-	return r.text(n.X)
+	for _, field := range embeddedFields(s) {
+		arguments += fmt.Sprintf(", %q", field.Name())
+	}
+	return "__state.Receiver(" + arguments + ")"
+}
+
+// operand rewrites what stands before the dot of a selector.
+//
+//	func adapt(own node) { use(own.run) }
+//	=> (*__state.Bind(&own)).run
+func (r *rewriter) operand(n *ast.SelectorExpr) string {
+	text := r.text(n.X)
+	if !r.isBound[n] {
+		return text
+	}
+	s := r.Info.Selections[n]
+	needsAddress := query.Is[*types.Pointer](query.ReceiverOf(s.Obj())) || r.wrapperOf(s.Obj()) != ""
+	if needsAddress && !query.Is[*types.Pointer](s.Recv()) && r.Info.Types[n.X].Addressable() {
+		return "(*__state.Bind(&" + text + "))"
+	}
+	return "__state.Bind(" + text + ")"
 }
 
 // makesTransport reports whether the expression is a literal &http.Transport{...}. The runtime must
@@ -56,7 +88,7 @@ func (r *rewriter) wrappedReceiver(n *ast.SelectorExpr) string {
 	if s == nil || s.Kind() != types.MethodVal || r.wrapperOf(s.Obj()) == "" {
 		return ""
 	}
-	return r.wrapped(r.text(n.X), s)
+	return r.wrapped(r.operand(n), s)
 }
 
 // wrapped passes the address of the real value to its wrapper, and spells out any embedded fields.
@@ -75,13 +107,21 @@ func (r *rewriter) wrapped(text string, s *types.Selection) string {
 // the receiver's type. The path omits fields that are private to another package.
 func (r *rewriter) embeddedPath(s *types.Selection) (path string, t types.Type) {
 	t = s.Recv()
-	for _, index := range s.Index()[:len(s.Index())-1] {
-		field := query.Pointee(t.Underlying()).Underlying().(*types.Struct).Field(index)
+	for _, field := range embeddedFields(s) {
 		if t = field.Type(); field.Exported() || field.Pkg() == r.source.Types {
 			path += "." + field.Name()
 		}
 	}
 	return path, t
+}
+
+func embeddedFields(s *types.Selection) (fields []*types.Var) {
+	t := s.Recv()
+	for _, index := range s.Index()[:len(s.Index())-1] {
+		field := query.Pointee(t.Underlying()).Underlying().(*types.Struct).Field(index)
+		fields, t = append(fields, field), field.Type()
+	}
+	return fields
 }
 
 // forwarders returns a file that overrides each wrapped method which the package's structs inherit
@@ -175,7 +215,7 @@ func (r *rewriter) refusedMethods() map[string][]*types.Func {
 //	io.Closer(&net.UnixListener{}).Close()
 //	=> __hook.RefusedType(io.Closer(&net.UnixListener{}), "net.UnixListener", ...).Close()
 func (r *rewriter) receiver(n *ast.SelectorExpr) string {
-	text := r.text(n.X)
+	text := r.operand(n)
 	f, isMethod := r.Info.Uses[n.Sel].(*types.Func)
 	operand := r.Info.Types[n.X]
 	if !isMethod || !operand.IsValue() || !types.IsInterface(operand.Type) {
@@ -203,5 +243,5 @@ func (r *rewriter) groupReceiver(n *ast.SelectorExpr) string {
 	if !r.isUnawaited[n.X] {
 		return ""
 	}
-	return r.text(n.X) + ".Unawaited()"
+	return r.operand(n) + ".Unawaited()"
 }

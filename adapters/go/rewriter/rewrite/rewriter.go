@@ -43,6 +43,7 @@ type rewriter struct {
 	position token.Pos
 	cleanups int                 // The code lies inside this many defer statements.
 	kept     map[ast.Node]string // Each temporary maps to the hidden variable that will hold it.
+	isBound  map[ast.Node]bool   // The method bind has marked these method values.
 }
 
 func (r *rewriter) raw(from, to token.Pos) string {
@@ -82,7 +83,8 @@ func (r *rewriter) splice(n ast.Node, child func(ast.Node) string) string {
 //	=> func ScrutineerMain() { __s.Run(__main) }
 func Program(p *load.Project, isStandalone bool) (mainPath string) {
 	r := &rewriter{Analysis: analyse.Project(p), usedStandIns: map[string]bool{},
-		sitesPerLine: map[string]int{}, sitesPerName: map[string]int{}, kept: map[ast.Node]string{}}
+		sitesPerLine: map[string]int{}, sitesPerName: map[string]int{}, kept: map[ast.Node]string{},
+		isBound: map[ast.Node]bool{}}
 	r.hiddenMethods = r.refusedMethods()
 	r.sharing, r.hasClients = analyse.NewSharing(r.Analysis), r.HasClients()
 	entry := "__s.Run(__main)"

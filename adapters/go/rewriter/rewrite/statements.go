@@ -274,8 +274,11 @@ func (r *rewriter) selection(n *ast.SelectStmt) string {
 //	=> {Where: "node.go:4", ..., Starts: "work"}
 //
 //	go n.run()
-//	=> { __function := n.run; __receiver := n;
-//	   __s.Go(func() { __function() }, &__sites[0], &__receiver) }
+//	=> { __function := __state.Bind(n).run; __receiver := __state.Receiver(__state.ByPointer);
+//	   __s.Go(func() { __function() }, &__sites[0], __receiver) }
+//
+//	go []func(){n.run}[x]()
+//	=> __s.Go(func() { __function() }, ..., &__function) }
 //
 //	go func() { work(x) }()
 //	=> { __function := func() {...}; __s.Go(func() { __function() }, &__sites[0], &x) }
@@ -295,15 +298,17 @@ func (r *rewriter) goStatement(n *ast.GoStmt) string {
 		first += fmt.Sprintf("var %s %s = %s; ", list, r.typeFromUse(e), r.moved(e))
 		return list
 	}
-	call, function := n.Call, ""
+	call, function, receiver := n.Call, "", r.bind(n.Call.Fun)
 	if f, isDeclared := r.Named(call.Fun).(*types.Func); r.Builtin(call) == "" &&
 		(!isDeclared || query.ReceiverOf(f) != nil) {
 		first, function = "__function := "+r.callee(call.Fun)+"; ", "__function"
 	}
 	variables := r.Captured(call.Fun)
-	if bound := r.boundReceiver(call.Fun); bound != "" {
-		first += "__receiver := " + bound + "; "
-		variables, hidden = nil, []hiddenVariable{{"receiver", "__receiver"}}
+	if receiver != "" {
+		first += "__receiver := " + receiver + "; "
+		variables, hidden = nil, []hiddenVariable{{"receiver", "*__receiver"}}
+	} else if function != "" && r.mayBeAnotherFunction(call.Fun) {
+		hidden = []hiddenVariable{{"function", function}}
 	}
 	argument := func(c ast.Node) string {
 		kind := r.Info.Types[c.(ast.Expr)]
@@ -324,6 +329,17 @@ func (r *rewriter) goStatement(n *ast.GoStmt) string {
 	}
 	return fmt.Sprintf("{ %s__s.Go(func() { %s%s }, %s) }", first, r.line(n.Pos()), text,
 		r.site(n.Pos(), variables, more, hidden...))
+}
+
+// mayBeAnotherFunction reports whether the expression may later yield another function than now.
+func (r *rewriter) mayBeAnotherFunction(e ast.Expr) bool {
+	switch e := e.(type) {
+	case *ast.FuncLit:
+		return false
+	case *ast.Ident:
+		return !query.IsLocalVariable(r.Info.Uses[e]) || r.Changes[r.Info.Uses[e]]
+	}
+	return true
 }
 
 // typeFromUse returns the type that an untyped comparison or shift takes from its parameter. It
