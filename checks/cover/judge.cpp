@@ -300,30 +300,32 @@ class Examiner {
 struct Met {
   Values messages;
   std::set<Value> histories;
-  std::vector<bool> kinds;  // of actions that the budgets allow
 };
 
-std::map<std::pair<ServerId, Value>, Met> meetings_in(const kit::Machine& machine,
-                                                      const Cover& cover) {
-  std::map<std::pair<ServerId, Value>, Met> all;
+// A server, its local state, and the kinds of actions that the budgets still allow. A message may
+// exist only once a budget is spent, so members with other budgets must not share their meetings.
+using Situation = std::tuple<ServerId, Value, std::vector<bool>>;
+
+std::map<Situation, Met> meetings_in(const kit::Machine& machine, const Cover& cover) {
+  std::map<Situation, Met> all;
   const kit::ActionKinds& kinds = machine.kinds();
   std::array<Values, servers_max + 1> inboxes;
   for (const World& member : cover.members) {
     for (Values& one : inboxes) one.clear();
     for (const Value one : member.messages) inboxes[at(machine.envelope_of(one).to)].push_back(one);
+    std::vector<bool> allowed(kinds.count);
+    for (unsigned kind = 0; kind < kinds.count; ++kind) {
+      const bool is_over = kinds.is_crash[kind] && member.crashes >= machine.bounds().max_crashes;
+      allowed[kind] = !is_over && !machine.is_spent(member, kind);
+    }
     for (ServerId i = 1; i <= machine.bounds().servers; ++i) {
-      Met& met = all[{i, member.node[at(i)]}];
+      Met& met = all[{i, member.node[at(i)], allowed}];
       if (!std::ranges::includes(met.messages, inboxes[at(i)])) {
         Values both;
         std::ranges::set_union(met.messages, inboxes[at(i)], std::back_inserter(both));
         met.messages = std::move(both);
       }
       met.histories.insert(member.service[0]);
-      met.kinds.resize(kinds.count);
-      for (unsigned kind = 0; kind < kinds.count; ++kind) {
-        const bool is_over = kinds.is_crash[kind] && member.crashes >= machine.bounds().max_crashes;
-        if (!is_over && !machine.is_spent(member, kind)) met.kinds[kind] = true;
-      }
     }
   }
   return all;
@@ -334,15 +336,15 @@ void require_symmetric_turns(const kit::Machine& machine, const Cover& cover, ki
   const Renamings renamings(machine, cover);
   if (renamings.count() == 1) return;
   const auto all = meetings_in(machine, cover);
-  const std::vector<std::pair<std::pair<ServerId, Value>, Met>> locals(all.begin(), all.end());
+  const std::vector<std::pair<Situation, Met>> locals(all.begin(), all.end());
   share(locals.size(), [&](std::size_t k) {
-    const auto [i, node] = locals[k].first;
+    const auto& [i, node, allowed] = locals[k].first;
     World world;
     world.node[at(i)] = node;
     world.messages = locals[k].second.messages;
     for (const kit::Action& action : machine.actions_to_try(world)) {
       if (machine.common_input(action) != nullptr) throw Rejected("an input is not one node's");
-      if (machine.actor_of(action) != i || !locals[k].second.kinds[action.kind]) continue;
+      if (machine.actor_of(action) != i || !allowed[action.kind]) continue;
       if (!machine.is_allowed(world, action)) continue;
       kit::Machine::NodeEvent turn = machine.events_of(world, action).front();
       for (const Value history : locals[k].second.histories) {
