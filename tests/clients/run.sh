@@ -28,9 +28,11 @@ pinned=$here/${3%%_*}
   pinned=$here/../../examples/go/${3%%_*}
 case $3 in
   raft) pinned=$here/../../examples/go/kv ;;
+  grpc) pinned=$here/grpc ;;
   postgres*) pinned=$here/postgres ;;
 esac
 minor=$(sed -n 's/^go 1\.\([0-9]*\).*/\1/p' "$pinned/go.mod")
+[ "$3" != raft ] || [ -z "${SCRUTINEER_TEST_ALL:-}" ] || minor=25 # raft 1.8 needs it.
 if ! go=$("$here/../go/toolchain.sh" "$minor" "$2/toolchains"); then
   echo "SKIPPED: Go 1.$minor cannot be had" | tee -a "${SCRUTINEER_SKIPPED_LIST:-/dev/null}"
   exit 77

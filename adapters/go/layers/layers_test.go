@@ -30,8 +30,8 @@ var layers = [][]string{
 	{"rewriter/importpath", "rewriter/try"},
 
 	// The runtime is linked into the node program.
-	{"clients/etcd/...", "clients/kubernetes/...", "clients/postgres/...", "clients/raft/...",
-		"clients/redis/..."},
+	{"clients/etcd/...", "clients/grpc/...", "clients/kubernetes/...", "clients/postgres/...",
+		"clients/raft/...", "clients/redis/..."},
 	{"sim", "standin/..."},
 	{"server"},
 	{"crash"},

@@ -45,9 +45,11 @@ func (p *Project) read(one *ListedPackage, staysWhole bool) {
 	if one.Path == patch.CopyOfSQL {
 		withoutLinknames(one.Sources)
 	}
-	if p.Client.Patches[one.Path] != nil {
-		library := patch.Package{ImportPath: one.Path, Module: one.Module, Files: one.Sources}
-		one.Sources, isChanged = p.Client.Apply(library, p.readPatch), true
+	for _, c := range []*patch.Client{&p.Client, patch.GRPC} {
+		if c.Patches[one.Path] != nil {
+			library := patch.Package{ImportPath: one.Path, Module: one.Module, Files: one.Sources}
+			one.Sources, isChanged = c.Apply(library, p.readPatch), true
+		}
 	}
 	if p.Client.RefuseDials(one.Path, one.Sources); isChanged {
 		imports := map[string]bool{}

@@ -213,6 +213,8 @@ func (p Patch) fail(library Package, cause string) {
 		page = "hashicorp-raft"
 	} else if strings.HasPrefix(p.File, "postgres/") {
 		page = "postgres"
+	} else if strings.HasPrefix(p.File, "grpc/") {
+		page = "go-support"
 	}
 	try.Fail("Scrutineer's %s does not fit %s: %s; docs/%s.md lists the tested versions",
 		strings.TrimSpace("patch "+p.File),
