@@ -7,9 +7,9 @@ from running import ROOT, RUNS_ALL, expect, folder_of, only_with_all, run, sampl
 
 PROJECT = Project("raft", example="kv")
 ONE, TWO = "github.com/hashicorp/raft-boltdb", "github.com/hashicorp/raft-boltdb/v2"
-OLDER = {"v1.3.0": (ONE, "v0.0.0-20220329195025-15018e9b97e0"), "v1.3.11": (TWO, "v2.2.2"),
-         "v1.4.0": (TWO, "v2.2.2"), "v1.5.0": (TWO, "v2.2.2"), "v1.6.1": (TWO, "v2.3.0"),
-         "v1.7.0": (TWO, "v2.3.0")}
+OTHERS = {"v1.3.0": (ONE, "v0.0.0-20220329195025-15018e9b97e0"), "v1.3.11": (TWO, "v2.2.2"),
+          "v1.4.0": (TWO, "v2.2.2"), "v1.5.0": (TWO, "v2.2.2"), "v1.6.1": (TWO, "v2.3.0"),
+          "v1.7.0": (TWO, "v2.3.0"), "v1.8.0": (TWO, "v2.3.1")}
 SAFETY = [word for name in ("no_panic", "term_monotonic", "log_matching", "state_machine_safety")
           for word in ("--property", name)]
 
@@ -31,7 +31,7 @@ def lines_of(*command, cwd=None):
 
 
 def use_version(version):
-    module, its_version = OLDER[version]
+    module, its_version = OTHERS[version]
     for file in PROJECT.folder.glob("*.go"):
         file.write_text(file.read_text().replace(TWO, module))
     (PROJECT.folder / "go.mod").write_text(
@@ -77,8 +77,8 @@ class Example(unittest.TestCase):
                1, "VIOLATED: log_matching")
 
     @only_with_all
-    def test_older_versions_have_the_same_stale_read(self):
-        for version in OLDER:
+    def test_other_versions_have_the_same_stale_read(self):
+        for version in OTHERS:
             with self.subTest(version):
                 PROJECT.take(PROJECT.example)
                 use_version(version)
@@ -153,6 +153,12 @@ class Shapes(unittest.TestCase):
         expect(run("check", "--go", PROJECT.folder, *sets(shape="own_layer")), 65,
                "only a simulation")
 
+    def test_only_a_high_threshold_leaves_snapshots_untested(self):
+        for shape in "stays_out", "snapshots":
+            report = " ".join(simulate(2, shape=shape).stdout.split())
+            self.assertIn("no run meets issue 695", report)
+            self.assertEqual("no run tests Snapshot" in report, shape != "snapshots", report)
+
     def test_a_node_that_never_joins_gets_a_warning(self):
         expect(simulate(4, shape="stays_out"), 2, "the cluster stays without n3")
 
@@ -171,7 +177,7 @@ class Shapes(unittest.TestCase):
 
 class RealLibraries(unittest.TestCase):
     def test_the_patched_ones_print_the_same(self):
-        for version in [None, *OLDER] if RUNS_ALL else [None]:
+        for version in [None, *OTHERS] if RUNS_ALL else [None]:
             with self.subTest(version):
                 PROJECT.take(PROJECT.cases / "compared")
                 if version:

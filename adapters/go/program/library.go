@@ -14,7 +14,7 @@ var Library struct {
 	Loop string // Of the library's goroutines, only the one with this name tells why a node hangs.
 	Path string // The import paths of the library's packages begin with this text.
 
-	ReliesOn func() []string // The settings decide these assumptions.
+	ReliesOn func() []string // The settings and the latest start decide these assumptions.
 }
 
 func (p *Package) isOfLibrary() bool {

@@ -7,6 +7,7 @@ import (
 	"scrutineer/choice"
 	"scrutineer/clock"
 	"scrutineer/compat"
+	"scrutineer/coverage"
 	"scrutineer/datastore"
 	"scrutineer/disk"
 	"scrutineer/jsonbuf"
@@ -93,6 +94,9 @@ func (s *server) hello(r *request) []byte {
 		"hides":   hidden,
 		"edition": compat.Newest, "coverage": "go", "events": true, "waits": true, "digests": true,
 		"simulation": true, "clients": true}
+	if program.Library.ReliesOn != nil {
+		s.tryStart()
+	}
 	if all := program.ReliesOn(); len(all) > 0 {
 		answer["relies_on"] = all
 	}
@@ -103,6 +107,14 @@ func (s *server) hello(r *request) []byte {
 	datastore.Announce(answer)
 	text, _ := json.Marshal(answer)
 	return text
+}
+
+// tryStart lets the library see its configuration. The real start reports whatever goes wrong.
+func (s *server) tryStart() {
+	defer coverage.Rewind(coverage.Count())
+	if s.apply(&request{Type: "start"}, forReplay); !live.hasBegun {
+		s.apply(&request{Name: clock.Current().FirstEvent()}, forReplay)
+	}
 }
 
 // assumptions returns what a report lists under "rests on".

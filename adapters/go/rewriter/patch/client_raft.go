@@ -13,7 +13,7 @@ const (
 // Raft is the client that sim.RaftView selects. It is not in Clients, because it has no store.
 var Raft = &Client{
 	Name:      "Raft",
-	Tested:    []testedRange{{RaftPath, "1.3", "1.7"}},
+	Tested:    []testedRange{{RaftPath, "1.3", "1.8"}},
 	Rewritten: []string{RaftPath, raftBolt1, raftBolt2},
 	Patches: map[string][]Patch{RaftPath: raftPatches,
 		raftBolt1: boltPatches, raftBolt2: boltPatches},

@@ -69,8 +69,13 @@ func init() {
 		"in a search its backoff does not grow")
 }
 
-func reliesOn() []string {
-	all := []string{"with a SnapshotThreshold of 1,000 or more, no run tests Snapshot and Restore"}
+// TakesSnapshots is set if the node's SnapshotThreshold is so low that a run may reach it.
+var TakesSnapshots bool
+
+func reliesOn() (all []string) {
+	if !TakesSnapshots {
+		all = []string{"with a SnapshotThreshold of 1,000 or more, no run tests Snapshot and Restore"}
+	}
 	if HasHeartbeatRace {
 		return all
 	}
@@ -79,7 +84,7 @@ func reliesOn() []string {
 
 // Connect is called at each start. The function `read` returns nil until NewRaft has made the node.
 func Connect(read func() *Node, decode func(configuration []byte) []Server) {
-	readNode, decodeServers = read, decode
+	readNode, decodeServers, TakesSnapshots = read, decode, false
 }
 
 // IsNode reports whether a node has this address.

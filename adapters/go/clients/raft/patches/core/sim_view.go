@@ -20,7 +20,7 @@ func init() { view.Connect(readViewedNode, decodeServers) }
 
 // enterView is called just before NewRaft starts the node's goroutines.
 func (r *Raft) enterView() {
-	if viewedNode != nil && viewedNode.getState() != Shutdown {
+	if viewedNode != nil && viewedNode.State() != Shutdown {
 		sched.Refuse("the node calls raft.NewRaft twice, but sim.RaftView shows one group; let the " +
 			"adapter start only one")
 	}
@@ -44,7 +44,7 @@ func readViewedNode() *view.Node {
 	if r == nil {
 		return nil
 	}
-	n := &view.Node{Role: r.getState().String(), Term: r.getCurrentTerm(), Commit: r.getCommitIndex(),
+	n := &view.Node{Role: r.State().String(), Term: r.getCurrentTerm(), Commit: r.getCommitIndex(),
 		Snapshot: r.lastSnapshotIndex, Servers: serversOf(r.configurations.latest)}
 	for i := range n.Servers {
 		if s := &n.Servers[i]; !view.IsNode(s.Address) { // A ServerAddressProvider may know better.
