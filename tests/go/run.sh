@@ -37,15 +37,6 @@ need_grpc() {
 # rewritten GO VERB FOLDER: prints the path of the program that the rewriter builds.
 rewritten() { GO=$1 "$source/tests/go/rewriter.sh" "$2" "$3"; }
 
-# in_gopath FOLDER MODULE COMMAND...: runs the command in a copy that finds Debian's libraries.
-in_gopath() (
-  mkdir -p "$work/src/$2"
-  cp -R "$1/." "$work/src/$2"
-  cd "$work/src/$2"
-  shift 2
-  GO111MODULE=off GOPATH=$work:/usr/share/gocode "$@"
-)
-
 # shellcheck source=tests/go/comparing.sh
 . tests/go/comparing.sh
 # shellcheck source=tests/go/reusing.sh
@@ -237,7 +228,9 @@ case $entry in
     [ -n "${SCRUTINEER_TEST_ALL:-}" ] ||
       sed -i 's/^max_crashes = 1/&\nmax_term = 1/; s/2 terms/1 term/' "$work/service/suite.toml"
     "$scrutineer" suite "$work/service/suite.toml"
-    in_gopath examples/go/service example.com/service go build -o "$work" ./http ./grpc
+    # In the usual cache, these modules would take the place of Debian's in all other tests.
+    (cd examples/go/service && GOMODCACHE=$XDG_CACHE_HOME/service-modules \
+      go build -mod=readonly -modcacherw -buildvcs=false -o "$work" ./http ./grpc)
     for transport in http grpc; do
       python3 tests/go/real_processes.py "$work/$transport" one-leader
     done
