@@ -8,7 +8,8 @@ target_sources(scrutineer_nodes PRIVATE
   directed/directed_hunt.cpp directed/director.cpp directed/script.cpp
   properties/client_properties.cpp properties/lease_properties.cpp properties/logs.cpp
   properties/session_properties.cpp properties/view_properties.cpp
-  rules/ballots.cpp rules/calls.cpp rules/client_rules.cpp rules/first_walks.cpp
+  rules/announcements.cpp rules/ballots.cpp rules/calls.cpp rules/client_rules.cpp
+  rules/first_walks.cpp
   rules/handler_calls.cpp rules/outcomes.cpp rules/rules.cpp rules/service.cpp
   rules/view_fields.cpp rules/vocabulary.cpp
   spot_checks/spot_checks.cpp spot_checks/spot_plan.cpp spot_checks/transition_graph.cpp

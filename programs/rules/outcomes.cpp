@@ -1,4 +1,5 @@
 // Translates the answer of a node program into an outcome of the kit.
+#include "programs/rules/announcements.h"
 #include "programs/rules/commits.h"
 #include "programs/rules/rules.h"
 
@@ -141,7 +142,12 @@ kit::Outcome Rules::outcome_of(const Transition& transition, kit::Value node,
   if (answer.due.empty()) pending.overdue = 0;
   add_calls(transition, answer.sent.size(), pending);
   outcome.node = with_pending(viewed(answer).set(hidden(), transition.local), pending);
-  outcome.node = with_announced(outcome.node, node, !answer.sent.empty() || leads(outcome.node));
+  outcome.node = with_announced(outcome.node, node, leads(outcome.node));
+  if (words_.keeps_announced && !answer.sent.empty() && !leads(outcome.node)) {
+    const Ballot told =
+        ballot_announced_by(answer.text, transition.server, ballot_in(outcome.node));
+    outcome.node = kit::ValueEditor(outcome.node).set(*announced_field(), told.number()).value();
+  }
   add_sent(transition, answer.sent.size(), outcome);
   for (unsigned k = 0; k < records() && leads(outcome.node) && !bounds_.has_any_term; ++k) {
     if (at(term_of_record(k)) == answer.term) outcome.records = 1U << k;

@@ -434,7 +434,7 @@ json defined_part(const Answer& answer, const Dialect& dialect) {
   json all = object_in(answer.line());
   if (!answer.exit.empty()) drop_after_exit(all, {.has_events = true});
   json part = json::object();
-  for (const char* name : {"state", "view", "send", "disk", "crash_points"}) {
+  for (const char* name : {"state", "view", "view_at_send", "send", "disk", "crash_points"}) {
     if (!member_of(all, name).empty()) part[name] = std::move(all[name]);
   }
   // An empty object is a disk, and so a part of the local state.

@@ -23,6 +23,7 @@ type incarnation struct {
 	postponedReplies []Reply
 	givenUp          []int // The contexts of the calls with these ids have ended in the current step.
 	matching         matching
+	onSend           func(Outgoing)
 	sockets
 	parsed map[string]*Message
 }

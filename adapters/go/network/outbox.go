@@ -2,6 +2,8 @@ package network
 
 import (
 	"fmt"
+	"regexp"
+	"strings"
 
 	"scrutineer/jsonbuf"
 	"scrutineer/node"
@@ -41,8 +43,35 @@ func send(message Outgoing, what string) {
 		Deliver(node.Index, message.parsed())
 		return
 	}
-	live.outbox = append(live.outbox, message)
+	if live.outbox = append(live.outbox, message); live.onSend != nil {
+		live.onSend(message)
+	}
 	step.CrashPoint(what)
+}
+
+// WatchSends passes each message for a peer to the function, until the next restart.
+func WatchSends(onSend func(Outgoing)) { live.onSend = onSend }
+
+var termInBody = regexp.MustCompile(`(?i)(?:term|epoch)\\?":(\d+)`)
+
+// IsUnawareOf reports whether the running goroutine's message has nothing to do with this term: it
+// names only other terms, or it names none and answers a peer.
+func (o Outgoing) IsUnawareOf(term string) bool {
+	isUnaware := sched.Me().Serves != nil && sched.Me().Serves.Peer == node.Name(o.dest)
+	for _, match := range termInBody.FindAllStringSubmatch(o.withoutCall(), -1) {
+		if isUnaware = match[1] != term; !isUnaware {
+			break
+		}
+	}
+	return isUnaware
+}
+
+// MayGrant reports whether the message says yes to something, as a vote does that names no term.
+func (o Outgoing) MayGrant() bool { return strings.Contains(o.withoutCall(), "true") }
+
+func (o Outgoing) withoutCall() string {
+	own, _, _ := strings.Cut(string(o.body), `"in_reply_to":`)
+	return own
 }
 
 // SendToStore sends the call with this name.

@@ -19,8 +19,9 @@ import (
 
 // A View is what properties and traces see of a node.
 type View struct {
-	Text       string // Text has the whole view as JSON.
-	Role, Term string
+	Text string // Text has the whole view as JSON.
+	Role string
+	Ballot
 }
 
 // Leads reports whether the role sounds like a leader's. That only decides the names of inputs, and
@@ -85,14 +86,15 @@ func of(members jsonbuf.Object) (v View) {
 			v.Role = roleOf(value)
 			value = v.Role
 		case "term":
-			if term := reflect.ValueOf(value); term.CanInt() && term.Int() < 0 {
-				value = 0 // Some code begins at -1.
-			}
-			v.Term = string(codec.AppendWhole(nil, reflect.ValueOf(value)))
+			v.Term = termOf(value)
 		case "voted_for":
-			value = voteOf(reflect.ValueOf(value))
+			if v.Vote, value = voteOf(value), nil; v.Vote != "" {
+				value = v.Vote
+			}
 		}
-		if text = jsonbuf.Key(text, name); name == "log" {
+		if text = jsonbuf.Key(text, name); name == "term" {
+			text = append(append(text, v.Term...), ',')
+		} else if name == "log" {
 			text = append(appendLog(text, reflect.ValueOf(value)), ',')
 		} else {
 			text = append(codec.AppendWhole(text, reflect.ValueOf(value)), ',')
@@ -124,10 +126,18 @@ func roleOf(role any) string {
 	return ""
 }
 
-// voteOf returns the name of a node. A negative number and an empty string mean no vote.
-func voteOf(vote reflect.Value) any {
+func termOf(value any) string {
+	term := reflect.ValueOf(value)
+	if term.CanInt() && term.Int() < 0 {
+		return "0" // Some code begins at -1.
+	}
+	return string(codec.AppendWhole(nil, term))
+}
+
+// voteOf returns the name of a node, or "". A negative number and an empty string mean no vote.
+func voteOf(value any) string {
 	index := -1
-	switch vote = reflect.Indirect(vote); {
+	switch vote := reflect.Indirect(reflect.ValueOf(value)); {
 	case vote.CanInt():
 		index = int(vote.Int())
 	case vote.CanUint():
@@ -136,7 +146,7 @@ func voteOf(vote reflect.Value) any {
 		index = network.Number(vote.String())
 	}
 	if index < 0 {
-		return nil
+		return ""
 	} else if index >= node.Count {
 		sched.Refuse(fmt.Sprintf("the view's voted_for is %d, but nodes count from 0 to %d", index,
 			node.Count-1))

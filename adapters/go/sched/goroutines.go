@@ -26,6 +26,7 @@ import (
 type incarnation struct {
 	stepData
 	policy    policy
+	watcher   Watcher      // This is nil unless Watch has been called.
 	all       []*Goroutine // Goroutines are sorted by the sites of their go statements, then by age.
 	preempted []*Goroutine // The oldest comes first.
 	frozen    []*Goroutine // These goroutines never run again; see freeze.

@@ -62,7 +62,9 @@ func (m *RWMutex) Try(reads bool) bool {
 	if len(m.blockers(reads)) > 0 {
 		return false
 	}
-	g.observe()
+	if g.observe(); live.watcher != nil && len(g.locks) == 0 {
+		live.watcher.TakeFirstLock()
+	}
 	m.isWritten, m.owners = !reads, append(m.owners, g)
 	g.locks = append(g.locks, m)
 	return true
@@ -86,6 +88,9 @@ func (m *RWMutex) Release(reads bool) {
 	m.isWritten, m.owners = false, lists.Without(m.owners, owner)
 	if owner != nil {
 		owner.locks = lists.Without(owner.locks, m)
+	}
+	if live.watcher != nil && len(me.locks) == 0 {
+		live.watcher.FreeLastLock()
 	}
 	live.policy.wakeWaiters(m)
 }

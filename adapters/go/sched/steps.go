@@ -57,8 +57,7 @@ func Settle() (hasRun bool) {
 			break
 		}
 		wasResting := g.isResting
-		beginObserving()
-		g.switchTo()
+		g.takeTurn()
 		hasRun, hasProgressed = true, hasProgressed || !wasResting || !g.isResting
 		if trail.Watching {
 			g.endTrailLine()

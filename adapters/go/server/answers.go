@@ -12,6 +12,7 @@ import (
 	"scrutineer/lists"
 	"scrutineer/network"
 	"scrutineer/node"
+	"scrutineer/nodeview"
 	"scrutineer/program"
 	"scrutineer/random"
 	"scrutineer/state"
@@ -26,6 +27,7 @@ type effects struct {
 	trail       trail.Record
 	tokens      random.Tokens
 	sent        []network.Outgoing
+	atSend      *nodeview.Ballot
 	replies     []network.Reply
 	crashPoints []crash.Point
 }
@@ -33,7 +35,7 @@ type effects struct {
 // kept returns the effects of the step that has just run.
 func kept() effects {
 	return effects{step.Current, true, trail.Current(), random.Drawn(), network.Sent(),
-		network.Replies(), live.Points()}
+		live.changes.BallotAtSend(), network.Replies(), live.Points()}
 }
 
 // undone returns the effects of that step if the node does not keep it. It then sends nothing. But
@@ -91,6 +93,7 @@ func (s *server) fullAnswer(r *request, done *effects) []byte {
 	default:
 		text = s.appendState(append(text, s.report...), r.Digest)
 		text = done.tokens.AppendTo(s.appendEffects(text, done))
+		text = done.atSend.AppendAtSend(text, s.ballot)
 	}
 	if text = coverage.AppendRan(text); s.explains {
 		text = s.appendExplanation(text, r, done)

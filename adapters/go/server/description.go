@@ -16,6 +16,7 @@ type description struct {
 	report   []byte // The report has all members except `state`. It is nil when out of date.
 	snapshot state.Snapshot
 	disk     []byte
+	ballot   nodeview.Ballot
 	digest   uint64   // This hash of the state is 0 until somebody needs it.
 	bounds   []string // These sentences say what the description lacks.
 }
@@ -75,7 +76,7 @@ func readBlurred(survey *clock.Survey) nodeview.View {
 }
 
 func (s *server) descriptionWith(v nodeview.View, dueTimers int) (d description) {
-	d.disk = live.AfterCrash()
+	d.disk, d.ballot = live.AfterCrash(), v.Ballot
 	inputs, due := s.inputs(v, dueTimers)
 	d.report = appendClients(beginReport(v, d.disk, inputs))
 	if signals := sched.AwaitedSignals(); signals != nil {

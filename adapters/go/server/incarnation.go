@@ -28,6 +28,7 @@ type incarnation struct {
 	hasBegun bool             // The clock's FirstEvent has come.
 	starter  *sched.Goroutine // This goroutine runs the adapter's start, and is nil afterwards.
 	written  written
+	changes  nodeview.Changes
 	isTrial  bool           // The method stepWithTrial explains trials.
 	due      []*clock.Timer // These timers were due when the step began.
 }
@@ -37,7 +38,10 @@ var live = &incarnation{}
 // LoadDisk implements sim.Host.Load.
 func LoadDisk(into any) bool { return live.Load(into) }
 
-func (l *incarnation) view() nodeview.View { return nodeview.Read(l.View) }
+// view returns what the properties see. It may lack an unfinished change, which liveView has.
+func (l *incarnation) view() nodeview.View { return l.changes.Shown(l.liveView()) }
+
+func (l *incarnation) liveView() nodeview.View { return nodeview.Read(l.View) }
 
 // ViewAndDisk must not end the incarnation, because the node may be in the middle of a change.
 func (l *incarnation) ViewAndDisk() string {
@@ -45,7 +49,7 @@ func (l *incarnation) ViewAndDisk() string {
 		return ""
 	}
 	defer func(before *node.Refusal) { node.Current.Refusal = before }(node.Current.Refusal)
-	return l.view().Text + string(l.OfAdapter())
+	return l.liveView().Text + string(l.OfAdapter())
 }
 
 func (l *incarnation) TakesCalls() bool {
@@ -85,7 +89,13 @@ func beginStep(options step.Options, takenTokens []int) {
 	sched.BeginStep(options)
 	random.BeginStep(takenTokens)
 	network.BeginStep()
+	live.changes.BeginStep()
 	live.ForgetPoints()
+}
+
+func endStep(duplicatesMax int) {
+	sched.EndStep(duplicatesMax)
+	live.changes.EndStep()
 }
 
 // apply lets the live node take a step. If the request is a call, it returns the handler.
@@ -167,7 +177,7 @@ func (s *server) runEvent(r *request) (handler *sched.Goroutine) {
 	sched.Settle()
 	crash.EndStep()
 	datastore.FitMemory(0)
-	sched.EndStep(node.Count - 1)
+	endStep(node.Count - 1)
 	return handler
 }
 

@@ -106,7 +106,7 @@ type timeout struct {
 }
 
 func beginTimeout() clock.Node {
-	return &timeout{live.view().Text, len(sched.Preempted()), network.OpenCalls()}
+	return &timeout{live.liveView().Text, len(sched.Preempted()), network.OpenCalls()}
 }
 
 // React ends the step at a preemption, a new message, a reply to a client or a new view. Repeating
@@ -115,7 +115,7 @@ func (t *timeout) React() bool {
 	hasRun := sched.Settle()
 	return len(sched.Preempted()) != t.preempted || step.Current.Choices.Stalls ||
 		len(network.Replies()) > 0 ||
-		hasRun && (node.IsOver() || network.HasSentBeyond(t.open) || live.view().Text != t.view)
+		hasRun && (node.IsOver() || network.HasSentBeyond(t.open) || live.liveView().Text != t.view)
 }
 
 func (*timeout) HasSent() bool             { return network.HasOutput() }

@@ -84,7 +84,7 @@ func (run *realTimeRun) takeStep(r *request) (fired []string) {
 	}
 	sched.Settle()
 	crash.EndStep()
-	sched.EndStep(0)
+	endStep(0)
 	return fired
 }
 

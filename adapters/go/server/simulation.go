@@ -87,7 +87,7 @@ func (m *simulation) takeStep(r *request) {
 		m.runEvent(r)
 	}
 	crash.EndStep()
-	sched.EndStep(0)
+	endStep(0)
 	s.endTrail()
 }
 
@@ -99,7 +99,7 @@ func (m *simulation) planPreemption(r *request) {
 	isUnchanged := func() bool {
 		// The adapter may fail to read a node that is in the middle of a change.
 		defer func(before *node.Refusal) { node.Current.Refusal = before }(node.Current.Refusal)
-		return live.view().Text == m.view && bytes.Equal(live.OfAdapter(), saved)
+		return live.liveView().Text == m.view && bytes.Equal(live.OfAdapter(), saved)
 	}
 	m.preemption = sched.Preemption{Pick: r.Preempt, OneIn: r.OneIn, Seed: uint64(r.seed()),
 		IsUnchanged: isUnchanged}
@@ -155,6 +155,7 @@ func (m *simulation) appendMembers(text []byte, r *request) []byte {
 		text = m.appendEffects(jsonbuf.Member(append(text, ','), "exit", node.Current.Exit), saved)
 	default:
 		text = m.appendEffects(m.appendNode(text, v), saved)
+		text = live.changes.BallotAtSend().AppendAtSend(text, v.Ballot)
 	}
 	if text = m.timing.appendTimes(text, r); step.Current.Failure != "" {
 		text = appendFaults(text, &step.Current)

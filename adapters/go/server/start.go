@@ -34,6 +34,10 @@ func (s *server) begin(allowPreemptions func()) {
 		compat.RenewIDs(random.ShowTokensOfGlobals)
 		l.Node = s.adapter.Start()
 		l.Source, l.starter = l.Disk, nil
+		// The view of a lease changes with time, and raft's goroutines share all that it shows.
+		if l.View != nil && !datastore.IsInUse() && program.Library.Path == "" {
+			l.changes.Follow(l.View)
+		}
 		if datastore.EndStart(); s.options.PreemptsStart {
 			allowPreemptions()
 		}

@@ -307,10 +307,10 @@ void Cluster::apply(Step& step, ServerId i, const Reply& reply) {
   const bool ends_tick = step.kind == Kind::tick && i == no_server;
   if (!std::exchange(party.is_up, true) || ends_tick ||
       (!reply.view.empty() && reply.view != party.view.text)) {
-    show(step, i, reply.view, !sent.empty());
-  } else if (!sent.empty()) {
-    watch_.announce(i);
+    show(step, i, reply.view, false);
   }
+  if (!sent.empty() && !leads(i))
+    watch_.announce(i, reply.announced_ballot(i, party.view.ballot()));
 }
 
 // The search reports the panics of an adopted node, so the others go on without it. A process that

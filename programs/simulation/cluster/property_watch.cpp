@@ -139,7 +139,7 @@ void PropertyWatch::update_history(const Change& change) {
     now_.up.insert(i);
   } else {
     now_.up.erase(i);
-    if (change.has_sent) announce(i);
+    if (change.has_sent) announce(i, now_.ballots[at(i)]);
   }
   const node::Ballot& ballot = now_.ballots[at(i)] = change.view.ballot();
   // A crash may take back a ballot that no other node has heard of (`programs/rules/ballots.h`).
@@ -147,8 +147,8 @@ void PropertyWatch::update_history(const Change& change) {
     before_.ballots[at(i)] = ballot;
   if (!change.is_up) return;
 
-  if (change.has_sent || now_.leads(i)) announce(i);
   if (now_.leads(i)) {
+    announce(i, ballot);
     elected_[ballot.term].insert(i);
     now_.have_led.insert(i);
   }

@@ -62,7 +62,7 @@ class PropertyWatch {
     const View& view;
     const View& view_before;
     bool is_up;
-    bool has_sent;
+    bool has_sent;  // The party has sent a message in the step in which it goes down.
     bool has_panicked;
   };
   /// Records a step. With `evaluates`, returns the properties that it is the first to decide.
@@ -70,8 +70,8 @@ class PropertyWatch {
   /// Records the end of a client's operation. Returns the properties that it is the first to
   /// decide.
   std::vector<std::size_t> see(const node::RegisterFlags& clients);
-  /// Records a step that has sent a message, and has left the view as it was.
-  void announce(ServerId i) { announced_[at(i)] = now_.ballots[at(i)]; }
+  /// Records that the peers may have heard of this ballot.
+  void announce(ServerId i, const node::Ballot& ballot) { announced_[at(i)] = ballot; }
   [[nodiscard]] bool has_led(ServerId i, std::uint64_t term) const {
     return elected_.contains(term) && elected_.at(term).contains(i);
   }

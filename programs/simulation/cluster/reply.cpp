@@ -8,6 +8,7 @@
 
 #include "model/kit/condition.h"
 #include "model/user_text.h"
+#include "programs/rules/announcements.h"
 #include "programs/wire/json_text.h"
 #include "programs/wire/members.h"
 #include "programs/wire/replies.h"
@@ -117,6 +118,7 @@ Reply Reply::of(std::string_view line) {
   if (!line.starts_with('{') || !line.ends_with('}') || parts.size() % 2 != 0)
     (void)node::object_in(line);
   Reply reply;
+  reply.line = line;
   for (std::size_t k = 0; k + 1 < parts.size(); k += 2) {
     const auto* const one =
         std::ranges::find(known, parts[k].substr(1, parts[k].size() - 2), &Member::first);
@@ -134,6 +136,12 @@ std::vector<node::ClientReply> Reply::replies_before(std::string_view crash_poin
   const std::string_view replied = member_in(parts_of(crash_point), R"("replied")");
   all.resize(std::min(all.size(), number_in(replied, "replied")));
   return all;
+} catch (const kit::RuleFault& fault) {
+  throw kit::Refusal(fmt::format("the node program's answer is wrong: {}", fault.what()));
+}
+
+node::Ballot Reply::announced_ballot(ServerId me, const node::Ballot& last) const try {
+  return node::ballot_announced_by(line, me, last);
 } catch (const kit::RuleFault& fault) {
   throw kit::Refusal(fmt::format("the node program's answer is wrong: {}", fault.what()));
 }

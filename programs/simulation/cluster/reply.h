@@ -40,8 +40,11 @@ struct View {
 struct Reply {
   std::string_view view, send, inputs, due, signals, next, timer, longest, now, skipped, gave_up,
       preempted, faults, disk, crash_points, exit, panic, bound, unsupported, clients, replies;
+  std::string_view line;
 
   [[nodiscard]] static Reply of(std::string_view line);
+  /// Returns the ballot that the step's messages announce (`programs/rules/announcements.h`).
+  [[nodiscard]] node::Ballot announced_ballot(ServerId me, const node::Ballot& last) const;
   /// Returns the replies that the clients get. `crash_point` is the JSON of one, or is empty.
   [[nodiscard]] std::vector<node::ClientReply> replies_before(std::string_view crash_point) const;
 };

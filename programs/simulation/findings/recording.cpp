@@ -109,7 +109,8 @@ class Recording::Writer {
     if (!Reply::of(event.answer).panic.empty()) return {{"panic", whole["panic"]}};
     nlohmann::json answer = {{"view", node::object_in(event.view)}};
     if (event.is_preview) return answer;
-    for (const char* name : {"send", "due", "exit", "renews", "clients", "replies"}) {
+    for (const char* name :
+         {"send", "view_at_send", "due", "exit", "renews", "clients", "replies"}) {
       if (whole.contains(name)) answer[name] = whole[name];
     }
     if (event.party == no_server && whole.contains("inputs")) answer["inputs"] = whole["inputs"];

@@ -6,6 +6,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import scrutineer.choice.Choice;
 import scrutineer.clock.Alarms;
@@ -21,6 +22,9 @@ import scrutineer.step.Trail;
 
 /** Sends messages and calls, and gives each reply to its call. */
 public final class Calls {
+  /** This gets the body of each message for a peer. */
+  public static Consumer<Map<String, Object>> beforeSend;
+
   /** The adapter says that the messages of these classes are lost. */
   public static final List<Class<?>> LOST = new ArrayList<>();
 
@@ -165,6 +169,7 @@ public final class Calls {
     }
     Map<String, Object> message = Json.object("dest", peer, "body", body);
     message.putAll(more);
+    beforeSend.accept(body);
     Step.current.sent.add(message);
     if (Trail.isOn) {
       Trail.addHere("sends " + body.get("type") + " to " + peer, "(network)");

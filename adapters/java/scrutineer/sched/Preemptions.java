@@ -3,6 +3,7 @@ package scrutineer.sched;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Supplier;
 import jdk.internal.vm.Continuation;
 import scrutineer.choice.Choice;
@@ -31,6 +32,9 @@ public final class Preemptions {
 
   /** This returns the view, or null if it cannot be read. */
   public static Supplier<Object> viewReader;
+
+  /** This runs when a thread has freed the lock under which it has changed the view. */
+  public static Runnable afterChange;
 
   /** No thread is preempted while this is above 0, as in a static initialiser. */
   public static int bans;
@@ -65,7 +69,11 @@ public final class Preemptions {
 
   public static void afterUnlock() {
     if (Scheduler.policy.mayPreempt() && (LOCKS.isEmpty() || LOCKS.pop())) {
+      Object before = steadyView;
       steadyView = viewReader.get();
+      if (!Objects.equals(before, steadyView)) {
+        afterChange.run();
+      }
     }
   }
 

@@ -25,6 +25,9 @@ final class Answers {
 
   static void addEffects(Map<String, Object> answer, Step step) {
     addAny(answer, "send", step.sent);
+    if (step.viewAtSend != null && !step.sent.isEmpty()) {
+      answer.put("view_at_send", step.viewAtSend);
+    }
     addAny(answer, "replies", step.replies);
     addAny(answer, "crash_points", step.crashPoints);
     addAny(answer, "gave_up", step.givenUp);

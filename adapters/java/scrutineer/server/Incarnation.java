@@ -58,6 +58,7 @@ final class Incarnation {
     step.choice = (int) request.count("choice");
     step.failingWrite = "write".equals(request.get("fail")) ? (int) request.count("at") : 0;
     Draws.beginStep(request.number("seed"), request.list("taken"));
+    Ballots.beginStep(step.isStart);
     Trail.isOn = isShown;
     if (isShown) {
       Trail.watch(Views::peek);
@@ -66,6 +67,7 @@ final class Incarnation {
   }
 
   static void endStep() {
+    Ballots.endStep(Step.current);
     if (!Ending.isOver()) {
       Waits.reportDeadlock();
     }

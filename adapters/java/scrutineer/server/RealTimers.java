@@ -48,7 +48,7 @@ final class RealTimers {
   }
 
   Map<String, Object> report(Step step) {
-    Map<String, Object> view = Views.read();
+    Map<String, Object> view = Ballots.shownView();
     Map<String, Object> answer = Json.object();
     if (view == null) {
       Answers.addEnding(answer);

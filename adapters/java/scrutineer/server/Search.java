@@ -189,7 +189,7 @@ final class Search {
   }
 
   private static Description describe(State state) {
-    Map<String, Object> view = Views.read();
+    Map<String, Object> view = Ballots.shownView();
     if (view == null) {
       return null;
     }

@@ -18,6 +18,7 @@ import scrutineer.coverage.Coverage;
 import scrutineer.hook.Replacements;
 import scrutineer.json.Json;
 import scrutineer.jvm.Mode;
+import scrutineer.network.Calls;
 import scrutineer.program.Cluster;
 import scrutineer.program.Declarations;
 import scrutineer.sched.Preemptions;
@@ -53,6 +54,8 @@ public final class Server {
       Declarations.areFinal = true;
       LibraryStatics.begin(Node.class, Replacements.class);
       Preemptions.viewReader = Views::peek;
+      Preemptions.afterChange = Ballots::finishChange;
+      Calls.beforeSend = Ballots::noteSend;
       Sleep.framesOf = Frames::of;
       new Server(name).loop();
     } catch (Throwable failure) {

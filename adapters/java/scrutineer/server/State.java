@@ -7,6 +7,7 @@ import scrutineer.clock.Alarms;
 import scrutineer.disk.Disk;
 import scrutineer.disk.FilePatches;
 import scrutineer.disk.Folder;
+import scrutineer.json.Json;
 import scrutineer.network.Call;
 import scrutineer.network.Calls;
 import scrutineer.network.Handlers;
@@ -43,6 +44,9 @@ record State(long digest, String text) {
       dump.add("(unread)", Failures.unread());
       dump.add("(files)", Disk.unsynced());
       dump.add("(has had a fault)", Ending.hasHadFault);
+      if (Ballots.shown != null) {
+        dump.add("(shown)", Json.text(Ballots.shown));
+      }
       return new State(dump.finish(), dump.text());
     } catch (RuntimeException | LinkageError | StackOverflowError | Ending.Stop failure) {
       Ending.refuseSearch(

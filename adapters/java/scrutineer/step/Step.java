@@ -35,6 +35,9 @@ public final class Step {
   /** The step has dropped a call or a thread that real code would keep. */
   public boolean abandons;
 
+  /** The node had this term and vote at its last message. It is null if it still has them. */
+  public Map<String, Object> viewAtSend;
+
   public final List<Map<String, Object>> sent = new ArrayList<>();
   public final List<Map<String, Object>> replies = new ArrayList<>();
   public final List<Map<String, Object>> crashPoints = new ArrayList<>();

@@ -18,6 +18,7 @@ from .. import choice
 from ..base import remarks
 from ..base.failures import refuse
 from ..clock.interface import Time
+from ..sched.ballots import Ballots
 from ..sched.exits import Writes
 from ..sched.scheduler import Scheduler, current_client
 from .addresses import own_number
@@ -107,6 +108,8 @@ def send(peer: int, shown: Json, packet: Json, owner: object = None, **ids: int)
     if Network.has_store and not is_searching() and peer != own_number():
         wire.bound("a simulation with a store carries no messages between nodes")
     message: Json = {"dest": Scheduler.host.nodes[peer], **ids, "body": {**shown, PACKET: packet}}
+    if peer != own_number():
+        Ballots.note_send(shown)
     outbox_for(message["dest"]).append(message)
     if owner:
         Network.drafts[owner] = message, Writes.count

@@ -11,6 +11,7 @@ from ..base.pins import pinned
 from ..clock import timestamps
 from ..network import addresses
 from ..sched import exits
+from ..sched.ballots import Ballots
 from ..standin import disk
 
 
@@ -58,6 +59,7 @@ class Host(disk.Host):
     def send(self, dest: str, body: Json) -> None:
         if dest not in self.nodes:
             refuse(f"a message goes to {dest!r}", f"the nodes are {', '.join(self.nodes)}")
+        Ballots.note_send(body)
         if not wire.WireStep.is_replay:
             super().send(dest, timestamps.to_wire(body, False, "a message"))
 

@@ -16,6 +16,7 @@ from ..compat.plain_tokens import PlainTokens
 from ..network import calls, servers, traffic
 from ..network.calls import Network
 from ..sched import scheduler, workers
+from ..sched.ballots import Ballots, has_leader
 from ..sched.exits import Incarnation
 from ..sched.scheduler import Scheduler
 from ..sched.workers import Workers
@@ -45,6 +46,7 @@ class NodeParty:
         Signals.handlers, Signals.sleeper, Unread.tasks = {}, [], []
         Workers.may_be_held, Scheduler.overtakers, ServingLines.waiting = False, 0, {}
         TimeSlice.view = self.view
+        Ballots.restart(dict if Calls.store else self.view)
         Scheduler.has_open_call = lambda: bool(Calls.open or Network.calls)
 
     def begin(self) -> None:
@@ -83,6 +85,7 @@ class NodeParty:
             return
         self.has_led = Incarnation.may_return and bool(Scheduler.main_strand) and (
             has_leader(shown or self.view()))
+        Ballots.begin_step(None if Calls.store else shown)
         Incarnation.is_first_step = self.imported is None
         # An operation does not count as an event that passes a held thread, since a read must leave
         # the state as it is. Scrutineer bounds the operations itself.
@@ -117,6 +120,7 @@ class NodeParty:
             scheduler.spawn(lambda: shutdown.end("the last thread ends"), "main").is_main = True
             scheduler.run_ready()
         workers.end_step()
+        Ballots.end_step()
         if Calls.store:
             Calls.store.end_step()
 
@@ -212,7 +216,8 @@ class NodeParty:
                  **Incarnation.state(), "calls": Calls.open, "grant": Calls.heard,
                  "client": Calls.kept, "token": PlainTokens.position, "has_begun": True,
                  "signals": Signals.handlers, "overtakers": Scheduler.overtakers,
-                 "unread": Unread.remaining(), "ids": lazy_ids.state(), "files": crashes.state()}
+                 "unread": Unread.remaining(), "ids": lazy_ids.state(), "files": crashes.state(),
+                 "shown": Ballots.shown}
         dumper.seen[object.__hash__(self)] = -1, self
         state = dumper.members({name: one for name, one in parts.items() if one})
         for number, strand in sorted(Scheduler.strands.items()):
@@ -223,17 +228,14 @@ class NodeParty:
         offers = self.offers()
         due = Time.clock.due_inputs([name for name, (*_, is_urgent) in offers.items() if is_urgent])
         inputs = [name for name in offers if name not in due] + ["fail"] * bool(Network.calls)
-        report = {"view": timestamps.to_wire(self.view(), False, "the view"),
+        view = self.view() | Ballots.shown
+        report = {"view": timestamps.to_wire(view, False, "the view"), **Ballots.report(view),
                   "inputs": inputs if self.imported else ["begin"]}
         more = {"due": due, "signals": signals.listened_for(), **clients.offer(self.node)}
         return {**report, **{name: one for name, one in more.items() if one}}
 
 
 omit_frames(scheduler.run_strand, shutdown.run_as_main, NodeParty.run_main, main_thread.run)
-
-
-def has_leader(view: Json) -> bool:
-    return str(view.get("role")).lower().endswith("leader")
 
 
 def may_overtake(strand: scheduler.Strand, value: Any) -> bool:

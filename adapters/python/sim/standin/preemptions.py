@@ -26,6 +26,7 @@ from ..choice import Kind
 from ..instrument import coverage
 from ..instrument.outline import EDGE, OTHER, SLEEP
 from ..sched import scheduler
+from ..sched.ballots import Ballots
 from ..sched.exits import Incarnation
 from ..sched.scheduler import Scheduler, Strand
 from ..state.registry import hide_wrapper, omit_frames
@@ -110,7 +111,9 @@ class TimeSliceGlobals:
         self.find_plain_write(strand)
         strand.locks, strand.withs = max(strand.locks - 1, 0), strand.withs - is_with
         if choice.Step.may_preempt and not strand.withs and self.was_settled in ([], [True]):
-            self.settled = self.read_view()
+            before, self.settled = self.settled, self.read_view()
+            if self.settled != before:
+                Ballots.finish_change()
         del self.was_settled[-1:]
 
     def find_plain_write(self, strand: Strand) -> None:

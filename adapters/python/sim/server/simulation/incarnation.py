@@ -11,6 +11,7 @@ from ...base.stream import Stream
 from ...clock import timestamps
 from ...network.calls import Network
 from ...sched import scheduler
+from ...sched.ballots import Ballots
 from ...sched.exits import Incarnation, Writes
 from ...sched.random_policy import RandomPolicy
 from ...sched.scheduler import Scheduler
@@ -163,7 +164,8 @@ class SimulatedNode(Simulation):
 
     def outlook(self) -> Json:
         self.party.shown = self.party.view()
-        answer = self.if_changed(self.party.shown) | clients.offer(self.party.node)
+        view = self.party.shown | Ballots.shown
+        answer = self.if_changed(view) | Ballots.report(view) | clients.offer(self.party.node)
         self.add_offers(answer)
         self.offered = [*answer.get("inputs", ()), *answer.get("due", ())]
         if Scheduler.ran:
