@@ -9,7 +9,7 @@ PROJECT = Project("raft", example="kv")
 ONE, TWO = "github.com/hashicorp/raft-boltdb", "github.com/hashicorp/raft-boltdb/v2"
 OTHERS = {"v1.3.0": (ONE, "v0.0.0-20220329195025-15018e9b97e0"), "v1.3.11": (TWO, "v2.2.2"),
           "v1.4.0": (TWO, "v2.2.2"), "v1.5.0": (TWO, "v2.2.2"), "v1.6.1": (TWO, "v2.3.0"),
-          "v1.7.0": (TWO, "v2.3.0"), "v1.8.0": (TWO, "v2.3.1")}
+          "v1.7.0": (TWO, "v2.3.0"), "v1.8.0": (TWO, "v2.3.0")}
 SAFETY = [word for name in ("no_panic", "term_monotonic", "log_matching", "state_machine_safety")
           for word in ("--property", name)]
 
