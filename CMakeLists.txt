@@ -70,6 +70,8 @@ endforeach()
 if(re2_needs)
   set(RE2_LIBRARY -Wl,--start-group ${RE2_LIBRARY} -Wl,--end-group)
 endif()
+find_path(SECCOMP_INCLUDE_DIR seccomp.h REQUIRED)
+find_library(SECCOMP_LIBRARY seccomp REQUIRED)  # It is shared, since its licence is the LGPL.
 find_path(ZLIB_INCLUDE_DIR zlib.h REQUIRED)
 find_library(ZLIB_LIBRARY NAMES libz.a z REQUIRED)
 find_path(ZSTD_INCLUDE_DIR zstd.h REQUIRED)
@@ -188,7 +190,8 @@ add_library(scrutineer_needs INTERFACE)
 target_include_directories(scrutineer_needs INTERFACE ${PROJECT_SOURCE_DIR})
 target_include_directories(scrutineer_needs SYSTEM INTERFACE
   ${CLI11_INCLUDE_DIR} ${EDIT_INCLUDE_DIR} ${LUA_INCLUDE_DIR} ${PEGTL_INCLUDE_DIR}
-  ${RE2_INCLUDE_DIR} ${TOMLPLUSPLUS_INCLUDE_DIR} ${ZLIB_INCLUDE_DIR} ${ZSTD_INCLUDE_DIR})
+  ${RE2_INCLUDE_DIR} ${SECCOMP_INCLUDE_DIR} ${TOMLPLUSPLUS_INCLUDE_DIR} ${ZLIB_INCLUDE_DIR}
+  ${ZSTD_INCLUDE_DIR})
 target_compile_definitions(scrutineer_needs INTERFACE SCRUTINEER_VERSION="${PROJECT_VERSION}")
 target_link_libraries(scrutineer_needs INTERFACE
   Boost::headers TBB::tbb fmt::fmt nlohmann_json::nlohmann_json scrutineer_warnings)
@@ -361,7 +364,8 @@ endif()
 target_compile_definitions(scrutineer_library PUBLIC SCRUTINEER_VERSION="${PROJECT_VERSION}")
 target_link_libraries(scrutineer_library
   PUBLIC Boost::headers TBB::tbb fmt::fmt
-  PRIVATE ${LUA_LIBRARY} ${RE2_LIBRARY} ${ZLIB_LIBRARY} ${ZSTD_LIBRARY} ${CMAKE_DL_LIBS})
+  PRIVATE ${LUA_LIBRARY} ${RE2_LIBRARY} ${SECCOMP_LIBRARY} ${ZLIB_LIBRARY} ${ZSTD_LIBRARY}
+          ${CMAKE_DL_LIBS})
 
 # ---- the program; all but main() is a library of its own, so that tests can call it, and programs
 # for protocols of their own

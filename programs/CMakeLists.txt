@@ -43,6 +43,8 @@ target_sources(scrutineer_simulation PRIVATE
   adapter/guesses.cpp adapter/trial.cpp)
 
 target_sources(scrutineer_words PRIVATE
+  confinement/confinement.cpp confinement/culprit.cpp confinement/held_call.cpp
+  confinement/limits.cpp
   subject/basis.cpp subject/first_exchanges.cpp subject/program_subject.cpp subject/remarks.cpp
   sweep/condition_margins.cpp sweep/estimates.cpp sweep/known_violations.cpp
   sweep/lease_searches.cpp sweep/lease_sweep.cpp sweep/linger_margin.cpp

@@ -29,7 +29,7 @@ struct Programs {
   std::map<node::Command, std::shared_ptr<node::ProcessPool>> pools;
   std::map<std::pair<node::Command, std::set<std::string>>, const node::ProgramSubject*> current;
   const node::ProgramSubject* latest = nullptr;
-  std::map<node::Command, std::vector<std::string>> built;  // the words that each command lacks
+  std::map<node::Command, node::Command> built;  // The keys lack the words and the confinement.
   Deadline deadline;
   std::optional<std::uint64_t> memory_bytes_max;
   bool limits_walks = false;
@@ -76,18 +76,18 @@ const node::ProgramSubject& program_of(const node::Command& command, std::set<st
 
 // A suite names the same code in many runs, so a command builds it once.
 node::Command command_on_runtime(const node::Code& code) {
-  node::Command command{{}, "", node_options().timeout, code};
-  std::vector<std::string>& words = programs().built[command];
-  if (words.empty()) {
+  const node::Command key{{}, "", node_options().timeout, code};
+  node::Command& command = programs().built.try_emplace(key, key).first->second;
+  if (command.confinement == nullptr) {
     const auto begin = WorkClock::now();
-    words = build_program(code, programs().end_of_builds);
+    command.words = build_program(code, programs().end_of_builds);
+    command.confinement = confinement_for(code.language);
     const auto time = WorkClock::now() - begin;
     programs().build_time += time;
     Deadline& deadline = programs().deadline;
     if (deadline.has_end())
       deadline = deadline.later_by(time).not_after(programs().end_of_builds.end());
   }
-  command.words = words;
   return command;
 }
 

@@ -5,6 +5,7 @@
 #include <sstream>
 
 #include <fmt/format.h>
+#include <sys/stat.h>
 #include <unistd.h>
 #include <nlohmann/json.hpp>
 
@@ -13,11 +14,13 @@
 #include "cli/files/result_cache.h"
 #include "cli/files/templates.h"
 #include "cli/system/errors.h"
+#include "cli/system/running_program.h"
+#include "cli/system/variables.h"
 #include "explorer/activity.h"
 #include "model/kit/condition.h"
 #include "model/kit/fields.h"
 #include "model/user_text.h"
-#include "programs/wire/child.h"
+#include "programs/confinement/confinement.h"
 
 namespace scrutineer::cli {
 namespace {
@@ -49,16 +52,49 @@ fs::path unpacked(std::string_view language, std::span<const Template> sources) 
                                 error.path1().string(), error.code().message()));
 }
 
+// A search of Java writes its nodes' files thousands of times a second, so they should lie in
+// memory. The name stays the same from command to command, since a node's state may have it.
+std::string own_temporary_folder() {
+  const fs::path place =
+      access("/dev/shm", W_OK) == 0 ? "/dev/shm" : fs::absolute(default_level_folder());
+  struct stat found{};
+  stat("/proc/self/ns/pid", &found);  // Java names its folders by their processes.
+  const fs::path folder = place / fmt::format("scrutineer-{}-{}", geteuid(), found.st_ino);
+  if ((mkdir(folder.c_str(), S_IRWXU) != 0 && errno != EEXIST) ||
+      lstat(folder.c_str(), &found) != 0) {
+    throw OutputError(fmt::format("{} cannot be written: {}", folder.string(),
+                                  std::generic_category().message(errno)));
+  }
+  if (!S_ISDIR(found.st_mode) || found.st_uid != geteuid())
+    throw OutputError(folder.string() + " belongs to somebody else; remove it");
+  return folder;
+}
+
+// The build of Go tries the user's program, which must be confined although the build is not. So it
+// asks us to run that trial. A trial that is refused has learnt nothing, and the check will say
+// why.
+std::string answer_of_trial(const std::vector<std::string>& words, const Deadline& deadline) try {
+  const auto heard = node::Process({.words = words, .confinement = confinement_for("go")})
+                         .ask("", std::chrono::hours(1), deadline);
+  return heard.lines.empty() ? "{}" : heard.lines[0];
+} catch (const kit::Refusal&) {
+  return R"({"IsCutShort": true})";
+}
+
 // A tool answers with one line of JSON, or ends with a text on standard error.
 nlohmann::json tool_answer(const std::string& name, const std::vector<std::string>& words,
                            const Deadline& deadline) {
   node::Process process({words});
-  const node::Process::Response heard = process.ask("", std::chrono::hours(1), deadline);
-  if (!heard.lines.empty()) {
+  node::Process::Response heard = process.ask("", std::chrono::hours(1), deadline);
+  while (!heard.lines.empty()) {
     nlohmann::json answer = nlohmann::json::parse(heard.lines[0], nullptr, false);
-    if (answer.is_string() || answer.is_structured()) return answer;
-    throw ConfigurationError(
-        fmt::format("{} wrote '{}' instead of its answer", name, printable(heard.lines[0])));
+    if (!answer.is_string() && !answer.is_structured()) {
+      throw ConfigurationError(
+          fmt::format("{} wrote '{}' instead of its answer", name, printable(heard.lines[0])));
+    }
+    if (!answer.contains("trial")) return answer;
+    heard = process.ask(answer_of_trial(answer["trial"], deadline) + '\n', std::chrono::hours(1),
+                        deadline);
   }
   std::istringstream log(process.take_log());
   std::string text;
@@ -80,6 +116,7 @@ nlohmann::json run_builder(const std::string& verb, const node::Code& code,
                                 : unpacked("java", java_sources()) / "run";
   std::vector<std::string> words = {"/bin/sh", script, verb, code.path};
   if (!name.empty()) words.push_back(name);
+  if (is_go && verb != "draft") words.emplace_back("confined");
   return tool_answer(is_go ? "the rewriter of Go" : "the build of Java", words, deadline);
 }
 
@@ -98,6 +135,20 @@ nlohmann::json run_python_script(const char* script, const std::string& file,
 }
 
 }  // namespace
+
+std::shared_ptr<node::Confinement> confinement_for(std::string_view language,
+                                                   std::vector<std::string> writable) {
+  // Python and Java keep the code that they have rewritten beside their runtimes.
+  if (language == "python") writable.push_back(unpacked(language, python_sources()));
+  if (language == "java")
+    writable.push_back(unpacked(language, java_sources()).parent_path().parent_path());
+  return std::make_shared<node::Confinement>(node::Confinement::Terms{
+      own_temporary_folder(), std::move(writable),
+      fmt::format("use a client that Scrutineer simulates, or replace the function that connects "
+                  "with {}",
+                  node::find_language(language)->replace),
+      environment_variable(node::Confinement::risk_variable) == "1"});
+}
 
 std::vector<std::string> build_program(const node::Code& code, const Deadline& deadline) {
   if (code.language == "python") return run_python_script("prepare.py", code.path, deadline);

@@ -5,13 +5,19 @@
 // end the tool, and throw WorkStopped.
 #pragma once
 
+#include <memory>
 #include <string>
 #include <vector>
 
 #include "explorer/deadline.h"
+#include "programs/wire/child.h"
 #include "programs/wire/language.h"
 
 namespace scrutineer::cli {
+
+/// Returns the limits under which code of this language runs. It may also write to `writable`.
+[[nodiscard]] std::shared_ptr<node::Confinement> confinement_for(
+    std::string_view language, std::vector<std::string> writable = {});
 
 /// Returns the command that runs this code as a node program.
 [[nodiscard]] std::vector<std::string> build_program(const node::Code& code,

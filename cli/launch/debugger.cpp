@@ -13,7 +13,6 @@
 
 #include <fmt/format.h>
 #include <poll.h>
-#include <spawn.h>
 #include <sys/wait.h>
 #include <unistd.h>
 #include <nlohmann/json.hpp>
@@ -28,7 +27,9 @@
 #include "cli/system/signals.h"
 #include "model/kit/condition.h"
 #include "model/user_text.h"
+#include "programs/confinement/confinement.h"
 #include "programs/traces/departure.h"
+#include "programs/wire/spawn.h"
 #include "traces/replay/replay.h"
 #include "traces/story/story.h"
 
@@ -153,16 +154,12 @@ std::vector<std::string> pdb_words(const node::Command& program, const std::stri
 }
 
 // Ctrl-C belongs to the debugger. SIGTERM is passed on, so that no debugger outlives us.
-void run_on_terminal(std::vector<std::string> words) {
-  std::vector<char*> list;
-  list.reserve(words.size() + 1);
-  for (std::string& word : words) list.push_back(word.data());
-  list.push_back(nullptr);
+void run_on_terminal(const node::Command& command) {
   const SignalWatch signals;
   std::signal(SIGINT, [](int) {});  // the debugger would inherit SIG_IGN
   pid_t child = 0;
-  if (const int error = posix_spawnp(&child, list[0], nullptr, nullptr, list.data(), environ)) {
-    throw ConfigurationError(fmt::format("'{}' cannot be started: {}", words[0],
+  if (const int error = node::spawn_on_terminal(child, command)) {
+    throw ConfigurationError(fmt::format("'{}' cannot be started: {}", command.words[0],
                                          std::generic_category().message(error)));
   }
   // A blocking wait would miss a signal that comes just before it.
@@ -217,14 +214,17 @@ int debug_step(const OpenTrace& trace, const std::string& name, const std::strin
   const std::string hello = live.program().hello_for(values) + "\n";
   const SessionFolder folder;
   folder.write("requests", hello + requests);
-  const std::vector<std::string> words =
-      is_go ? delve_words(program, stop, folder) : pdb_words(program, hello, stop, folder);
+  node::Command debugger{is_go ? delve_words(program, stop, folder)
+                               : pdb_words(program, hello, stop, folder)};
+  if (program.confinement)
+    debugger.confinement = confinement_for(program.code.language, {folder.path(), "/dev/tty"});
   warn_of_departure(run, stop.step, *live.program().program_for(values), streams.err);
   streams.out << fmt::format("{} in step {} of {}: {}\n",
                              printable(live.program().environment().name_of(stop.server)),
                              stop.step, trace.length(), action)
               << std::flush;
-  run_on_terminal(words);
+  run_on_terminal(debugger);
+  if (debugger.confinement) debugger.confinement->require_no_connection();
   if (is_terminated()) return exit_signal_base + SIGTERM;
   std::string outcome;
   std::ifstream(folder.path() + "/outcome") >> outcome;

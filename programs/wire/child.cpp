@@ -16,6 +16,7 @@
 #include <unistd.h>
 
 #include "model/kit/condition.h"
+#include "programs/confinement/confinement.h"
 #include "programs/wire/spawn.h"
 
 namespace scrutineer::node {
@@ -52,7 +53,7 @@ void keep_end(std::string& log) { log.erase(0, log.size() - std::min(log.size(),
 
 }  // namespace
 
-Process::Process(const Command& command) {
+Process::Process(const Command& command) : confinement_(command.confinement) {
   try {
     spawn(command);
   } catch (const std::system_error& error) {
@@ -60,6 +61,9 @@ Process::Process(const Command& command) {
     throw kit::Refusal(
         fmt::format("the node program '{}' cannot be started{}: {}", command.words.front(),
                     command.folder.empty() ? "" : " in " + command.folder, error.code().message()));
+  } catch (const kit::Refusal&) {
+    stop();
+    throw;
   }
 }
 
@@ -171,6 +175,7 @@ Process::Response Process::ask(std::string_view text, std::size_t count, millise
     const std::size_t scanned = unread_.size();
     const std::size_t known = response.lines.size();
     const bool is_silent = ends[0].revents == 0 || read_some(output_, unread_) == 0;
+    if (confinement_) confinement_->require_no_connection();
     take_lines(scanned, response.lines);
     if (response.lines.size() > known) due = Clock::now() + timeout;
     if (output_ < 0 || (was_over && is_silent)) {

@@ -31,6 +31,8 @@ class Party;
 
 namespace scrutineer::node {
 
+class Confinement;
+
 /// WorkStopped reports this moment if a limit ends a build, a `hello` or the first walks.
 inline constexpr const char* before_ready = "before the node program was ready";
 
@@ -40,6 +42,7 @@ struct Command {
   std::string folder = {};                  // Empty means the current folder.
   std::chrono::milliseconds timeout{2000};  // This limit applies to each step.
   Code code = {};
+  std::shared_ptr<Confinement> confinement = {};  // Tools and hand-written programs have none.
 
   auto operator<=>(const Command&) const = default;
 };
@@ -71,7 +74,7 @@ class Process {
   };
   /// Writes the text, and reads until `count` lines have arrived. The first line may take
   /// `first_timeout`, and each later line `timeout`. Calls `heed_limits` while it waits, which may
-  /// throw. Throws kit::Refusal if a line is too long.
+  /// throw. Throws kit::Refusal if a line is too long, or if confined code has tried to connect.
   [[nodiscard]] Response ask(std::string_view text, std::size_t count,
                              std::chrono::milliseconds first_timeout,
                              std::chrono::milliseconds timeout, FunctionRef<void()> heed_limits);
@@ -106,6 +109,7 @@ class Process {
   // Our ends of the pipes. We also keep the program's end of its input, so that a write to a dead
   // program raises no SIGPIPE.
   int lifeline_ = -1, input_ = -1, its_input_ = -1, output_ = -1, errors_ = -1;
+  const std::shared_ptr<Confinement> confinement_;
   pid_t keeper_ = 0;
   pid_t program_ = 0;
   std::string unread_;

@@ -13,14 +13,17 @@ struct Language {
   std::string_view adapter_file;  // The adapter has this name if the user names a folder.
   std::string_view comment;       // This begins a comment.
   std::string_view fill_in;       // A draft calls this where it could not guess.
+  std::string_view replace;       // An adapter replaces a function with this.
   std::string_view path_rule;     // This says what the key's value must be.
   bool has_debugger = true;
 };
 
 inline constexpr std::array<Language, 3> languages = {{
-    {"go", "scrutineer.go", "//", "sim.FillIn", R"(the folder of a package: "election")"},
-    {"python", "", "#", "sim.fill_in", R"(the file of an adapter: "scrutineer_adapter.py")"},
-    {"java", "ScrutineerAdapter.java", "//", "Sim.fillIn",
+    {"go", "scrutineer.go", "//", "sim.FillIn", "sim.Replace",
+     R"(the folder of a package: "election")"},
+    {"python", "", "#", "sim.fill_in", "sim.replace",
+     R"(the file of an adapter: "scrutineer_adapter.py")"},
+    {"java", "ScrutineerAdapter.java", "//", "Sim.fillIn", "Sim.replace",
      R"(the folder of a project, or the file of an adapter: ".")", false},
 }};
 

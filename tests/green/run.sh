@@ -18,6 +18,10 @@ case $3 in
   python_verdicts) need_python kubernetes ;;
   network) need_python requests httpx aiohttp flask fastapi uvicorn ;;
   keeping) need_python pytest ;;
+  confinement)
+    need_tools cc setpriv && need_python sqlalchemy psycopg2
+    "$here/../../adapters/java/run" jdk >/dev/null || need_tools "JDK 25"
+    ;;
   page) need_tools chromium && need_python ;;
   source) need_tools chromium && need_python redis fakeredis lupa ;;
   docker) need_package python3-venv ;;

@@ -28,11 +28,10 @@ func Isolate() {
 	devNull = null
 	printTo(devNull)
 	log.SetOutput(os.Stdout)
-	// With this limit, code that the rewriter has missed cannot open a file, a socket or a pipe. Go's
-	// timers need a file descriptor of their own, which the first sleep opens.
+	// Go's timers need a file descriptor of their own, which the first sleep opens.
 	time.Sleep(time.Nanosecond)
-	if err := syscall.Setrlimit(syscall.RLIMIT_NOFILE, &syscall.Rlimit{Cur: 3, Max: 3}); err != nil {
-		Fatal("the limit on open files cannot be lowered: " + err.Error())
+	if err := forbidFiles(); err != nil {
+		Fatal("the real files cannot be taken away: " + err.Error())
 	}
 }
 

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"scrutineer/clock"
+	"scrutineer/console"
 	"scrutineer/node"
 	"scrutineer/sched"
 	"scrutineer/step"
@@ -40,7 +41,7 @@ func RefusedValue[T any](value T, why string) T {
 func Zero[T any]() (zero T) { return zero }
 
 // Guarded is like Refused, for a dependency that is not rewritten. While the process loads, or in
-// one of the dependency's own goroutines, the real function runs and merely fails.
+// one of the dependency's own goroutines, the real function runs, under the kernel's limits.
 func Guarded[F any](f F, why string) F {
 	if sched.IsLoading() || !sched.IsScheduled() {
 		return f
@@ -55,11 +56,13 @@ func Watched[F any](f F, why string) F {
 	if v.Kind() != reflect.Func || v.IsNil() || v.Type().IsVariadic() || v.Type().NumOut() != 2 {
 		return f
 	}
-	return reflect.MakeFunc(v.Type(), func(arguments []reflect.Value) []reflect.Value {
-		results := v.Call(arguments)
+	return reflect.MakeFunc(v.Type(), func(arguments []reflect.Value) (results []reflect.Value) {
+		if !sched.IsScheduled() || sched.IsLoading() {
+			return v.Call(arguments)
+		}
+		console.WithoutSockets(func() { results = v.Call(arguments) })
 		err, _ := results[1].Interface().(error)
-		isReal := errors.Is(err, syscall.EMFILE) || errors.As(err, new(*net.DNSError))
-		if isReal && sched.IsScheduled() && !sched.IsLoading() {
+		if errors.Is(err, syscall.EMFILE) || errors.As(err, new(*net.DNSError)) {
 			sched.Refuse(why)
 		}
 		return results

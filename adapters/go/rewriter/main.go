@@ -5,6 +5,9 @@
 //	rewriter GO SOURCES debug FOLDER     builds that program for a debugger
 //	rewriter GO SOURCES program FOLDER   builds a package main, for comparison with the original
 //	rewriter GO SOURCES draft FOLDER     drafts an adapter; a further word names the election
+//	rewriter trial PROGRAM STEPS         tries a node program
+//
+// After `build` or `debug`, the further word `confined` leaves each trial to the caller.
 //
 // SOURCES is a GOPATH that contains the runtime. The rewriter prints its answer as one line of JSON,
 // or an error on standard error. The script `run` builds and starts it.
@@ -21,11 +24,13 @@ import (
 	"fmt"
 	"os"
 	"runtime/debug"
+	"strconv"
 	"strings"
 
 	"scrutineer/draft"
 	"scrutineer/rewriter/load"
 	"scrutineer/rewriter/pipeline"
+	"scrutineer/rewriter/trial"
 	"scrutineer/rewriter/try"
 	"scrutineer/rewriter/workspace"
 )
@@ -39,7 +44,11 @@ func main() {
 }
 
 func run() {
-	if len(os.Args) < 5 {
+	if len(os.Args) == 4 && os.Args[1] == "trial" {
+		result := trial.Run(os.Args[2], try.Must(strconv.Atoi(os.Args[3])))
+		try.Check(json.NewEncoder(os.Stdout).Encode(result))
+		return
+	} else if len(os.Args) < 5 {
 		try.Fail("usage: rewriter GO SOURCES build|debug|program|draft FOLDER")
 	}
 	verb, answer := os.Args[3], any(nil)
@@ -47,7 +56,11 @@ func run() {
 		answer = draft.Search(os.Args[4], strings.Join(os.Args[5:], " "), loaderForDrafts())
 	} else {
 		p := load.NewProject(workspace.Open(os.Args[1], os.Args[2], os.Args[4], verb == "debug"))
-		readAnd(p, nil, func() { answer = pipeline.Program(p, verb == "program") })
+		runTrial := trial.Run
+		if len(os.Args) > 5 && os.Args[5] == "confined" {
+			runTrial = trial.Confined
+		}
+		readAnd(p, nil, func() { answer = pipeline.Program(p, verb == "program", runTrial) })
 	}
 	try.Check(json.NewEncoder(os.Stdout).Encode(answer))
 }

@@ -18,13 +18,13 @@ import (
 //
 // The file's name identifies its contents, so a new build never replaces a program that a running
 // check may start again.
-func Program(p *load.Project, isStandalone bool) string {
+func Program(p *load.Project, isStandalone bool, run Trial) string {
 	folder := filepath.Join(p.Dir, "programs")
 	program := filepath.Join(folder, workspace.Digest(p.Fingerprint(), fmt.Sprint(isStandalone)))
 	if _, err := os.Stat(program); err != nil {
 		built, isFinal := compile(p, isStandalone), true
 		if !isStandalone {
-			built, isFinal = remedied(p, built)
+			built, isFinal = remedied(p, built, run)
 		}
 		if p.HasCgo || !isFinal {
 			// C code may include any header on the machine, which the fingerprint does not cover. Under

@@ -15,10 +15,13 @@ import (
 	"scrutineer/rewriter/try"
 )
 
+// Trial is trial.Confined or trial.Run.
+type Trial func(program string, steps int) trial.Result
+
 // remedied returns a program whose trial meets no refusal that has a remedy. If a remedy fails, it
 // returns the program before it, and the user gets that one's refusal. The program is not final
 // if its trial has run out of time, as on a busy machine.
-func remedied(p *load.Project, program string) (_ string, isFinal bool) {
+func remedied(p *load.Project, program string, run Trial) (_ string, isFinal bool) {
 	const buildsMax = 12
 	for count := 1; count < buildsMax; count++ {
 		next := load.NewProject(p.Workspace)
@@ -27,10 +30,10 @@ func remedied(p *load.Project, program string) (_ string, isFinal bool) {
 		if len(p.Foreign) == 0 {
 			steps = 0 // Only an initialisation can need a remedy.
 		}
-		refusal, repeats, isLate := trial.Run(program, steps)
-		if isLate {
+		result := run(program, steps)
+		if result.IsCutShort {
 			return program, false
-		} else if !addsRemedy(p, refusal, repeats, &next.Remedies) || nil != try.Catch(func() {
+		} else if !addsRemedy(p, result, &next.Remedies) || nil != try.Catch(func() {
 			next.ReadPackages(next.ListPackages())
 			program = compile(next, false)
 		}) {
@@ -41,7 +44,8 @@ func remedied(p *load.Project, program string) (_ string, isFinal bool) {
 	return program, true
 }
 
-func addsRemedy(p *load.Project, refusal string, repeats bool, remedies *load.Remedies) bool {
+func addsRemedy(p *load.Project, result trial.Result, remedies *load.Remedies) bool {
+	refusal := result.Refusal
 	path, place := advice.ArgumentIn(refusal, advice.Rewrite),
 		advice.ArgumentIn(refusal, advice.Initialising)
 	switch code := codeAt(p, place); {
@@ -54,7 +58,7 @@ func addsRemedy(p *load.Project, refusal string, repeats bool, remedies *load.Re
 			remedies.Skipped = map[string]string{}
 		}
 		_, remedies.Skipped[place], _ = strings.Cut(refusal, advice.Initialising(place)+": ")
-	case !repeats && p.HasForeignDraws && !remedies.RewritesDraws:
+	case result.Differs && p.HasForeignDraws && !remedies.RewritesDraws:
 		remedies.RewritesDraws = true
 	default:
 		return false

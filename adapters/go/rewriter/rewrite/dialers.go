@@ -1,6 +1,6 @@
-// A dependency that is not rewritten may dial through a net.Dialer. That fails, since the process
-// cannot open sockets, and the error would look like a peer that is down. Dependencies are not
-// type-checked, so the runtime watches every method with a name like Dial for that error.
+// A dependency that is not rewritten may dial through a net.Dialer. The kernel stops that, but
+// only the runtime can have the dependency rewritten instead. Dependencies are not type-checked, so
+// the runtime watches every method with a name like Dial.
 
 package rewrite
 

@@ -7,7 +7,9 @@ import (
 	"context"
 	"encoding/json"
 	"io"
+	"os"
 	"os/exec"
+	"strconv"
 	"strings"
 	"time"
 
@@ -41,9 +43,24 @@ type process struct {
 	last    answer
 }
 
-// Run returns the first line of the first refusal, or "". Without a refusal, it also reports
-// whether other processes give the same answers. If the time runs out, it has learnt nothing.
-func Run(program string, steps int) (refusal string, repeats, isLate bool) {
+// A Result is empty if the trial has met no obstacle.
+type Result struct {
+	Refusal    string // This is the first line of the first refusal.
+	Differs    bool   // Other processes give other answers.
+	IsCutShort bool   // The trial has learnt nothing, for example because its time has run out.
+}
+
+// Confined asks Scrutineer, on our standard streams, to run the trial as a command of its own.
+// A trial runs the user's code, so it needs the kernel's limits, which a build does not have.
+func Confined(program string, steps int) (result Result) {
+	words := []string{try.Must(os.Executable()), "trial", program, strconv.Itoa(steps)}
+	try.Check(json.NewEncoder(os.Stdout).Encode(object{"trial": words}))
+	try.Check(json.NewDecoder(os.Stdin).Decode(&result))
+	return result
+}
+
+// Run takes the program through this many steps, twice.
+func Run(program string, steps int) (result Result) {
 	// A node may hang. The check will say so.
 	ctx, cancel := context.WithTimeout(context.Background(), 10*time.Second)
 	var all []*process
@@ -57,12 +74,13 @@ func Run(program string, steps int) (refusal string, repeats, isLate bool) {
 		for range parties {
 			all = append(all, start(ctx, program))
 		}
-		repeats = answersOf(all, steps) == answersOf(append(all[1:4:4], all[0]), steps)
+		result.Differs = answersOf(all, steps) != answersOf(append(all[1:4:4], all[0]), steps)
 	})
 	if err != nil {
-		refusal, _, _ = strings.Cut(err.Error(), "\n")
+		result.Refusal, _, _ = strings.Cut(err.Error(), "\n")
+		result.IsCutShort = ctx.Err() != nil
 	}
-	return refusal, repeats || err != nil, err != nil && ctx.Err() != nil
+	return result
 }
 
 func start(ctx context.Context, program string) *process {

@@ -12,9 +12,11 @@ if os.environ.get("PYTHONHASHSEED", "random") in ("", "random"):
     os.execve(sys.executable, sys.orig_argv, {**os.environ, "PYTHONHASHSEED": "0"})
 
 import builtins
+import faulthandler
 import importlib.util
 import types
 from importlib.machinery import ModuleSpec, SourceFileLoader
+from signal import SIGQUIT
 from typing import Any
 
 ROOT = os.path.abspath(os.path.join(__file__, "../../..")) + os.sep
@@ -70,6 +72,8 @@ def main() -> None:
     template: Any = types.ModuleType("template")
     SourceFileLoader("template", os.path.join(scripts, "template.py")).exec_module(template)
     template.use()
+    # If the code tries to connect, Scrutineer sends this signal to learn which line that was.
+    faulthandler.register(SIGQUIT)
     sys.path[:] = [os.path.dirname(adapter), *(one for one in sys.path if one != scripts)]
     finder = Finder()
     sys.meta_path.insert(0, finder)

@@ -20,12 +20,13 @@ from time import process_time
 from typing import Any
 
 SLOW_IMPORT_S = float(os.environ.get("SCRUTINEER_SLOW_IMPORT", 1.5))  # Tests set the variable.
-PR_SET_PDEATHSIG, SYS_PIDFD_OPEN = 1, 434
+PR_SET_PDEATHSIG, PR_SET_PTRACER, SYS_PIDFD_OPEN = 1, 0x59616D61, 434
 LIBC = ctypes.PyDLL(None)  # os.fork would run the libraries' hooks, and so change their globals.
 COMMAND = os.getppid()
 with open(sys.argv[0], "rb") as adapter:  # `init` writes several drafts to one path.
     KEY = COMMAND, sys.orig_argv, os.getcwd(), sorted(os.environ.items()), adapter.read()
 # An abstract address leaves no file behind. It has no permissions, so both ends check the user.
+# The confinement lets only addresses with this beginning through.
 ADDRESS = "\0scrutineer-" + hashlib.sha256(repr(KEY).encode()).hexdigest()
 
 
@@ -109,6 +110,9 @@ def serve(listener: Any, command: int) -> None:
         pid = LIBC.fork() if len(streams) == 3 else -1
         if pid == 0:
             LIBC.prctl(PR_SET_PDEATHSIG, int(SIGKILL))
+            # Scrutineer reads the addresses in our calls. Ubuntu allows that only to an ancestor,
+            # and the template has outlived its parent.
+            LIBC.prctl(PR_SET_PTRACER, ctypes.c_long(COMMAND))
             launcher.send(b".")
             return take_streams(streams)
         for stream in streams:

@@ -119,6 +119,11 @@ def patch_tempfile(tempfile: Any) -> None:
     patching.replace(tempfile, "_get_candidate_names", lambda: (
         real_names() if is_bypassed() else map("sim{:05}".format, itertools.count())))
     patching.replace(tempfile, "_get_default_tempdir", lambda: "/tmp")
+    # The real /tmp cannot be written, so a library's import gets the folder that can.
+    real_place, writable = patching.original(tempfile, "_sanitize_params"), os.environ.get("TMPDIR")
+    patching.replace(tempfile, "_sanitize_params", lambda prefix, suffix, folder: real_place(
+        prefix, suffix, writable if folder is None and Draws.is_importing and is_bypassed()
+        and bytes not in map(type, (prefix, suffix)) else folder))
     for method in vars(patching.original(tempfile, "_TemporaryFileCloser")).values():
         if getattr(method, "__defaults__", None) and callable(method.__defaults__[-1]):
             method.__defaults__ = *method.__defaults__[:-1], os.unlink

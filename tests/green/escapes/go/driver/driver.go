@@ -1,0 +1,48 @@
+// Package driver stands for a dependency that reaches the world without the runtime's help.
+package driver
+
+// #include <stdlib.h>
+// void touch_the_world(void);
+import "C"
+
+import (
+	"net"
+	"net/http"
+	"os"
+	"strings"
+)
+
+func init() { Touch("import") }
+
+// Touch acts if WHEN has this value.
+func Touch(when string) {
+	if os.Getenv("WHEN") != when {
+		return
+	}
+	switch os.Getenv("WAY") {
+	case "cgo":
+		C.touch_the_world()
+	case "shell":
+		C.system(C.CString(os.Getenv("DRIVER")))
+	default:
+		dial()
+	}
+}
+
+// dial uses a goroutine of its own, as most clients do.
+func dial() {
+	network, address := "unix", os.Getenv("ADDRESS")
+	if !strings.HasPrefix(address, "/") {
+		network, address = "tcp", "127.0.0.1:"+address
+	}
+	done := make(chan bool)
+	go func() {
+		if os.Getenv("WAY") == "http" {
+			_, _ = new(http.Client).Get("http://" + address)
+		} else {
+			_, _ = net.Dial(network, address)
+		}
+		close(done)
+	}()
+	<-done
+}
