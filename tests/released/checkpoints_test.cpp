@@ -43,7 +43,7 @@ TEST_CASE("released: checkpoints of format 2 go on from where they were") {
 TEST_CASE("released: the checkpoints from de478f2 on go on") {
   std::vector<StoredJob> jobs = jobs_of_both;
   jobs.push_back({"job-lua", "check log.lua", 302'846});
-  for (const char* commit : {"de478f2", "0840cc01", "2210e3a5"}) {
+  for (const char* commit : {"de478f2", "0840cc01", "2210e3a5", "62484681"}) {
     const ReleasedCopy copy(commit);
     for (const StoredJob& job : jobs)
       CHECK_MESSAGE((goes_on(copy, job) || !has_released_tables), commit << "/" << job.folder);

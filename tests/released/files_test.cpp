@@ -10,6 +10,10 @@
 namespace scrutineer::test {
 namespace {
 
+// `programs_slow_test.cpp` replays these.
+const std::set<std::string> needs_more_tools = {"redis.json", "python-peers.json", "java.json",
+                                                "go-ledger.json"};
+
 std::vector<std::string> traces_in(const ReleasedCopy& copy) {
   std::vector<std::string> names;
   for (const std::string& name : names_in(copy.path(""))) {
@@ -44,8 +48,7 @@ TEST_CASE("released: every trace and result replays, and is shown with all of it
       INFO(commit << "/" << name);
       ++count;
       const std::string node = program_of(name);
-      // `programs_slow_test.cpp` replays the ones that need packages of Python.
-      const bool can_replay = name != "redis.json" && name != "python-peers.json" &&
+      const bool can_replay = !needs_more_tools.contains(name) &&
                               (node.empty() || has_tool(has(node, "--go") ? "go" : "python3"));
       if (can_replay) {
         const ProgramResult replayed = copy.run("scrutineer replay " + name + node);
@@ -63,7 +66,7 @@ TEST_CASE("released: every trace and result replays, and is shown with all of it
       if (can_replay) CHECK(replay_status(copy, shown, node) == 0);
     }
   }
-  CHECK(count >= 38);
+  CHECK(count >= 42);
 }
 
 TEST_CASE("released: a trace with an environment is still judged, member by member") {

@@ -6,6 +6,7 @@
 
 #include "tests/paths.h"
 #include "tests/released/stored_job.h"
+#include "tests/sizes.h"
 #include "tests/skipping.h"
 
 namespace scrutineer::test {
@@ -103,6 +104,44 @@ TEST_CASE("released: the files of --python open, and a harmless finding passes i
         copy.run("PYTHON=\"${PYTHON:-/usr/bin/python3}\" scrutineer " + command);
     CHECK_MESSAGE(result.exit_status == 0, command << result.out << result.err);
   }
+}
+
+TEST_CASE("released: the traces of Java and of PostgreSQL replay on their code") {
+  const ReleasedCopy copy("62484681");
+  const auto expect_replay = [&](const std::string& command) {
+    const ProgramResult result = copy.run(command);
+    CHECK_MESSAGE(result.exit_status == 0, command << result.out << result.err);
+  };
+  if (run_shell("'" + test_paths::source() + "/adapters/java/run' jdk").exit_status == 0) {
+    expect_replay("XDG_CACHE_HOME='" + test_paths::artefacts() +
+                  "/java-cache' scrutineer replay java.json --java java");
+  } else {
+    report_missing("JDK 25");
+  }
+  if (!has_tool("go") || !has_tool("pg_config")) return;
+  if (new_go_folder().empty()) return report_skipped("no new Go can be had");
+  expect_replay("export PATH=\"" + new_go_folder() +
+                ":$PATH\" && go -C ledger mod download && "
+                "scrutineer replay go-ledger.json --go ledger");
+}
+
+TEST_CASE("released: a sampled gate passes, and the kept finding of a lease fails until its fix") {
+  if (!has_tool("go") || !has_python_modules({"greenlet", "redis", "fakeredis", "lupa"})) return;
+  const ReleasedCopy copy("62484681");
+  const ProgramResult swept = copy.run("XDG_CACHE_HOME='" + test_paths::artefacts() +
+                                       "/go-cache' scrutineer suite swept.toml --strict");
+  CHECK_MESSAGE(swept.exit_status == 0, swept.out << swept.err);
+  const std::string gate =
+      "PYTHON=\"${PYTHON:-/usr/bin/python3}\" scrutineer suite kept-lease/gate.toml";
+  const ProgramResult kept = copy.run(gate);
+  CHECK_MESSAGE(kept.exit_status == 3, kept.out << kept.err);
+  CHECK(has(kept.out, "recovers"));
+  if (!runs_all()) return;
+  const ProgramResult mended =
+      copy.run(R"(sed -i "s/'exists', KEYS.1.) == 1/'get', KEYS[1]) == ARGV[1]/" )"
+               "renewal/election.py && " +
+               gate);
+  CHECK_MESSAGE(mended.exit_status == 0, mended.out << mended.err);
 }
 
 TEST_CASE("released: the adapters in Go find their bugs again") {

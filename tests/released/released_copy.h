@@ -15,8 +15,8 @@
 namespace scrutineer::test {
 
 /// Newest first.
-inline constexpr std::array released_commits = {"2210e3a5", "0840cc01", "de478f2", "a373ca1",
-                                                "007122b"};
+inline constexpr std::array released_commits = {"62484681", "2210e3a5", "0840cc01",
+                                                "de478f2",  "a373ca1",  "007122b"};
 
 /// The folder of the program under test.
 inline std::string program_folder() {
