@@ -99,7 +99,7 @@ Frames frames_in(const std::string& stack, const std::string& standard_go) {
   return found;
 }
 
-// Each thread has a paragraph. Go's HTTP client dials in a goroutine of its own, which shows
+// Each thread has a paragraph. Go looks up a name in a goroutine of its own, which shows
 // nobody, so the second pattern finds the goroutine that waits for it.
 Frames frames_of_caller(const std::string& stacks) {
   std::string standard_go = "\n";

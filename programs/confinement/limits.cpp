@@ -96,6 +96,16 @@ int hold_addressed_calls(int& held_calls) {
   add(SCMP_ACT_ERRNO(ENOSYS), SCMP_SYS(io_uring_setup), {});
   // Before version 3, Landlock lets this call empty any file.
   add(SCMP_ACT_ERRNO(EACCES), SCMP_SYS(truncate), {});
+  // Landlock would allow these on any file. A copy within our own folders needs them to succeed, so
+  // they do nothing. Debian 12 has no name for the last one.
+  constexpr int fchmodat2 = 452;
+  for (const int call :
+       {SCMP_SYS(chmod), SCMP_SYS(fchmod), SCMP_SYS(fchmodat), SCMP_SYS(chown), SCMP_SYS(fchown),
+        SCMP_SYS(lchown), SCMP_SYS(fchownat), SCMP_SYS(utime), SCMP_SYS(utimes),
+        SCMP_SYS(futimesat), SCMP_SYS(utimensat), SCMP_SYS(setxattr), SCMP_SYS(lsetxattr),
+        SCMP_SYS(fsetxattr), SCMP_SYS(removexattr), SCMP_SYS(lremovexattr), SCMP_SYS(fremovexattr),
+        fchmodat2})
+    add(SCMP_ACT_ERRNO(0), call, {});
   return error != 0 ? error : load_filter(filter.get(), held_calls);
 }
 

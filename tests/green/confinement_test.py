@@ -29,6 +29,7 @@ class ConfinementCase(unittest.TestCase):
         shutil.copytree(HERE / "escapes", self.project, dirs_exist_ok=True)
         for words in ["-shared", "-fPIC", "-o", "driver.so"], ["-DPROGRAM", "-o", "driver"]:
             subprocess.run(["cc", "driver.c", *words], cwd=self.project, check=True)
+        (self.project / "driver").chmod(0o755)
         self.stray = self.project / "stray.txt"
         self.unix = self.enterContext(socket.socket(socket.AF_UNIX))
         self.unix.bind(str(self.project / ".s.PGSQL.5432"))
@@ -58,6 +59,9 @@ class ConfinementCase(unittest.TestCase):
         """Returns what has reached the world since the last call."""
         found = ["file"] if self.stray.exists() else []
         self.stray.unlink(missing_ok=True)
+        if (self.project / "driver").stat().st_mode & 0o777 == 0o700:
+            found.append("mode")
+        (self.project / "driver").chmod(0o755)
         for name, server in ("unix", self.unix), ("tcp", self.tcp), ("udp", self.udp):
             server.setblocking(False)
             try:
@@ -80,7 +84,7 @@ class Python(ConfinementCase):
         for address, server in zip(self.addresses, ["unix", "tcp"]):
             subprocess.run([self.project / "driver"], env=self.variables("", address=address),
                            check=True)
-            self.assertEqual(self.traces(), ["file", server])
+            self.assertEqual(self.traces(), ["file", "mode", server])
 
     def test_each_connection_is_refused_and_names_its_cause(self):
         self.expect_refusals("python", [
@@ -108,8 +112,8 @@ class Python(ConfinementCase):
         self.assertEqual(self.traces(), [])
 
     def test_the_forks_of_a_template_are_confined(self):
-        slow = {"SCRUTINEER_SLOW_IMPORT": "0"}
-        expect(self.check("python", "library", command="sweep --no-recovery", **slow), 0)
+        slow = {"SCRUTINEER_SLOW_IMPORT": "0", "command": "simulate --walks 5 --property no_panic"}
+        expect(self.check("python", "library", **slow), 2, "5 runs met no violation")
         expect(self.check("python", "library", "step", self.addresses[0], **slow), 65, "driver.so")
         self.assertEqual(self.traces(), [])
 
@@ -143,7 +147,7 @@ class Python(ConfinementCase):
     def test_a_kernel_without_the_means_is_refused_unless_the_user_accepts_the_risk(self):
         accepted = {"SCRUTINEER_ALLOW_UNCONFINED": "1"}
         for call, name, leak in ("landlock_create_ruleset", "Landlock", ["file"]), (
-                "seccomp", "seccomp", []):
+                "seccomp", "seccomp", ["mode"]):
             words = [sys.executable, "-c", WITHOUT_CALL, call]
             expect(self.check_after(words, "library"), 65, f"cannot confine your code ({name}:",
                    "SCRUTINEER_ALLOW_UNCONFINED=1")
@@ -157,13 +161,12 @@ class Go(ConfinementCase):
         """The first check also has the trial of the build."""
         self.expect_refusals("go", [
             ("cgo", "import", "example.org/driver tries to connect"),
+            ("shell", "step", "the process driver tries"),
             ("cgo", "step", "example.org/driver, called at election.go:15,"),
             *sample(2, [("dial", "step", "example.org/driver tries to connect"),
                         ("dial", "import", "example.org/driver tries to connect")])])
-        expect(self.check("go", "http", "step", self.addresses[1]), 65,
-               "example.org/driver tries to connect")
-        # A child of Go cannot even load its libraries.
-        expect(self.check("go", "shell", "import", self.addresses[0]), 0, "HOLDS")
+        expect(self.check("go", "lookup", GODEBUG="netdns=go"), 65,
+               "example.org/driver tries to look up the name")
         expect(self.check("go", "cgo", "import"), 0, "HOLDS")
         self.assertEqual(self.traces(), [])
 

@@ -6,6 +6,7 @@
 package console
 
 import (
+	"reflect"
 	"runtime"
 	"syscall"
 	"unsafe"
@@ -26,7 +27,7 @@ func WithoutSockets(run func()) {
 	run()
 }
 
-// forbidFiles makes the calls that open a file or a pipe, or bind a socket, fail with EMFILE.
+// forbidFiles makes Go's calls that open a file or a pipe, or bind a socket, fail with EMFILE.
 func forbidFiles() error {
 	// Where Scrutineer watches, it answers this call before the kernel notices the wrong descriptor.
 	_, _, errno := syscall.Syscall(syscall.SYS_CONNECT, ^uintptr(0), 0, 0)
@@ -35,10 +36,16 @@ func forbidFiles() error {
 		return syscall.Setrlimit(syscall.RLIMIT_NOFILE, &syscall.Rlimit{Cur: 3, Max: 3})
 	}
 	const allow, fail, setFilter, forAllThreadsAtFullSpeed = 0x7fff0000, 0x50000, 1, 1 | 4
-	code := []syscall.SockFilter{{Code: syscall.BPF_LD | syscall.BPF_W | syscall.BPF_ABS}}
+	const load, compare = syscall.BPF_LD | syscall.BPF_ABS, syscall.BPF_JMP | syscall.BPF_JEQ
+	const numberOfCall, upperHalfOfCaller = 0, 12
+	// The C library lies far from Go's code. It keeps its files, which it reads to look up a name.
+	upperHalfOfGo := uint32(uint64(reflect.ValueOf(syscall.Syscall).Pointer()) >> 32)
+	code := []syscall.SockFilter{{Code: load, K: upperHalfOfCaller},
+		{Code: compare, Jt: 1, K: upperHalfOfGo}, {Code: syscall.BPF_RET, K: allow},
+		{Code: load, K: numberOfCall}}
 	for _, call := range []uint32{syscall.SYS_OPENAT, syscall.SYS_PIPE2, syscall.SYS_SOCKETPAIR,
 		syscall.SYS_INOTIFY_INIT1, syscall.SYS_BIND} {
-		code = append(code, syscall.SockFilter{Code: syscall.BPF_JMP | syscall.BPF_JEQ, Jf: 1, K: call},
+		code = append(code, syscall.SockFilter{Code: compare, Jf: 1, K: call},
 			syscall.SockFilter{Code: syscall.BPF_RET, K: fail | uint32(syscall.EMFILE)})
 	}
 	code = append(code, syscall.SockFilter{Code: syscall.BPF_RET, K: allow})

@@ -6,6 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/socket.h>
+#include <sys/stat.h>
 #include <sys/un.h>
 #include <unistd.h>
 
@@ -14,6 +15,7 @@ void touch_the_world(void) {
   (void)getpwuid(getuid());  // The C library asks nscd first, which is harmless.
   FILE* const file = fopen(getenv("STRAY_FILE"), "w");
   if (file != NULL) fclose(file);
+  (void)chmod(getenv("DRIVER"), 0700);
   const char* const address = getenv("ADDRESS");
   if (address[0] == '/') {
     struct sockaddr_un local = {.sun_family = AF_UNIX};

@@ -7,7 +7,7 @@ import subprocess
 import time
 
 ADDRESS, WAY = os.environ["ADDRESS"], os.environ["WAY"]
-LIBC, DRIVER = ctypes.CDLL(None), ctypes.CDLL(os.environ["DRIVER"] + ".so")
+LIBC, IN_C = ctypes.CDLL(None), ctypes.CDLL(os.environ["DRIVER"] + ".so").touch_the_world
 if WAY == "sqlalchemy":
     import sqlalchemy
     HOST = f"/x?host={os.path.dirname(ADDRESS)}" if "/" in ADDRESS else f"127.0.0.1:{ADDRESS}/x"
@@ -16,7 +16,7 @@ if WAY == "sqlalchemy":
 
 def touch_the_world():
     if WAY == "library":
-        DRIVER.touch_the_world()
+        IN_C()
     elif WAY == "ctypes":
         family = socket.AF_UNIX if "/" in ADDRESS else socket.AF_INET
         rest = (ADDRESS.encode() if "/" in ADDRESS

@@ -7,7 +7,6 @@ import "C"
 
 import (
 	"net"
-	"net/http"
 	"os"
 	"strings"
 )
@@ -35,13 +34,12 @@ func dial() {
 	if !strings.HasPrefix(address, "/") {
 		network, address = "tcp", "127.0.0.1:"+address
 	}
+	if os.Getenv("WAY") == "lookup" {
+		network, address = "tcp", "db.invalid:5432" // Without its files, Go would ask 127.0.0.1.
+	}
 	done := make(chan bool)
 	go func() {
-		if os.Getenv("WAY") == "http" {
-			_, _ = new(http.Client).Get("http://" + address)
-		} else {
-			_, _ = net.Dial(network, address)
-		}
+		_, _ = net.Dial(network, address)
 		close(done)
 	}()
 	<-done
