@@ -16,7 +16,7 @@ namespace {
 
 // ---- shrinking
 
-using Fails = FunctionRef<bool(const World&)>;
+using Fails = FunctionRef<bool(const Walk&)>;
 
 class WalkShrinker final : Shrinker {
  public:
@@ -43,7 +43,7 @@ class WalkShrinker final : Shrinker {
     }
     --trials_left_;
     Walk walk = walk_again(nodes_, begin_, fewer);
-    if (!fails_(walk.end)) return false;
+    if (!fails_(walk)) return false;
     steps_ = std::move(walk.steps);
     return true;
   }
@@ -58,11 +58,12 @@ class WalkShrinker final : Shrinker {
 // A walk with its confirmed failure.
 class FailingWalk {
  public:
-  FailingWalk(const Examiner& examiner, const World& begin, Steps its_steps, Failure decided)
+  FailingWalk(const Examiner& examiner, const Path<served::Model>& prefix, Steps its_steps,
+              Failure decided)
       : steps(std::move(its_steps)),
         failure(std::move(decided)),
         examiner_(examiner),
-        begin_(begin) {}
+        prefix_(prefix) {}
 
   Steps steps;
   Failure failure;
@@ -74,14 +75,14 @@ class FailingWalk {
     constexpr int fault_free_trials = 1000;
     constexpr int real_trials = 120;
     const Scenario scenario = failure.scenario;
-    const auto fails_fault_free = [&](const World& end) {
-      return examiner_.fails_fault_free(end, scenario);
+    const auto fails_fault_free = [&](const Walk& walk) {
+      return examiner_.fails_fault_free(end_of(walk), scenario);
     };
-    const auto fails_in_real_time = [&](const World& end) {
-      return examiner_.fails_in_real_time(end, scenario);
+    const auto fails_in_real_time = [&](const Walk& walk) {
+      return examiner_.fails_in_real_time(end_of(walk), scenario);
     };
-    const bool is_shrunk =
-        fails_fault_free(end_of(steps)) && shrinks(fails_fault_free, fault_free_trials);
+    const bool is_shrunk = examiner_.fails_fault_free(end_of(steps), scenario) &&
+                           shrinks(fails_fault_free, fault_free_trials);
     if (!is_shrunk && failure.is_real) (void)shrinks(fails_in_real_time, real_trials);
     while (!steps.empty() && !is_last_fatal) {
       const Steps before(steps.begin(), steps.end() - 1);
@@ -95,8 +96,11 @@ class FailingWalk {
   }
 
  private:
+  [[nodiscard]] World end_of(const Walk& walk) const {
+    return situation_after(examiner_.nodes, prefix_, walk);
+  }
   [[nodiscard]] World end_of(const Steps& some) const {
-    return walk_again(examiner_.nodes, begin_, some).end;
+    return end_of(walk_again(examiner_.nodes, begin_, some));
   }
 
   bool shrinks(Fails fails, int trials_max) {
@@ -112,13 +116,14 @@ class FailingWalk {
     failure = *decided;
     if (is_other_scenario && is_last_fatal) {
       is_last_fatal = false;
-      is_last_fatal = !examiner_.decide(end_of({steps.begin(), steps.end() - 1}), scenario);
+      is_last_fatal = !examiner_.decide(end_of(Steps(steps.begin(), steps.end() - 1)), scenario);
     }
     return true;
   }
 
   const Examiner& examiner_;
-  const World& begin_;
+  const Path<served::Model>& prefix_;
+  const World begin_ = state_after(prefix_, prefix_.steps.size());
 };
 
 // ---- the explanation
@@ -175,8 +180,7 @@ Setback setback_of(const Nodes& nodes, const Path<served::Model>& path, const Fa
 Finding finding_of(const Examiner& examiner, const Path<served::Model>& prefix, Steps steps,
                    Failure failure) {
   const Nodes& nodes = examiner.nodes;
-  FailingWalk walk(examiner, state_after(prefix, prefix.steps.size()), std::move(steps),
-                   std::move(failure));
+  FailingWalk walk(examiner, prefix, std::move(steps), std::move(failure));
   try {
     walk.shrink();
   } catch (const WorkStopped&) {
@@ -217,7 +221,7 @@ std::optional<std::string> objection_to_setback(const Nodes& nodes, const Path<s
   if (std::string inconclusive_reason = unrealistic_step_in(nodes, path);
       !inconclusive_reason.empty())
     return inconclusive_reason;
-  const World end = state_after(path, path.steps.size());
+  const World end = situation_after(nodes, path, {.end = state_after(path, path.steps.size())});
   const auto failure =
       Examiner(nodes, demands, never).decide(end, {setback.down, setback.is_silent});
   if (!failure) return "the cluster recovers";

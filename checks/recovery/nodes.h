@@ -6,6 +6,7 @@
 #include <array>
 #include <cstdint>
 #include <memory>
+#include <span>
 #include <string>
 #include <vector>
 
@@ -73,6 +74,10 @@ class Nodes {
   [[nodiscard]] virtual bool has_store() const { return false; }
   [[nodiscard]] virtual NodeStatus status(const Stage& stage, kit::Value node) const;
   [[nodiscard]] virtual World to_fault_free(const World& state_with_faults) const;
+  /// Takes down the nodes that these steps have asked to stop. The steps lead to `end`.
+  [[nodiscard]] virtual World without_stopped(World end, std::span<const Action> /*steps*/) const {
+    return end;
+  }
 
   // ---- inputs
 

@@ -100,7 +100,8 @@ class Sampler {
     trials.resize(batch.take(workers_, [&](std::size_t k) {
       if (!trials[k].is_new || tally_.demands->is_empty()) return false;
       trials[k].failure =
-          Examiner(nodes_, *tally_.demands, deadline_).examine(trials[k].walk.end, walks_ + k);
+          Examiner(nodes_, *tally_.demands, deadline_)
+              .examine(situation_after(nodes_, prefix_, trials[k].walk), walks_ + k);
       if (trials[k].failure && !unrealistic_prefix_.empty())
         trials[k].failure->outcome.inconclusive_reason = unrealistic_prefix_;
       return trials[k].ends_sample();

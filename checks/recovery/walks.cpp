@@ -350,4 +350,11 @@ Walk walk_again(const Nodes& nodes, const World& begin, const Steps& steps) {
   return walk;
 }
 
+World situation_after(const Nodes& nodes, const Path<served::Model>& prefix, const Walk& walk) {
+  Steps all;
+  for (const auto& [step, state] : prefix.steps) all.push_back(step);
+  all.insert(all.end(), walk.steps.begin(), walk.steps.end());
+  return nodes.without_stopped(walk.end, all);
+}
+
 }  // namespace scrutineer::recovery

@@ -45,4 +45,8 @@ struct Walk {
 /// terms of later messages, so the latest message of the same type and link replaces a missing one.
 [[nodiscard]] Walk walk_again(const Nodes& nodes, const World& begin, const Steps& steps);
 
+/// Returns the state from which the cluster must recover. The walk begins where the prefix ends.
+[[nodiscard]] World situation_after(const Nodes& nodes, const Path<served::Model>& prefix,
+                                    const Walk& walk);
+
 }  // namespace scrutineer::recovery

@@ -83,8 +83,7 @@ constexpr auto bounds_presets = std::to_array<BoundsPreset>({
     {.servers = 3, .terms = 4, .entries = 3, .crashes = 2, .inputs = 48, .queue = 2},
 });
 
-// A walk is as cheap in wide bounds as in narrow ones. Correct code may stop for good after a
-// signal or a failed write, so recovery has neither.
+// A walk is as cheap in wide bounds as in narrow ones.
 constexpr BoundsPreset recovery_preset = {.servers = 3,
                                           .terms = 4,
                                           .entries = 3,
@@ -92,6 +91,8 @@ constexpr BoundsPreset recovery_preset = {.servers = 3,
                                           .inputs = 48,
                                           .queue = 2,
                                           .preemptions = 2,
+                                          .signals = 1,
+                                          .failed_writes = 1,
                                           .failed_dials = 1};
 
 }  // namespace

@@ -10,6 +10,7 @@
 #include "programs/simulation/runs/baseline.h"
 #include "programs/simulation/runs/recovery.h"
 #include "programs/wire/members.h"
+#include "programs/wire/stop_signals.h"
 
 namespace scrutineer::node {
 namespace {
@@ -59,6 +60,24 @@ class ProgramNodes final : public recovery::Nodes {
   // The bounded and the unbounded rules encode states alike, so nothing needs converting.
   [[nodiscard]] kit::World to_fault_free(const kit::World& state_with_faults) const override {
     return state_with_faults;
+  }
+
+  [[nodiscard]] kit::World without_stopped(kit::World end,
+                                           std::span<const kit::Action> steps) const override {
+    const kit::ActionKinds& kinds = with_faults.machine.kinds();
+    ServerSet stopped;
+    for (const kit::Action& step : steps) {
+      if (step.kind == kinds.restart) stopped.erase(step.server);
+      if (!kinds.is_input(step.kind) || step.server == no_server) continue;
+      if (meaning_of(step).step == Step::restart) stopped.erase(step.server);
+      if (is_stop_signal(meaning_of(step).name)) stopped.insert(step.server);
+    }
+    for (ServerId i = 1; i <= fault_free.servers(); ++i) {
+      if (!stopped.contains(i)) continue;
+      end.crashes = 0;
+      end = fault_free.machine.after(end, {fault_free.machine.kinds().crash, i}).value_or(end);
+    }
+    return end;
   }
 
   // ---- inputs

@@ -9,7 +9,7 @@ here=$(CDPATH='' cd -- "$(dirname -- "$0")" && pwd)
 . "$here/../skipping.sh"
 need_tools go
 case $3 in
-  estimates | gates | simulation | stores) need_python redis fakeredis lupa ;;
+  estimates | gates | simulation | stops | stores) need_python redis fakeredis lupa ;;
   python_option) need_python redis fakeredis lupa loguru structlog ;;
   python_drafts) need_python redis fakeredis lupa kubernetes flask requests ;;
   debug) need_python && need_package delve && need_package golang-go ;;

@@ -4,6 +4,7 @@
 
 #include "programs/simulation/runs/lease_driver.h"
 #include "programs/simulation/runs/peer_driver.h"
+#include "programs/wire/stop_signals.h"
 
 namespace scrutineer::simulation {
 namespace {
@@ -38,6 +39,10 @@ void Driver::end_faults(const Conditions& conditions) {
       (void)take({.kind = Kind::resume, .node = i, .cause = cause});
     (void)take({Kind::start, i});
   }
+  for (const Step& step : cluster.steps) {
+    if (step.kind == Kind::start && step.node != no_server) stopping_.erase(step.node);
+    if (node::is_stop_signal(step.input)) stopping_.insert(step.node);
+  }
 }
 
 void Driver::impose(const Conditions& conditions) {
@@ -47,9 +52,12 @@ void Driver::impose(const Conditions& conditions) {
   }
 }
 
-void Driver::restart_exited() {
+void Driver::restart_exited(bool is_grace_over) {
   for (ServerId i = 1; i <= setup.servers && !cluster.is_adopted(); ++i) {
-    if (cluster.statuses[at(i)].role != recovery::Role::exited) continue;
+    if (!cluster[i].is_up) stopping_.erase(i);
+    const bool is_overdue = is_grace_over && stopping_.contains(i);
+    if (cluster.statuses[at(i)].role != recovery::Role::exited && !is_overdue) continue;
+    stopping_.erase(i);
     cluster.leave_bounds();  // The user's bounds may allow no crash.
     (void)take({Kind::crash, i});
   }

@@ -27,8 +27,10 @@ class Driver {
   void end_faults(const Conditions& conditions);
   /// Adds the conditions to a cluster without faults.
   virtual void impose(const Conditions& conditions);
-  /// Ends each node that shows the role `exited`, so that it restarts as after a crash.
-  void restart_exited();
+  /// Ends each node that shows the role `exited`, so that it restarts as after a crash. With
+  /// `is_grace_over`, it also ends the nodes that are still up after a signal to stop.
+  void restart_exited(bool is_grace_over = false);
+  [[nodiscard]] bool has_stopping_node() const { return !stopping_.is_empty(); }
   /// Takes at most one step before `end`. Returns false if the time or the run is over.
   virtual bool advance(Time end) = 0;
   /// Gives a client's write to this node, if it takes one.
@@ -66,6 +68,7 @@ class Driver {
 
  private:
   Conditions conditions_;
+  ServerSet stopping_;  // `end_faults` finds these nodes.
 };
 
 /// Returns a driver that causes no fault. The cluster may have taken steps already.

@@ -120,8 +120,9 @@ class Waiter {
       late_messages_ = cluster_.messages.size();
       late_term_ = cluster_.top_term();
       while (!(result_.is_recovered = look()) && cluster_.now < until && goes_on()) {
-        driver_.restart_exited();
-        const Time next = cluster_.now < steady_at() ? std::min(steady_at(), until) : until;
+        driver_.restart_exited(cluster_.now >= end_of_grace_);
+        Time next = cluster_.now < steady_at() ? std::min(steady_at(), until) : until;
+        if (driver_.has_stopping_node()) next = std::min(next, end_of_grace_);
         is_blocked_ = !driver_.advance(next) && cluster_.now < next;
       }
       if (result_.is_recovered) return true;
@@ -169,6 +170,10 @@ class Waiter {
   const recovery::Demand& demand_;
   const Patience& patience_;
   const Time begin_ = cluster_.now;
+  // A node gets this long to end after a signal. Its cleanup may be slow, so a failure counts only
+  // if it also comes when the node has half of the run.
+  const Time end_of_grace_ =
+      begin_ + driver_.election * (patience_.is_thorough ? patience_.span / 2 : 1);
   const std::uint64_t last_request_ = cluster_.requests + requests_of_recovery;
   const std::uint64_t first_term_ = cluster_.top_term(), first_elections_ = cluster_.elections;
   std::size_t late_messages_ = 0;

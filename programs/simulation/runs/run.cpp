@@ -122,10 +122,8 @@ class Runner {
     if (may_recover()) recover(conditions);
   }
 
-  // Correct code may stop for good after a signal or a failed write.
   [[nodiscard]] bool may_recover() const {
-    return setup_.asks_recovery && !cluster_.is_over() && !cluster_.is_damaged() &&
-           cluster_.faults[Fault::signal] + cluster_.faults[Fault::failed_write] == 0;
+    return setup_.asks_recovery && !cluster_.is_over() && !cluster_.is_damaged();
   }
 
   // A node that stays down could have the only copy of a write, so these runs leave none down.
