@@ -36,6 +36,9 @@ inline constexpr std::string_view after_failed_call = "after a failed call";
 /// A wrong bootstrap is one cause, whichever property it breaks.
 inline constexpr std::string_view separate_clusters = "the nodes form two clusters";
 
+/// Each run that meets this symptom costs a wait and a new process.
+inline constexpr std::string_view endless_step = "a step never ends";
+
 struct Cause {
   std::string property;
   Harm harm = Harm::broken_rule;

@@ -39,7 +39,8 @@ SweepResult Scheduler::run(const std::vector<Assignments>& variations, Strategie
         if (!gives_up_searches(fault.what(), strategies)) throw;
       }
     } while (state_ == State::restarting);
-    if (state_ == State::stopped && has_finding()) look_further(strategies);
+    const bool hangs = has_cause([](const Cause& one) { return one.symptom == endless_step; });
+    if (state_ == State::stopped && has_finding() && !hangs) look_further(strategies);
   } catch (const WorkStopped& stopped) {
     if (stopped.loses_finding) lost_finding_ = stopped.text();
     if (result_.tables.empty() && !has_finding()) throw;

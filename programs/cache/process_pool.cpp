@@ -81,8 +81,21 @@ ProcessPool::Caveats ProcessPool::caveats(const std::string& hello) {
   return caveats_[hello];
 }
 
+// A busy machine or a slow step may delay an answer, so the first hang needs a much longer wait.
+// A search then meets that hang in many states, and must not spend its time on waiting. Its later
+// hangs are only suspicions, which the replay of a finding tests with the usual wait.
+milliseconds ProcessPool::wait_before_hang(milliseconds usual, Purpose purpose) const {
+  if (!has_met_hang_) {
+    const Deadline::Seconds least = 3 * command.timeout, most = 10 * command.timeout;
+    return std::max(usual,
+                    std::chrono::floor<milliseconds>(std::clamp(deadline.left() / 3, least, most)));
+  }
+  if (purpose == Purpose::replay) return usual;
+  return std::clamp(4 * slowest_answer_.load(), command.timeout / 8, usual);
+}
+
 Process::Response ProcessPool::ask(Process& process, std::string_view text, std::size_t count,
-                                   milliseconds first_timeout, Purpose purpose) {
+                                   milliseconds first_timeout, Purpose purpose, bool is_step) {
   WorkClock::charge(WorkClock::call, count);
   // Preparation has no result to lose, so its requests get only a short grace period.
   const Deadline last_moment =
@@ -102,8 +115,15 @@ Process::Response ProcessPool::ask(Process& process, std::string_view text, std:
                       is_replay};
   };
   const auto ask_process = [&](std::string_view lines, std::size_t their_count) {
-    return process.ask(lines, their_count, first_timeout + extra, command.timeout + extra,
-                       heed_limits);
+    if (!is_step) return process.ask(lines, their_count, first_timeout + extra, {}, heed_limits);
+    const auto begin = std::chrono::steady_clock::now();
+    Process::Response response =
+        process.ask(lines, their_count, wait_before_hang(first_timeout + extra, purpose),
+                    wait_before_hang(command.timeout + extra, purpose), heed_limits);
+    const auto time = std::chrono::ceil<milliseconds>(std::chrono::steady_clock::now() - begin);
+    if (response.has_hung) has_met_hang_ = true;
+    if (response.end.empty() && time > slowest_answer_.load()) slowest_answer_ = time;
+    return response;
   };
   return process.store ? process.store->ask(text, ask_process, heed_limits)
                        : ask_process(text, count);
@@ -120,13 +140,13 @@ Process::Response ProcessPool::ask_steps(Process& process, std::string_view text
           : std::max(command.timeout,
                      std::min(command.timeout, hello_timeout / timeouts_of_first_step) *
                          timeouts_of_first_step);
-  return ask(process, text, count, first_timeout, purpose);
+  return ask(process, text, count, first_timeout, purpose, true);
 }
 
 Process::Response ProcessPool::ask_patiently(Process& process, const std::string& request,
                                              Purpose purpose) {
   const milliseconds usual = loads_code(command) ? import_timeout : hello_timeout;
-  return ask(process, request + '\n', 1, std::max(usual, command.timeout), purpose);
+  return ask(process, request + '\n', 1, std::max(usual, command.timeout), purpose, false);
 }
 
 std::string ProcessPool::greet(Process& process, const std::string& hello, Purpose purpose) {

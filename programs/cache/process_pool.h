@@ -5,6 +5,7 @@
 // so the pool adds one only after it would have saved many replays.
 #pragma once
 
+#include <atomic>
 #include <chrono>
 #include <cstdint>
 #include <map>
@@ -69,10 +70,15 @@ class ProcessPool {
 
  private:
   [[nodiscard]] Process::Response ask(Process& process, std::string_view text, std::size_t count,
-                                      std::chrono::milliseconds first_timeout, Purpose purpose);
+                                      std::chrono::milliseconds first_timeout, Purpose purpose,
+                                      bool is_step);
+  [[nodiscard]] std::chrono::milliseconds wait_before_hang(std::chrono::milliseconds usual,
+                                                           Purpose purpose) const;
   [[nodiscard]] std::unique_ptr<Process> idle_one(const Claim& claim, std::size_t replays);
 
   std::chrono::seconds import_time_{};  // The first `hello` of Python or Java took this long.
+  std::atomic<bool> has_met_hang_{false};
+  std::atomic<std::chrono::milliseconds> slowest_answer_{};
   std::mutex mutex_;
   std::vector<std::unique_ptr<Process>> idle_;  // The oldest process comes first.
   std::size_t spares_ = 0;  // Counts the processes that were started while others were idle.

@@ -8,6 +8,7 @@
 #include <fmt/ranges.h>
 #include <nlohmann/json.hpp>
 
+#include "checks/subject/cause.h"
 #include "model/user_text.h"
 #include "programs/properties/client_properties.h"
 #include "programs/traces/blame.h"
@@ -167,6 +168,10 @@ void reword_peers(Story& story) {
   }
 }
 
+bool has_hung(const Answer* answer) {
+  return answer->is_end && answer->panic.value_or("").find(words_of_hang) != std::string::npos;
+}
+
 // The short list of steps omits notes, so move the last few reasons into the explanation.
 void add_reasons(const Run& run, const Environment& environment, Story& story) {
   constexpr std::size_t reasons_max = 3;
@@ -256,6 +261,8 @@ Story story_of(CheckedProgram& checked, served::KitTrace trace) {
   if (story.has_sites) reword_peers(story);
   const bool has_finding = trace.property != no_property || trace.sequel.has_value();
   if (has_finding && story.kind != PropertyKind::reachable) add_separate_clusters(story, run);
+  if (has_finding && std::ranges::any_of(run, has_hung, &Exchange::answer))
+    story.explanation.symptom = endless_step;
   if (has_finding) add_reasons(run, dialect.environment, story);
   add_sites(story, run,
             trace.sequel  ? Blamed::recovery

@@ -183,7 +183,7 @@ Process::Response Process::ask(std::string_view text, std::size_t count, millise
     } else if (now >= due) {
       response.has_hung = true;
       const Deadline::Seconds waited = response.lines.empty() ? first_timeout : timeout;
-      response.end = fmt::format("did not answer within {:g} s", waited.count());
+      response.end = fmt::format("{} {:g} s", words_of_hang, waited.count());
     } else if (is_silent) {
       was_over = has_exited();
     }

@@ -36,6 +36,9 @@ class Confinement;
 /// WorkStopped reports this moment if a limit ends a build, a `hello` or the first walks.
 inline constexpr const char* before_ready = "before the node program was ready";
 
+/// The end of a process that has hung begins with these words. Stored traces have them too.
+inline constexpr std::string_view words_of_hang = "did not answer within";
+
 /// How a node program is started.
 struct Command {
   std::vector<std::string> words;

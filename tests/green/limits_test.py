@@ -70,7 +70,7 @@ class Builds(unittest.TestCase):
                     preexec_fn=lambda: signal.signal(signal.SIGINT, signal.SIG_DFL)) as process:
                 wait_until(self.pid.exists)
                 os.killpg(process.pid, signal.SIGINT)
-                self.assertIn(process.wait(60), (130, -signal.SIGINT))
+                self.assertEqual(process.wait(60), 130)
                 self.expect_no_compiler()
 
 
@@ -116,8 +116,7 @@ class SlowPrograms(unittest.TestCase):
         wait_until(lambda: requests() > answers)
         process.terminate()
         report = process.communicate(timeout=120)[0]
-        self.assertIn(process.returncode, [143, -signal.SIGTERM] + [65] * (quirks == "hides"),
-                      report)
+        self.assertIn(process.returncode, [143] + [65] * (quirks == "hides"), report)
         self.assertNotIn("HOLDS", report)
 
     def test_a_limit_and_a_signal_end_any_request(self):
@@ -140,7 +139,24 @@ class SlowPrograms(unittest.TestCase):
         self.assertIn("VIOLATED: election_safety in 6 steps", process.communicate()[0])
         self.assertLess(requests(), 2000)
 
-    def test_only_the_first_step_of_a_process_may_be_slow(self):
+    def test_a_signal_while_the_program_starts_leaves_a_report(self):
+        for command in "sweep", "check", "simulate":
+            process, requests = self.start([command], "", 0)
+            wait_until(lambda: requests() > 0)
+            process.terminate()
+            report = process.communicate(timeout=120)[0]
+            self.assertEqual(process.returncode, 143, report)
+            self.assertIn("INCOMPLETE", report)
+
+    def test_a_slow_answer_is_no_hang(self):
+        expect(run("check", "--servers", 2, "--max-term", 1, "--threads", 1, *quirky("slow_vote"),
+                   "--node-timeout", "1s", SLOW="1.5"), 0, "HOLDS")
+
+    def test_a_hang_leaves_a_short_sweep_the_time_to_report_it(self):
+        expect(run("sweep", *quirky("slow_vote"), "--node-timeout", "1s", "--time-limit", "20s",
+                   SLOW="3600"), 1, "VIOLATED: no_panic", "did not answer")
+
+    def test_the_first_step_of_a_process_may_be_slow(self):
         words = ["check", "--servers", 2, "--max-term", 1, "--threads", 1]
         expect(run(*words, *quirky("cold"), COLD="2.2"), 0)
         expect(run(*words, *quirky("cold"), "--node-timeout", "20ms", COLD="3600"), 1,

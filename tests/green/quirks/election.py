@@ -8,6 +8,7 @@ QUIRKS = {
     "votes_twice": "a node grants every request of its term",
     "grows": "each heartbeat adds to a list",
     "cold": "the first step of a process takes COLD seconds",
+    "slow_vote": "the first vote of a process takes SLOW seconds",
     "stalls": "all processes together answer ANSWERS requests, which they count in the file COUNT",
     "hides": "a count of timeouts is missing from the state",
     "lazy": "a node enters a term in one step, and stores it and asks for votes in the next",
@@ -88,6 +89,9 @@ class Node:
         if body["type"] == "Ask" and body["term"] + ("votes_twice" in quirks) > self.term:
             self.role, self.term, self.vote, self.owes = "follower", body["term"], src, False
             self.store()
+            if "slow_vote" in quirks:
+                quirks.remove("slow_vote")
+                time.sleep(float(os.environ["SLOW"]))
             return {"send": [{"dest": src, "body": {"type": "Grant", "term": self.term}}]}
         if body["type"] == "Ask":
             self.has_refused = "rare" in quirks
