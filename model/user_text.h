@@ -29,8 +29,8 @@ namespace scrutineer {
 // -------------------------------------------------------------------------------------------------
 // The escaper for terminals and for formats of plain lines.
 
-/// `text` with its control characters and line separators escaped, so that it neither breaks a line
-/// nor drives a terminal. All other bytes stay, so a second pass changes nothing.
+/// `text` with its control characters escaped, so that it neither breaks nor reorders a line, nor
+/// drives a terminal. All other bytes stay, so a second pass changes nothing.
 [[nodiscard]] inline std::string printable(std::string_view text) {
   std::string result;
   for (std::size_t at = 0, end = 0; at < text.size(); ++at) {
@@ -38,7 +38,10 @@ namespace scrutineer {
     const auto byte = static_cast<unsigned char>(text[at]);
     if (byte < 0x20 || byte == 0x7f) end = at + 1;
     if (byte == 0xc2 && next >= "\xc2\x80" && next < "\xc2\xa0") end = at + 2;
-    if (byte == 0xe2 && (next == "\u2028" || next == "\u2029")) end = at + 3;
+    // U+2028 and U+2029 break a line. U+202A to U+202E and U+2066 to U+2069 reorder it.
+    if (byte == 0xe2 && ((next >= "\xe2\x80\xa8" && next < "\xe2\x80\xaf") ||
+                         (next >= "\xe2\x81\xa6" && next < "\xe2\x81\xaa")))
+      end = at + 3;
     if (at >= end) {
       result += text[at];
     } else {

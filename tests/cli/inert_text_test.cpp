@@ -12,6 +12,7 @@ namespace {
 
 const std::string hostile_text =
     "x\n::error::a\r::error::b\n  ::error::c ##[error]d\n```\n# heading\n<b>bold<\\b> \x1b[31m"
+    "\xE2\x80\xAE"
     "\xC2\x9B \xE2\x80\xA8 \"; %%{init: 1}%% === run === [link](to) ]]> ` | \nBROKEN";
 
 // The text in quotes, as both JSON and TOML read it.
@@ -47,7 +48,7 @@ variant(H, H, { careful = false, idle = false }, "never_on", 1, H)
 
 void expect_inert(const std::string& text) {
   CAPTURE(text);
-  for (const char* bad : {"\x1b", "\r", "\xC2\x9B"}) CHECK_FALSE(has(text, bad));
+  for (const char* bad : {"\x1b", "\r", "\xC2\x9B", "\xE2\x80\xAE"}) CHECK_FALSE(has(text, bad));
   for (const std::string& line : lines_of(text)) {
     CHECK_FALSE(line.substr(std::min(line.find_first_not_of(' '), line.size())).starts_with("::"));
   }
@@ -212,6 +213,8 @@ properties = ["calm", "never_on", "unasked", "holds: not a.on and\n'<b>bold</b>\
 }
 
 TEST_CASE("inert text: each escaper") {
+  CHECK(printable("\xE2\x80\xAE\xE2\x80\xAF\xE2\x81\xA6") ==
+        "\\xe2\\x80\\xae\xE2\x80\xAF\\xe2\\x81\\xa6");
   CHECK(printable("a\n\x1b\x7f\xC2\x85\xC2\xA0\xE2\x80\xA9ä") ==
         "a\\n\\x1b\\x7f\\xc2\\x85\xC2\xA0\\xe2\\x80\\xa9ä");
   CHECK(printable(printable(hostile_text)) == printable(hostile_text));
