@@ -111,14 +111,14 @@ nlohmann::ordered_json tally_json(const simulation::Tally& tally) {
 }
 
 std::string simulated_verdict(const CheckOutcome& outcome,
-                              std::span<const simulation::Found> findings, std::uint64_t seed) {
+                              std::span<const simulation::Found> findings, std::uint64_t seed,
+                              bool is_answer) {
   const std::string runs = count_text(outcome.simulated->runs, "run", "runs");
   if (findings.empty()) {
     const std::string end =
         is_limit(outcome.stop) ? "; " + WorkStopped{outcome.stop, "first"}.text() : "";
-    return fmt::format(
-        "INCOMPLETE: {} met no violation{}; nothing is proved\n  sampled with --seed {}\n", runs,
-        end, seed);
+    return fmt::format("{}: {} met no violation{}; nothing is proved\n  sampled with --seed {}\n",
+                       is_answer ? "SAMPLED" : "INCOMPLETE", runs, end, seed);
   }
   ViolationList violations;
   for (const simulation::Found& one : findings) violations.add(one.property);

@@ -20,10 +20,10 @@ namespace scrutineer {
 /// `docs/json.md` describes the members.
 [[nodiscard]] nlohmann::ordered_json tally_json(const simulation::Tally& tally);
 
-/// Returns the last lines of the command `simulate`.
+/// Returns the last lines of the command `simulate`. With `is_answer`, a clean sample is enough.
 [[nodiscard]] std::string simulated_verdict(const CheckOutcome& outcome,
                                             std::span<const simulation::Found> findings,
-                                            std::uint64_t seed);
+                                            std::uint64_t seed, bool is_answer);
 
 /// Returns a text such as "two leaders: election_safety at node.go:83".
 [[nodiscard]] std::string cause_text(const Cause& cause);

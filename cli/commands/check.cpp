@@ -377,6 +377,7 @@ void CheckCommand::prepare() {
 
 int CheckCommand::run(const Streams& streams) try {
   Ranks& ranks = *streams.ranks;
+  const auto starting = watch_while_program_starts(true);
 
   // 1. Settings
   Check check = check_of_arguments(arguments, streams);

@@ -85,6 +85,7 @@ class PartialSearchCommand : public Command {
   void prepare() override { parse_sound_values(); }
 
   int run(const Streams& streams) override try {
+    const auto starting = watch_while_program_starts();
     require_start_for_at(target_);
     limit_programs(deadline(), limits().memory_bytes_max);
     limit_first_walks();
@@ -337,7 +338,11 @@ class SimulateCommand final : public PartialSearchCommand {
       if (shown.empty() || keeps_going()) shown.push_back(one.property);
       causes.push_back(cause_text(one.cause));
     }
-    const std::string verdict = simulated_verdict(result.outcome, result.findings, options_.seed);
+    // No search could prove `recovers`, so a sample of it alone is a full answer, as with `check`.
+    const bool is_answer = check.properties.asked().size() == 1 && needs_timers &&
+                           result.outcome.verdict == Verdict::sampled;
+    const std::string verdict =
+        simulated_verdict(result.outcome, result.findings, options_.seed, is_answer);
     const auto report = [check, tally, end = findings_text(causes) + verdict](
                             const std::vector<Story>& stories, const RenderOptions& view) {
       std::string text = printable(check.variant) + "\n\n";
@@ -345,7 +350,7 @@ class SimulateCommand final : public PartialSearchCommand {
       if (!stories.empty() && !view.is_full) return text + end;
       return text + tally_text(tally, view.is_full) + assumptions_text(tally) + end;
     };
-    return Found{shown.empty() ? Verdict::incomplete : Verdict::violated,
+    return Found{is_answer || !shown.empty() ? result.outcome.verdict : Verdict::incomplete,
                  shown,
                  verdict,
                  report,

@@ -94,6 +94,7 @@ class SweepCommand final : public Command {
   [[nodiscard]] bool is_search() const override { return true; }
 
   int run(const Streams& streams) override try {
+    const SignalWatch signals;
     const auto counting = take_budget_in_calls();
     limit_builds(Deadline::after(limits_.time_max, begun_));
     if (!limits_.time_max) limits_.time_max = std::chrono::minutes(2);
@@ -107,7 +108,6 @@ class SweepCommand final : public Command {
     invocation_ = invocation_of(check);
     is_brief_ = check.protocol->runs_code() && !view_.is_full;
     reports_findings_last_ = check.protocol->runs_code();
-    const SignalWatch signals;
     const sweep::SweepResult result = sweep_all(target, check, signals, streams);
     if (!result.tables.empty() && !result.tables[0].plan.raised.empty()) {
       invocation_ = invocation_of(usual_check(result.tables[0].plan.raised, streams));

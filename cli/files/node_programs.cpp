@@ -80,7 +80,7 @@ node::Command command_on_runtime(const node::Code& code) {
   node::Command& command = programs().built.try_emplace(key, key).first->second;
   if (command.confinement == nullptr) {
     const auto begin = WorkClock::now();
-    command.words = build_program(code, programs().end_of_builds);
+    command.words = build_program(code, Deadline(programs().end_of_builds.end(), &stop_flag()));
     command.confinement = confinement_for(code.language);
     const auto time = WorkClock::now() - begin;
     programs().build_time += time;
@@ -184,6 +184,10 @@ void limit_builds(const Deadline& deadline) { programs().end_of_builds = deadlin
 WorkClock::duration unlimited_build_time() {
   const bool is_limited = programs().end_of_builds.has_end();
   return is_limited ? WorkClock::duration() : programs().build_time;
+}
+
+std::unique_ptr<SignalWatch> watch_while_program_starts(bool may_pause) {
+  return node_options().is_typed() ? std::make_unique<SignalWatch>(may_pause) : nullptr;
 }
 
 const node::ProgramSubject& typed_program(const std::set<std::string>& keys) {

@@ -15,6 +15,7 @@
 
 #include <toml++/toml.h>
 
+#include "cli/system/signals.h"
 #include "cli/system/streams.h"
 #include "programs/subject/program_subject.h"
 
@@ -59,6 +60,10 @@ void limit_first_walks();
 void limit_builds(const Deadline& deadline);
 /// How long the builds of this command have taken outside of any limit.
 [[nodiscard]] Deadline::Clock::duration unlimited_build_time();
+
+/// Lets a signal end the build and the start of a typed program with a report. Returns null without
+/// such a program, since the reading of a model would not heed the signal.
+[[nodiscard]] std::unique_ptr<SignalWatch> watch_while_program_starts(bool may_pause = false);
 
 /// The program of `node_options`; it starts now. `keys`: the settings that the user names. Throws
 /// UsageError, kit::Refusal and ConfigurationError.

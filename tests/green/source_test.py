@@ -129,7 +129,7 @@ class Source(ProjectCase):
         self.assertEqual(page.count("<mark>142"), 3)  # the finding, and both steps
 
     def test_any_language_may_name_a_place_and_a_wrong_one_loses_no_finding(self):
-        (self.root / "node.txt").write_bytes(b"one\r\n\ttwo \x1b[31m\xff\r\n")
+        (self.root / "node.txt").write_bytes(b"one\r\n\ttwo \x1b[31m\xff\xe2\x80\xae\r\n")
         program = python(HERE / "wire" / "placed.py")
         for place, is_shown in [({"file": "node.txt", "line": 2}, True),
                                 ({"file": "node.txt", "line": 3}, False),
@@ -140,7 +140,7 @@ class Source(ProjectCase):
                                    "--sarif", "s", PLACE=json.dumps(place))
             expect(done, 1, "leads at once", "VIOLATED: election_safety")
             self.assertEqual("2 >     two" in done.stdout, is_shown, done.stdout)
-            self.assertNotIn("\x1b", done.stdout)
+            self.assertNotRegex(done.stdout, "[\x1b\u202e]")
             uris = set(re.findall(r'"uri": "(?:.*/)?(.*)"', (self.root / "s").read_text()))
             self.assertEqual(uris, {"node.txt" if is_shown else "placed.py"})
 
