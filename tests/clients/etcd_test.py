@@ -84,6 +84,12 @@ class Example(unittest.TestCase):
         expect(done, 1, "VIOLATED: single_session_leader", "on Revoke", "still led")
         self.assertNotIn("by design", done.stdout)
 
+    def test_a_session_that_is_revoked_in_its_last_tick_is_not_accepted(self):
+        self.edit_worker("<-session.Done()", "session.Orphan(); time.Sleep(time.Second); "
+                         "_ = session.Close(); time.Sleep(time.Second)")
+        expect(run("check", "--go", PROJECT.folder, "--property", "single_session_leader",
+                   *sets(max_delay=0, max_failures=0)), 1, "on Revoke", "still led")
+
     def test_a_worker_that_leads_before_it_has_won_is_not_accepted(self):
         self.edit_worker("election := ", "w.leads.Store(true); election := ")
         expect(run("check", "--go", PROJECT.folder, "--property", "single_session_leader",

@@ -122,6 +122,7 @@ func (all leases) ids() (ids []int64) {
 // Tick ends a lease as soon as its time is over. etcd may take half a second more, but no client
 // can count on that.
 func (s *server) Tick() {
+	s.Revoked = 0
 	for _, one := range append(leases(nil), s.Leases...) {
 		if one.TicksLeft--; one.TicksLeft == 0 {
 			s.revoke(one.ID)

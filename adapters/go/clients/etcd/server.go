@@ -65,6 +65,9 @@ type server struct {
 	Leases  leases         `json:"leases,omitempty"`
 	Granted map[string]int `json:"granted"` // Granted counts the leases that each node has got.
 	Fence   fence          `json:"fence"`
+	// Revoked counts the leases that were revoked in this tick, and would have expired at its end.
+	// Their remaining time alone would not tell a property which of the two has happened.
+	Revoked int `json:"revoked,omitempty"`
 }
 
 func (s *server) State() any { return s }
@@ -87,6 +90,9 @@ func (s *server) Serve(node string, body []byte) (_ any, renews bool) {
 	case "KeepAlive":
 		reply, renews = s.keepAlive(call.Lease)
 	case "Revoke":
+		if one := s.Leases.find(call.Lease); one != nil && one.TicksLeft == 1 {
+			s.Revoked++
+		}
 		reply = s.revoke(call.Lease)
 	case "TimeToLive":
 		reply = s.timeToLive(call)
@@ -134,7 +140,7 @@ func (s *server) term() int {
 
 // View has the same members in all states, because each new member makes a search start over.
 func (s *server) View() sim.Object {
-	view := sim.Object{"term": s.term(), "revision": s.History.revision()}
+	view := sim.Object{"term": s.term(), "revision": s.History.revision(), "revoked": s.Revoked}
 	if options.HasFencing() {
 		view["write_term"] = s.Fence.WriteTerm
 	}
