@@ -100,6 +100,8 @@ int run_or_explain(const std::vector<std::string>& words, const Streams& streams
     return report(streams, "", error.what(), exit_bad_configuration);
   } catch (const OutputError& error) {
     return report(streams, "", error.what(), exit_output_error);
+  } catch (const postgres::FullDisk& error) {
+    return report(streams, "", error.what(), exit_output_error);
   } catch (const WorkStopped& late) {
     return report(streams, "INCOMPLETE: ", late.text().c_str(), exit_status_after(late));
   } catch (const RankHasLeft&) {

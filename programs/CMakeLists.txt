@@ -2,7 +2,8 @@
 
 target_sources(scrutineer_nodes PRIVATE
   cache/answers.cpp cache/batches.cpp cache/coverage.cpp cache/itineraries.cpp
-  cache/process_pool.cpp cache/program.cpp cache/refusals.cpp cache/tokens.cpp cache/transitions.cpp
+  cache/process_pool.cpp cache/program.cpp cache/refusals.cpp
+  cache/tokens.cpp cache/transitions.cpp
   checked_program.cpp
   clients/history.cpp clients/waiting_clients.cpp
   directed/directed_hunt.cpp directed/director.cpp directed/script.cpp
@@ -23,8 +24,8 @@ target_sources(scrutineer_postgres PRIVATE
   postgres/connection.cpp postgres/contents.cpp postgres/database.cpp postgres/engine.cpp
   postgres/failures.cpp postgres/journal.cpp postgres/labels.cpp postgres/migrations.cpp
   postgres/observation.cpp postgres/party.cpp postgres/replay.cpp postgres/schemas.cpp
-  postgres/server.cpp postgres/statements.cpp postgres/store.cpp postgres/values.cpp
-  postgres/views.cpp)
+  postgres/scripts.cpp postgres/server.cpp postgres/stalls.cpp postgres/statements.cpp
+  postgres/store.cpp postgres/ties.cpp postgres/values.cpp postgres/views.cpp)
 
 target_sources(scrutineer_simulation PRIVATE
   recovery/program_nodes.cpp

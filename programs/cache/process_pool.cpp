@@ -185,13 +185,14 @@ std::string ProcessPool::greet(Process& process, const std::string& hello, Purpo
   (void)process.take_log();  // Discard the log so far, which belongs to no step.
   const std::lock_guard lock(mutex_);
   caveats_[hello].assumptions = texts_in(answer, "assumes");
-  if (process.store) {
-    std::ranges::move(postgres::Host::assumptions(),
-                      std::back_inserter(caveats_[hello].assumptions));
-  }
   if (answer.value("events", nlohmann::json()) == true) {
     caveats_[hello].warnings = texts_in(answer, "warns");
     caveats_[hello].relies_on = texts_in(answer, "relies_on");
+  }
+  if (process.store) {
+    std::ranges::move(process.store->assumptions(),
+                      std::back_inserter(caveats_[hello].assumptions));
+    std::ranges::move(process.store->warnings(), std::back_inserter(caveats_[hello].warnings));
   }
   return response.lines[0];
 }

@@ -4,6 +4,7 @@
 #include <cstdint>
 
 #include <fcntl.h>
+#include <pwd.h>
 #include <sys/mman.h>
 #include <sys/time.h>
 #include <unistd.h>
@@ -34,5 +35,13 @@ extern "C" int gettimeofday(timeval* time, void* /*zone*/) noexcept {
 // The server's timeouts would run out in real time, so they never start. The store plays them.
 extern "C" int setitimer(int /*kind*/, const itimerval* /*value*/, itimerval* /*old*/) noexcept {
   return 0;
+}
+
+// initdb wants a name for its user id, and `docker run --user` gives it none.
+extern "C" passwd* getpwuid(uid_t user) {
+  static char name[] = "scrutineer", none[] = "";  // NOLINT(modernize-avoid-c-arrays)
+  static passwd entry;
+  entry = {name, none, user, getegid(), none, none, none};
+  return &entry;
 }
 // NOLINTEND(readability-inconsistent-declaration-parameter-name)

@@ -9,6 +9,7 @@
 #include <poll.h>
 
 #include "model/kit/condition.h"
+#include "programs/postgres/surroundings.h"
 #include "programs/wire/spawn.h"
 
 namespace scrutineer::postgres {
@@ -113,6 +114,19 @@ void load_libpq(const std::filesystem::path& folder) {
     throw kit::Refusal("PostgreSQL's libpq.so.5 is missing; install it: apt-get install libpq5");
 }
 
+bool speaks_of_full_disk(std::string_view message) {
+  return message.find("No space left on device") != message.npos ||
+         message.find("Check free disk space") != message.npos ||
+         message.find("Disk quota exceeded") != message.npos;
+}
+
+void throw_full_disk(const std::string& folder) {
+  throw FullDisk(
+      fmt::format("the private PostgreSQL server cannot write in {}: No space left on device; "
+                  "TMPDIR chooses another place",
+                  folder));
+}
+
 std::string literal_of(const Text& text) {
   if (!text) return "NULL";
   std::string literal = "'";
@@ -121,7 +135,8 @@ std::string literal_of(const Text& text) {
 }
 
 Connection::Connection(const std::string& socket_folder, const std::string& user)
-    : parameters_(fmt::format("host='{}' port=5432 dbname=postgres user={} password=none",
+    : folder_(socket_folder),
+      parameters_(fmt::format("host='{}' port=5432 dbname=postgres user={} password=none",
                               socket_folder, user)),
       handle_(open_quietly(parameters_)) {}
 
@@ -141,8 +156,9 @@ Connection::Status Connection::status() const {
 }
 
 void Connection::require(bool has_worked) const {
-  if (!has_worked)
-    throw kit::Refusal(fmt::format("the private PostgreSQL server has failed: {}", problem()));
+  if (has_worked) return;
+  if (speaks_of_full_disk(pq().error(handle_))) throw_full_disk(folder_);
+  throw kit::Refusal(fmt::format("the private PostgreSQL server has failed: {}", problem()));
 }
 
 void Connection::send(const std::string& sql) { require(pq().send(handle_, sql.c_str()) != 0); }
@@ -181,6 +197,10 @@ std::optional<std::vector<Result>> Connection::receive(std::chrono::microseconds
     const bool is_copy = status == copy_in || status == copy_out;
     received_.push_back(is_copy ? Result{.tag = "COPY"} : result_of(raw));
     pq().clear(raw);
+    // The user's code must not get this error as its own.
+    if (const auto& error = received_.back().error;
+        error.contains("code") && error.at("code") == "53100")
+      throw_full_disk(folder_);
     if (!is_copy) continue;
     // The caller refuses a COPY by its tag, and a new connection is the shortest way out of it.
     pq().finish(std::exchange(handle_, open_quietly(parameters_)));

@@ -10,6 +10,7 @@
 #include <map>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 namespace scrutineer::postgres {
@@ -35,7 +36,7 @@ struct Result {
 /// Looks for libpq in the system, and then in `folder`. Throws kit::Refusal.
 void load_libpq(const std::filesystem::path& folder);
 
-/// Not thread-safe. The functions throw kit::Refusal if the server is gone.
+/// Not thread-safe. The functions throw kit::Refusal if the server is gone, or FullDisk.
 class Connection {
  public:
   /// REQUIRES: libpq is loaded. The connection may have failed; see `problem`.
@@ -66,11 +67,16 @@ class Connection {
  private:
   void require(bool has_worked) const;
 
-  std::string parameters_;
+  std::string folder_, parameters_;
   void* handle_;
   bool describes_ = false;
   std::vector<Result> received_;
 };
+
+/// Says whether an error of the system or of the server is that of a full disk.
+[[nodiscard]] bool speaks_of_full_disk(std::string_view message);
+/// Throws FullDisk, whose text has that reason too.
+[[noreturn]] void throw_full_disk(const std::string& folder);
 
 /// No statement may compute for longer than this.
 inline constexpr std::chrono::seconds statement_time_max{20};

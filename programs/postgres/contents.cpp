@@ -88,6 +88,8 @@ void for_each_time(Contents& contents, TimeVisitor visit) {
 void to_json(nlohmann::json& made, const Entry& entry) {
   if (entry.kind == Entry::Kind::statement) made = entry.statement;
   if (entry.kind == Entry::Kind::cancel) made["cancel"] = entry.error;
+  if (entry.kind == Entry::Kind::resume) made["resume"] = true;
+  if (entry.stall != Stall::none) made["stall"] = entry.stall;
   made["connection"] = entry.connection;
   made["at"] = entry.from_now;
   if (!entry.sequences.empty()) made["sequences"] = entry.sequences;
@@ -101,9 +103,9 @@ void to_json(nlohmann::json& made, const Contents& contents) {
   if (contents.base != contents.latest) made["base"] = json_of(contents.base);
   made["journal"] = contents.journal;
   for (const auto& [connection, one] : contents.activities) {
-    made["open"][connection] =
-        nlohmann::json::array({one.status, one.holds_locks, one.is_deadlocked, one.isolation,
-                               one.statement_timeout, one.lock_timeout, one.idle_timeout});
+    made["open"][connection] = nlohmann::json::array(
+        {one.status, one.holds_locks, one.is_deadlocked, one.isolation, one.statement_timeout,
+         one.lock_timeout, one.idle_timeout, one.stall});
   }
   made["advisory_locks"] = contents.advisory_locks;
   made["ended_entries"] = contents.ended_entries;

@@ -40,22 +40,28 @@ struct Snapshot {
   bool operator==(const Snapshot&) const = default;
 };
 
+/// Where a statement stops, so that others can overtake it (`stalls.h`).
+enum class Stall : std::uint8_t { none, before_write, before_commit };
+
 struct Entry {
-  enum class Kind : std::uint8_t { statement, cancel, close };
+  /// `resume` lets a statement go on that has stalled.
+  enum class Kind : std::uint8_t { statement, cancel, close, resume };
   Kind kind = Kind::statement;
   std::string connection = {};
   Statement statement = {};
   Error error = {};  // The statement that a cancel ends gets this error.
   Milliseconds from_now = 0;
   Sequences sequences = {};  // The entry has advanced these sequences from these values.
+  Stall stall = Stall::none;
   bool operator==(const Entry&) const = default;
 };
 
-/// A connection that is in a transaction, or whose statement waits for a lock.
+/// A connection that is in a transaction, or whose statement waits for a lock or has stalled.
 struct Activity {
   Connection::Status status = Connection::Status::busy;
   bool holds_locks = false;  // It holds a lock that could keep a writer waiting.
   bool is_deadlocked = false;
+  Stall stall = Stall::none;
   std::string isolation = {};
   /// Each limit is 0 if the session has none.
   Milliseconds statement_timeout = 0, lock_timeout = 0, idle_timeout = 0;

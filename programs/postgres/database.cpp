@@ -19,7 +19,7 @@ constexpr int rebuilds_between_vacuums = 32;
 // The server counts the position of an error in characters, from 1.
 std::string place_of(const Script& script, const Error& error) {
   if (!error.contains("position")) return script.name;
-  int line = 1;
+  int line = script.first_line;
   for (int left = std::stoi(error.at("position")); const char c : script.sql) {
     if ((static_cast<unsigned char>(c) & 0xc0U) != 0x80U && --left == 0) break;
     line += c == '\n' ? 1 : 0;
@@ -35,8 +35,9 @@ bool has_timestamp(const std::vector<Row>& rows) {
 }  // namespace
 
 void Database::reset() {
-  usual_pool_.reset();
-  other_pool_.reset();
+  // Only now that no statement runs may the stalls end, or one of them would commit.
+  const bool had_usual = usual_pool_.reset(), had_other = other_pool_.reset();
+  if (had_usual || had_other) (void)restorer_->run("SELECT pg_advisory_unlock_all()");
 }
 
 bool Database::has_new_ddl() {
@@ -93,7 +94,7 @@ void Database::restore_schema(std::uint64_t hash) {
   const KnownSchema& known = schemas_.at(hash);
   if (known.contents) {
     restore(*known.contents, known.present);
-    (void)Replay(server_, *restorer_, usual_pool_, *known.contents, known.present).run();
+    (void)Replay(server_, *restorer_, usual_pool_, *schema_, *known.contents, known.present).run();
     reset();
   } else {
     run_scripts(known.scripts, known.present);
@@ -159,7 +160,8 @@ Outcome Database::play(const Contents& contents, Circumstances circumstances,
   std::map<std::string, std::string> inserts = std::exchange(inserts_, {});
   sequences_.clear();
   Replay replay(server_, *restorer_,
-                circumstances.has_other_connections ? other_pool_ : usual_pool_, contents, present);
+                circumstances.has_other_connections ? other_pool_ : usual_pool_, *schema_, contents,
+                present);
   if (!replay.run()) return {.has_departed = true};
   Observation observation(replay, *restorer_, contents, present);
   if (!observation.is_table_locked() && has_new_ddl()) {

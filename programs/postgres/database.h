@@ -8,8 +8,8 @@
 #include <string>
 #include <vector>
 
-#include "programs/postgres/migrations.h"
 #include "programs/postgres/observation.h"
+#include "programs/postgres/scripts.h"
 
 namespace scrutineer::postgres {
 
@@ -29,6 +29,9 @@ class Database {
   /// Runs the whole journal. The members that follow from it are as before its last entry.
   [[nodiscard]] Outcome play(const Contents& contents, Circumstances circumstances,
                              WantsFootprint wants_footprint);
+
+  /// REQUIRES: some contents have had this hash.
+  [[nodiscard]] const Schema& schema(std::uint64_t hash) const { return schemas_.at(hash).schema; }
 
  private:
   // A schema is restored by repeating whatever has first led to it.

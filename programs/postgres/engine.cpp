@@ -340,6 +340,11 @@ std::shared_ptr<const Effect> Engine::effect_of(const Contents& contents, const 
   return effects_[question.depends_on_present ? dated_key : key] = std::move(effect);
 }
 
+bool Engine::has_own_sql(const Contents& contents) {
+  const std::lock_guard lock(mutex_);
+  return database().schema(contents.latest.schema).has_own_sql;
+}
+
 Engine::Costs Engine::costs() {
   const std::lock_guard lock(mutex_);
   return costs_;

@@ -53,6 +53,9 @@ class Engine {
   [[nodiscard]] std::shared_ptr<const Effect> effect_of(const Contents& contents,
                                                         const Entry& entry, const Timing& timing);
 
+  /// Says whether the schema has a function, a view or a policy.
+  [[nodiscard]] bool has_own_sql(const Contents& contents);
+
   struct Costs {
     std::chrono::duration<double> start{}, work{};
     std::uint64_t effects = 0;

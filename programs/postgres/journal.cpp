@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <span>
 
+#include "programs/postgres/ties.h"
+
 namespace scrutineer::postgres {
 namespace {
 
@@ -113,6 +115,21 @@ Contents contents_with(const Outcome& outcome, const Selection& kept) {
   return contents;
 }
 
+// A statement that has stalled, and has gone on before anything else happened, need not stall
+// there.
+Contents without_idle_stalls(Contents contents) {
+  std::vector<Entry>& journal = contents.journal;
+  for (std::size_t k = journal.size(); k-- > 1 && contents.ended_entries == 0;) {
+    if (journal[k].kind != Entry::Kind::resume || journal[k - 1].stall == Stall::none ||
+        journal[k - 1].connection != journal[k].connection)
+      continue;
+    journal[k - 1].stall = journal[k].stall;
+    journal[k - 1].sequences.merge(journal[k].sequences);
+    journal.erase(journal.begin() + static_cast<std::ptrdiff_t>(k));
+  }
+  return contents;
+}
+
 }  // namespace
 
 bool may_shorten(const Outcome& outcome) { return !selections_for(outcome).empty(); }
@@ -121,16 +138,19 @@ Contents shortened(const Outcome& outcome, Database& database, Milliseconds pres
   if (outcome.contents.activities.empty()) return contents_with(outcome, {});
   for (const Selection& kept : selections_for(outcome)) {
     Contents shorter = contents_with(outcome, kept);
-    const Outcome other = database.play(shorter, {present}, [](const Outcome&) { return true; });
+    const Outcome other =
+        database.play(ranked(shorter), {present}, [](const Outcome&) { return true; });
     // A footprint does not say who has locked which row, but the replies do.
-    const auto reply_at = [&](std::size_t k) { return outcome.replies_so_far[k]; };
-    if (other.footprint == outcome.footprint &&
-        other.contents.latest.tables == outcome.contents.latest.tables &&
+    const auto reply_at = [&](std::size_t k) {
+      return without_microseconds(outcome.replies_so_far[k]);
+    };
+    if (ranked(other.footprint) == ranked(outcome.footprint) &&
+        ranked(other.contents.latest.tables) == ranked(outcome.contents.latest.tables) &&
         (std::ranges::is_sorted(kept) ||
-         std::ranges::equal(kept, other.replies_so_far, {}, reply_at)))
-      return shorter;
+         std::ranges::equal(kept, other.replies_so_far, {}, reply_at, &without_microseconds)))
+      return without_idle_stalls(std::move(shorter));
   }
-  return outcome.contents;
+  return without_idle_stalls(outcome.contents);
 }
 
 }  // namespace scrutineer::postgres

@@ -1,21 +1,24 @@
-// Finds and reads a project's files of migrations.
+// Finds a project's files of migrations, and puts them into the order in which their tool runs
+// them.
 #pragma once
 
 #include <filesystem>
 #include <string>
 #include <vector>
 
+#include "programs/postgres/scripts.h"
+
 namespace scrutineer::postgres {
 
-struct Script {
-  std::string name;  // An error names the script like this.
-  std::string sql;
+struct Migrations {
+  std::vector<Script> scripts = {};
+  /// Each sentence names files that do not run. Their tool would not run those of `skipped` either.
+  std::vector<std::string> skipped = {}, warnings = {};
 };
 
-/// `path` is a file, a folder or a pattern such as "db/*.up.sql", relative to `folder`. Returns the
-/// files in the order of their numbers, without the parts that undo a migration. Throws
-/// kit::Refusal if there is none.
-[[nodiscard]] std::vector<Script> migrations_in(const std::filesystem::path& folder,
-                                                const std::string& path);
+/// `path` is a file, a folder or a pattern such as "db/*.up.sql", relative to `folder`. Throws
+/// kit::Refusal if it has no migration.
+[[nodiscard]] Migrations migrations_in(const std::filesystem::path& folder,
+                                       const std::string& path);
 
 }  // namespace scrutineer::postgres

@@ -15,7 +15,7 @@ constexpr const char* locks_sql = R"sql(
 SELECT pid, locktype, mode, granted, CASE WHEN locktype <> 'advisory' THEN relation::text
   WHEN objsubid = 2 THEN classid::int || ', ' || objid::int
   ELSE (classid::int::int8 << 32 | objid::int8)::text END
-FROM pg_lock_status() WHERE locktype <> 'virtualxid' AND mode <> 'SIReadLock'
+FROM pg_locks WHERE locktype <> 'virtualxid' AND mode <> 'SIReadLock'
   AND (relation IS NULL OR relation >= 16384))sql";
 
 // Reads a setting such as "5s" or "1500".
@@ -106,8 +106,9 @@ void Observation::read(const Schema& schema) {
     outcome.replies_so_far.push_back(finished ? finished->reply : Reply());
     if (is_last(finished)) outcome.replies[entry.connection] = finished->reply;
     refuse_unplayed_timeouts(entry.statement.options);
-    if (player.running == k && (schema.sets_timeouts || entry.statement.mentions("lock_timeout") ||
-                                entry.statement.mentions("statement_timeout")))
+    if (player.running == k && after.activities.at(entry.connection).stall == Stall::none &&
+        (schema.sets_timeouts || entry.statement.mentions("lock_timeout") ||
+         entry.statement.mentions("statement_timeout")))
       outcome.obstacle = "a timeout is played only if a call of its own sets it before the wait";
   }
   after.ended_entries = static_cast<std::size_t>(std::ranges::count(outcome.is_open, false));
@@ -145,6 +146,7 @@ Activity Observation::activity_of(const std::string& connection, Replay::Player&
     const bool is_weak = one.mode == "AccessShareLock" || one.mode.starts_with("Row");
     return one.connection == connection && one.is_granted && !is_weak;
   });
+  activity.stall = replay_.has_stalled(player) ? player.stall : Stall::none;
   activity.is_deadlocked = activity.waits() && is_in_cycle(connection);
   return activity;
 }
@@ -169,7 +171,8 @@ void Observation::add_footprint(const Schema& schema) {
         row_of({one.connection, one.type, one.mode, one.object, one.is_granted ? "" : "waits"}));
   }
   for (const auto& [connection, activity] : outcome.contents.activities) {
-    footprint.push_back(row_of({connection, std::to_string(static_cast<int>(activity.status))}));
+    footprint.push_back(row_of({connection, std::to_string(static_cast<int>(activity.status)),
+                                std::to_string(static_cast<int>(activity.stall))}));
     if (activity.status == Connection::Status::in_transaction)
       append_tables(schema.rows(*replay_.players[connection].real, present_), footprint);
   }

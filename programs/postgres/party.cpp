@@ -7,6 +7,7 @@
 #include <fmt/format.h>
 
 #include "programs/postgres/failures.h"
+#include "programs/postgres/migrations.h"
 #include "programs/postgres/store.h"
 #include "programs/postgres/surroundings.h"
 #include "programs/postgres/views.h"
@@ -59,9 +60,10 @@ class Host::Setup {
       : shared_(shared), hello_(std::move(hello)) {
     const json& own = greeting.at("postgres");
     if (const std::string path = own.value("migrations", ""); !path.empty())
-      scripts_ = migrations_in(shared.folder, path);
+      migrations_ = migrations_in(shared.folder, path);
+    scripts_ = migrations_.scripts;
     if (const std::string sql = own.value("schema", ""); !sql.empty())
-      scripts_.push_back({"the adapter's schema", sql});
+      std::ranges::move(scripts_in("the adapter's schema", sql), std::back_inserter(scripts_));
     view_sql_ = own.value("view", "");
     epoch_ = own.value("epoch", Milliseconds{1'800'000'000}) * 1000;
     timing_.tick = std::llround(node::Environment::of(greeting).tick_seconds() * 1000);
@@ -69,6 +71,8 @@ class Host::Setup {
         json::parse(hello_).value("/settings/memory"_json_pointer,
                                   greeting.value("/settings/memory/default"_json_pointer, 0));
   }
+
+  [[nodiscard]] const Migrations& migrations() const { return migrations_; }
 
   // ---- a search
 
@@ -139,6 +143,7 @@ class Host::Setup {
 
   Shared& shared_;
   const std::string hello_;
+  Migrations migrations_;
   std::vector<Script> scripts_;
   std::string view_sql_;
   Milliseconds epoch_ = 0;
@@ -160,15 +165,6 @@ Host::~Host() {
 
 std::vector<std::string> Host::failing_statements(const std::string& hello) {
   return shared_->failures.sentences(hello);
-}
-
-std::vector<std::string> Host::assumptions() {
-  return {
-      "PostgreSQL never loses a commit or fails over, and a statement takes no time unless it "
-      "waits for a lock",
-      "of the statements that wait for a lock, the one that has waited longest goes on first",
-      "the server cancels a waiting statement whose connection has broken",
-      "timestamps of the same tick are equal, and rows without an ORDER BY are sorted"};
 }
 
 // ---- one process
@@ -200,6 +196,22 @@ Party::Party(Host& host, const std::string& hello, const std::string& greeting) 
 }
 
 Party::~Party() = default;
+
+std::vector<std::string> Party::assumptions() const {
+  std::vector<std::string> all = {
+      "PostgreSQL never loses a commit or fails over, and a statement takes no time unless it "
+      "waits for a lock",
+      "of the statements that wait for a lock, the one that has waited longest goes on first",
+      "the server cancels a waiting statement whose connection has broken",
+      "statements overlap only within a tick, and stall only before their first write or their "
+      "commit",
+      "a node's own code sees the timestamps of one tick as equal",
+      "rows without an ORDER BY are sorted"};
+  std::ranges::copy(setup_.migrations().skipped, std::back_inserter(all));
+  return all;
+}
+
+std::vector<std::string> Party::warnings() const { return setup_.migrations().warnings; }
 
 bool Party::is_for_store(std::string_view line) {
   if (line.starts_with(R"({"type":"start")")) {

@@ -27,8 +27,6 @@ class Host {
   /// Returns a sentence for each statement that has failed each time under the settings of this
   /// `hello`, or under all settings if it is empty.
   [[nodiscard]] std::vector<std::string> failing_statements(const std::string& hello);
-  /// Returns what a report says about the store.
-  [[nodiscard]] static std::vector<std::string> assumptions();
 
  private:
   friend class Party;
@@ -45,6 +43,10 @@ class Party {
   Party(const Party&) = delete;
   Party& operator=(const Party&) = delete;
   ~Party();
+
+  /// These return what a report says about the store.
+  [[nodiscard]] std::vector<std::string> assumptions() const;
+  [[nodiscard]] std::vector<std::string> warnings() const;
 
   using AskProcess = FunctionRef<node::Process::Response(std::string_view, std::size_t)>;
   /// Answers the store's lines of the text, and passes the others on in one piece. `heed_limits`

@@ -8,7 +8,6 @@
 #include <fmt/ranges.h>
 
 #include "model/kit/condition.h"
-#include "programs/postgres/schemas.h"
 
 namespace scrutineer::postgres {
 namespace {
@@ -49,21 +48,26 @@ Connection& ConnectionPool::take() {
   return *all_[taken_++];
 }
 
-void ConnectionPool::reset() {
+bool ConnectionPool::reset() {
   const std::span taken = std::span(all_).first(taken_);
+  bool was_running = false;
   for (const auto& one : taken) {
-    if (one->status() == Status::busy) (void)cancelled(*one);
+    if (one->status() != Status::busy) continue;
+    (void)cancelled(*one);
+    was_running = true;
   }
   for (const auto& one : taken) (void)one->run(reset_sql);
   taken_ = 0;
+  return was_running;
 }
 
-Replay::Replay(Server& server, Connection& restorer, ConnectionPool& pool, const Contents& contents,
-               Milliseconds present)
+Replay::Replay(Server& server, Connection& restorer, ConnectionPool& pool, const Schema& schema,
+               const Contents& contents, Milliseconds present)
     : finished(contents.journal.size()),
       server_(server),
       restorer_(restorer),
       pool_(pool),
+      schema_(schema),
       contents_(contents),
       present_(present) {
   for (const auto& [connection, session] : contents.base.sessions) {
@@ -93,9 +97,9 @@ Replay::Player& Replay::player_of(const std::string& connection) {
   return player;
 }
 
-// Each entry runs a microsecond after the one before, and a stored timestamp is a whole
-// millisecond. So `ends < now()` is true from the tick at which a lease ends, as it is on a real
-// clock.
+// Each entry runs a microsecond after the one before, and no stored timestamp lies after its whole
+// millisecond (`ties.h`). So `ends < now()` is true from the tick at which a lease ends, as it is
+// on a real clock.
 bool Replay::run() {
   Sequences latest;
   for (const Entry& entry : contents_.journal) {
@@ -122,8 +126,12 @@ bool Replay::take(const Entry& entry) {
   const bool stops = waiting.size() > 1;
   for (Player* one : waiting) set_stopped(*one, stops && one != &player);
   if (entry.kind == Entry::Kind::statement) {
+    set_stall(player, entry.stall);
     send(player, entry.statement);
     if (!moves(player, usual_time) && waiting.empty()) return true;
+  } else if (player.running && entry.kind == Entry::Kind::resume) {
+    set_stall(player, entry.stall);
+    (void)moves(player, usual_time);
   } else if (player.running) {
     cancel(player, entry.error);
   }
@@ -177,11 +185,35 @@ void Replay::send_with_arguments(Connection& real, const Statement& statement,
   real.send(statement.sql, texts, statement.types);
 }
 
+// The triggers of `server.cpp` wait for these locks.
+void Replay::set_stall(Player& player, Stall stall) {
+  const auto call = [&](const char* function, Stall place) {
+    if (place == Stall::none) return;
+    (void)restorer_.run(fmt::format("SELECT {}(scrutineer.stall_key({}), {})", function,
+                                    static_cast<int>(place), player.real->pid()));
+  };
+  call("pg_advisory_lock", stall);
+  call("pg_advisory_unlock", std::exchange(player.stall, stall));
+}
+
 void Replay::cancel(Player& player, const Error& error) {
   std::vector<Result> results = cancelled(*player.real);
   player.asks_types = false;
   if (!results.back().error.empty() && !error.empty()) results.back().error = error;
   take_results(player, results);
+}
+
+// A cursor or a prepared statement has its order from an earlier statement of the session.
+bool Replay::has_order(const Entry& entry) const {
+  const auto orders = [&](const std::string& sql) { return schema_.orders_rows(sql); };
+  if (!entry.statement.mentions("fetch") && !entry.statement.mentions("execute"))
+    return orders(entry.statement.sql);
+  const auto session = contents_.base.sessions.find(entry.connection);
+  return (session != contents_.base.sessions.end() &&
+          std::ranges::any_of(session->second.prepared, orders)) ||
+         std::ranges::any_of(contents_.journal, [&](const Entry& one) {
+           return one.connection == entry.connection && orders(one.statement.sql);
+         });
 }
 
 void Replay::take_results(Player& player, const std::vector<Result>& results) {
@@ -190,16 +222,28 @@ void Replay::take_results(Player& player, const std::vector<Result>& results) {
   if (std::exchange(player.asks_types, false) && results.back().error.empty())
     return send_with_arguments(*player.real, statement, results.back().parameters);
   player.running.reset();
-  finished[entry] = {Reply::of(statement, results, present_), position_};
+  set_stall(player, Stall::none);
+  finished[entry] = {Reply::of(results, has_order(contents_.journal[entry]), present_), position_};
+}
+
+std::set<std::string> Replay::blocking_pids(const Player& player) {
+  const Result pids =
+      restorer_.run(fmt::format("SELECT unnest(pg_blocking_pids({}))", player.real->pid())).back();
+  std::set<std::string> all;
+  for (const std::vector<Text>& row : pids.rows) all.insert(row[0].value());
+  return all;
+}
+
+bool Replay::has_stalled(const Player& player) {
+  return player.stall != Stall::none &&
+         blocking_pids(player).contains(std::to_string(restorer_.pid()));
 }
 
 std::vector<std::string> Replay::blockers_of(const Player& player) {
-  const Result pids =
-      restorer_.run(fmt::format("SELECT unnest(pg_blocking_pids({}))", player.real->pid())).back();
+  const std::set<std::string> pids = blocking_pids(player);
   std::vector<std::string> all;
   for (const auto& [connection, other] : players) {
-    if (std::ranges::count(pids.rows, std::vector<Text>{std::to_string(other.real->pid())}) > 0)
-      all.push_back(connection);
+    if (pids.contains(std::to_string(other.real->pid()))) all.push_back(connection);
   }
   return all;
 }
@@ -210,7 +254,7 @@ bool Replay::moves(Player& player, microseconds patience) {
   for (bool has_run = false; player.running; has_run = true, patience = usual_time) {
     if (const auto results = player.real->receive(patience)) {
       take_results(player, *results);
-    } else if (!blockers_of(player).empty()) {
+    } else if (!blocking_pids(player).empty()) {
       return has_run;
     } else if (std::chrono::steady_clock::now() > end) {
       throw kit::Refusal(fmt::format("this statement has not ended within {} s: {}",

@@ -8,10 +8,12 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
 #include "programs/postgres/contents.h"
+#include "programs/postgres/schemas.h"
 #include "programs/postgres/server.h"
 
 namespace scrutineer::postgres {
@@ -22,8 +24,9 @@ class ConnectionPool {
   explicit ConnectionPool(const Server& server) : server_(server) {}
   /// Returns a connection of the user's role that is as good as new.
   [[nodiscard]] Connection& take();
-  /// Ends the statements, transactions and locks of all connections, and takes them back.
-  void reset();
+  /// Ends the statements, transactions and locks of all connections, and takes them back. Returns
+  /// whether a statement was still running.
+  [[nodiscard]] bool reset();
 
  private:
   const Server& server_;
@@ -42,6 +45,7 @@ class Replay {
     std::optional<std::size_t> running = {};  // The statement of this entry has not finished.
     std::size_t first_open = 0;  // The transaction or the wait has begun with this entry.
     bool is_stopped = false;
+    Stall stall = Stall::none;  // The running statement stops there, if it gets so far.
     /// The text of a byte argument depends on its type, so the server first describes the running
     /// statement. That may wait for a lock too.
     bool asks_types = false;
@@ -52,8 +56,8 @@ class Replay {
   };
 
   /// Takes the sessions' locks. REQUIRES: the server has the rows of `contents.base`.
-  Replay(Server& server, Connection& restorer, ConnectionPool& pool, const Contents& contents,
-         Milliseconds present);
+  Replay(Server& server, Connection& restorer, ConnectionPool& pool, const Schema& schema,
+         const Contents& contents, Milliseconds present);
   Replay(const Replay&) = delete;
   Replay& operator=(const Replay&) = delete;
   ~Replay();
@@ -63,6 +67,7 @@ class Replay {
   [[nodiscard]] bool run();
   /// Returns the connections for whose locks this one waits.
   [[nodiscard]] std::vector<std::string> blockers_of(const Player& player);
+  [[nodiscard]] bool has_stalled(const Player& player);
 
   std::map<std::string, Player> players;
   std::vector<std::optional<Finished>> finished;  // Each entry of the journal has an element.
@@ -74,7 +79,10 @@ class Replay {
   void send_with_arguments(Connection& real, const Statement& statement,
                            std::vector<Oid> types) const;
   void begin_session(Player& player, const Statement& statement);
+  void set_stall(Player& player, Stall stall);
+  [[nodiscard]] std::set<std::string> blocking_pids(const Player& player);
   void cancel(Player& player, const Error& error);
+  [[nodiscard]] bool has_order(const Entry& entry) const;
   void take_results(Player& player, const std::vector<Result>& results);
   [[nodiscard]] bool moves(Player& player, std::chrono::microseconds patience);
   [[nodiscard]] std::vector<Player*> waiting_players();
@@ -83,6 +91,7 @@ class Replay {
   Server& server_;
   Connection& restorer_;
   ConnectionPool& pool_;
+  const Schema& schema_;
   const Contents& contents_;
   const Milliseconds present_;
   std::size_t position_ = 0;

@@ -1,9 +1,12 @@
 #include "programs/postgres/schemas.h"
 
 #include <algorithm>
+#include <cctype>
+#include <utility>
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
+#include <re2/re2.h>
 
 #include "model/kit/fields.h"
 
@@ -30,10 +33,10 @@ UNION ALL SELECT 'column', name, concat_ws(' ', attname, format_type(atttypid, a
   attnotnull, attidentity, pg_get_expr(adbin, adrelid)) FROM own JOIN columns ON attrelid = oid
   LEFT JOIN pg_attrdef ON (adrelid, adnum) = (attrelid, attnum) WHERE relkind NOT IN ('i', 't')
 UNION ALL SELECT 'constraint', conname, conrelid::regclass || pg_get_constraintdef(oid)
-  FROM pg_constraint WHERE oid >= 16384
+  FROM pg_constraint WHERE oid >= 16384 AND conname <> 'scrutineer_commit'
 UNION ALL SELECT 'trigger', tgenabled::text, pg_get_triggerdef(oid) FROM pg_trigger
-  WHERE NOT tgisinternal
-UNION ALL SELECT 'rule', rulename, pg_get_ruledef(oid) FROM pg_rewrite WHERE oid >= 16384
+  WHERE NOT tgisinternal AND tgname NOT IN ('scrutineer_write', 'scrutineer_commit')
+UNION ALL SELECT 'rule', ev_class::regclass::text, pg_get_ruledef(oid) FROM pg_rewrite WHERE oid >= 16384
 UNION ALL SELECT 'policy', polname, concat_ws(' ', polrelid::regclass, polcmd,
   pg_get_expr(polqual, polrelid), pg_get_expr(polwithcheck, polrelid)) FROM pg_policy
 UNION ALL SELECT 'type', oid::regtype::text, typtype::text FROM pg_type WHERE oid >= 16384
@@ -43,11 +46,19 @@ UNION ALL SELECT 'schema', nspname, '' FROM pg_namespace
 ORDER BY 1, 2, 3
 )sql";
 
+// Returns "rank" for public."Rank"(integer).
+std::string bare_name_of(std::string name) {
+  RE2::GlobalReplace(&name, R"(\(.*|^[^(]*\.|")", "");
+  for (char& c : name) c = static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
+  return name;
+}
+
 }  // namespace
 
 Schema Schema::read(Connection& connection) {
   Schema schema;
   std::string all;
+  std::vector<std::pair<std::string, std::string>> definitions;
   const Result catalog = connection.run(catalog_sql).back();
   for (const std::vector<Text>& row : catalog.rows) {
     const std::string kind = row[0].value(), name = row[1].value(), text = row[2].value_or("");
@@ -55,11 +66,25 @@ Schema Schema::read(Connection& connection) {
     if (kind == "table") schema.tables[name] = text;
     if (kind == "sequence" && name != "scrutineer.ddl") schema.sequences[name] = std::stoll(text);
     schema.has_functions |= kind == "function";
+    if (kind == "function" || kind == "rule") definitions.emplace_back(bare_name_of(name), text);
+    schema.has_own_sql |= kind == "function" || kind == "rule" || kind == "policy";
     schema.sets_timeouts |= kind == "function" && (text.find("lock_timeout") != text.npos ||
                                                    text.find("statement_timeout") != text.npos);
   }
   schema.hash = kit::hash_of_text(all);
+  for (bool has_grown = true; std::exchange(has_grown, false);) {
+    for (const auto& [name, text] : definitions)
+      has_grown |= schema.orders_rows(text) && schema.ordering.insert(name).second;
+  }
   return schema;
+}
+
+bool Schema::orders_rows(const std::string& sql) const {
+  static const RE2 order(R"((?is)\border\b.*\bby\b|\breturn\s+next\b)");
+  const Statement statement{sql};
+  return RE2::PartialMatch(sql, order) ||
+         std::ranges::any_of(ordering,
+                             [&](const std::string& one) { return statement.mentions(one); });
 }
 
 Tables Schema::rows(Connection& connection, Milliseconds present, std::string_view ending) const {

@@ -3,6 +3,7 @@
 
 #include <cstdint>
 #include <map>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -15,11 +16,15 @@ struct Schema {
   std::map<std::string, std::string> tables;      // Each table has its stored columns.
   std::map<std::string, std::int64_t> sequences;  // Each sequence has its increment.
   bool has_functions = false;
+  bool has_own_sql = false;    // A function, a view or a policy may read what no statement names.
   bool sets_timeouts = false;  // A function may change a timeout of the server.
+  std::set<std::string> ordering;  // These functions and views return their rows in an order.
 
   /// REQUIRES: no transaction has locked a table exclusively.
   [[nodiscard]] static Schema read(Connection& connection);
 
+  /// Says whether the SQL has an ORDER BY, or names something that has one.
+  [[nodiscard]] bool orders_rows(const std::string& sql) const;
   /// Returns the rows that this connection sees. `ending` is appended to each SELECT.
   [[nodiscard]] Tables rows(Connection& connection, Milliseconds present,
                             std::string_view ending = "") const;

@@ -39,8 +39,8 @@ folder=$1 programs=$2
 shift 2
 exec 3<&0 </dev/null
 cd "$folder/own" &&
-  "$@" "$programs/initdb" -D data -U scrutineer -A trust -E UTF8 --locale=C --wal-segsize=1 \
-    --no-sync >/dev/null && {
+  "$@" env LD_PRELOAD="$folder/clock.so" "$programs/initdb" -D data -U scrutineer -A trust \
+    -E UTF8 --locale=C --wal-segsize=1 --no-sync >/dev/null && {
   "$@" env LD_PRELOAD="$folder/clock.so" "$programs/postgres" \
     -D data -k "$folder/own" -p 5432 -h '' -F -B 32MB -N 300 -c timezone=UTC -c jit=off \
     -c autovacuum=off -c full_page_writes=off -c synchronous_commit=off -c wal_level=minimal \
@@ -83,11 +83,66 @@ ALTER FUNCTION pg_catalog.gen_random_uuid() RENAME TO unused_gen_random_uuid;
 CREATE FUNCTION pg_catalog.gen_random_uuid() RETURNS uuid LANGUAGE sql RETURN overlay(overlay(
   md5(nextval('scrutineer.uuids')::text) PLACING '4' FROM 13) PLACING '8' FROM 17)::uuid;
 
+-- Only newer servers have these functions. A UUID of version 7 grows, but has no time in it.
+DO $$
+DECLARE one record;
+BEGIN
+  FOR one IN SELECT * FROM (VALUES
+    ('uuidv4()', 'uuid', 'pg_catalog.gen_random_uuid()'),
+    ('uuidv7()', 'uuid',
+     $v$('01a00000000070008' || lpad(to_hex(nextval('scrutineer.uuids')), 15, '0'))::uuid$v$),
+    ('random(min int, max int)', 'int', 'floor($1 + random()::numeric * ($2::numeric - $1 + 1))'),
+    ('random(min int8, max int8)', 'int8', 'floor($1 + random()::numeric * ($2::numeric - $1 + 1))'),
+    ('random(min numeric, max numeric)', 'numeric',
+     'round($1 + random()::numeric * ($2 - $1), greatest(scale($1), scale($2)))'),
+    ('random_normal(mean float8 = 0, stddev float8 = 1)', 'float8',
+     '$1 + $2 * sqrt(-2 * ln(1 - random())) * cos(2 * pi() * random())')
+  ) AS all_of_them (head, type, body),
+  to_regprocedure(regexp_replace(head, '\w+ (\w+)( = \d)?', '\1', 'g')) AS old
+  WHERE old IS NOT NULL LOOP
+    EXECUTE format('ALTER FUNCTION %s RENAME TO %I', one.old, 'unused_' || one.head);
+    EXECUTE format('CREATE FUNCTION pg_catalog.%s RETURNS %s LANGUAGE sql STRICT RETURN (%s)::%s',
+                   one.head, one.type, one.body, one.type);
+  END LOOP;
+  FOR one IN SELECT oid::regprocedure AS name FROM pg_proc WHERE pronargs > 0
+      AND proname IN ('uuidv7', 'uuid_extract_timestamp', 'array_sample', 'array_shuffle') LOOP
+    EXECUTE format('REVOKE EXECUTE ON FUNCTION %s FROM PUBLIC', one.name);
+  END LOOP;
+END $$;
+
+-- A statement stalls at place 1 or 2 (`stalls.h`) while the restorer holds the lock for that place
+-- and process. Each table gets a trigger for each place, and pg_locks hides these locks.
+CREATE FUNCTION scrutineer.stall_key(place int) RETURNS int LANGUAGE sql IMMUTABLE
+  RETURN 1935897205 + place;
+CREATE FUNCTION scrutineer.must_stall(place int) RETURNS bool LANGUAGE sql RETURN
+  CASE WHEN pg_try_advisory_lock_shared(scrutineer.stall_key(place), pg_backend_pid())
+  THEN NOT pg_advisory_unlock_shared(scrutineer.stall_key(place), pg_backend_pid()) ELSE true END;
+CREATE FUNCTION scrutineer.stall() RETURNS trigger LANGUAGE plpgsql AS $$
+BEGIN
+  PERFORM pg_advisory_lock_shared(scrutineer.stall_key(tg_argv[0]::int), pg_backend_pid());
+  PERFORM pg_advisory_unlock_shared(scrutineer.stall_key(tg_argv[0]::int), pg_backend_pid());
+  RETURN NULL;
+END $$;
+SET allow_system_table_mods = on;
+CREATE OR REPLACE VIEW pg_catalog.pg_locks AS SELECT * FROM pg_lock_status() WHERE
+  (locktype = 'advisory' AND objsubid = 2
+   AND classid::int IN (scrutineer.stall_key(1), scrutineer.stall_key(2))) IS NOT TRUE;
+
 CREATE FUNCTION scrutineer.note_ddl() RETURNS event_trigger LANGUAGE plpgsql
 SECURITY DEFINER SET search_path = pg_catalog AS $$
-DECLARE name text;
+DECLARE name text; has_rows bool;
 BEGIN
   PERFORM nextval('scrutineer.ddl');
+  FOR name, has_rows IN SELECT own.oid::regclass, relkind = 'r' FROM pg_class AS own
+      WHERE tg_tag <> 'CREATE TRIGGER' AND own.oid >= 16384 AND relkind IN ('r', 'p') AND NOT EXISTS
+      (SELECT FROM pg_trigger WHERE tgrelid = own.oid AND tgname = 'scrutineer_write') LOOP
+    EXECUTE 'CREATE TRIGGER scrutineer_write BEFORE INSERT OR UPDATE OR DELETE ON ' || name ||
+            ' WHEN (scrutineer.must_stall(1)) EXECUTE FUNCTION scrutineer.stall(1)';
+    CONTINUE WHEN NOT has_rows;
+    EXECUTE 'CREATE CONSTRAINT TRIGGER scrutineer_commit AFTER INSERT OR UPDATE OR DELETE ON ' ||
+            name || ' INITIALLY DEFERRED FOR EACH ROW WHEN (scrutineer.must_stall(2))'
+            ' EXECUTE FUNCTION scrutineer.stall(2)';
+  END LOOP;
   FOR name IN SELECT oid::regprocedure FROM pg_proc WHERE tg_tag = 'CREATE EXTENSION'
       AND proname IN ('uuid_generate_v4', 'gen_random_uuid') AND probin IS NOT NULL LOOP
     EXECUTE 'CREATE OR REPLACE FUNCTION ' || name ||
@@ -184,6 +239,11 @@ bool suits_server(const fs::path& folder) {
          may_server_enter(folder);
 }
 
+fs::path parent_folder() {
+  const fs::path wished = surroundings.temporary_folder;
+  return suits_server(wished) ? wished : "/tmp";
+}
+
 gid_t unused_group() {
   gid_t group = 65'000 + static_cast<gid_t>(getpid()) % 500;
   while (getgrgid(group) != nullptr) --group;  // NOLINT(concurrency-mt-unsafe)
@@ -211,6 +271,7 @@ Server::Server() {
     set_up();
   } catch (const std::runtime_error& error) {
     stop();
+    if (speaks_of_full_disk(error.what())) throw_full_disk(parent_folder());
     throw kit::Refusal(fmt::format("the private PostgreSQL server from {} does not start: {}",
                                    programs.string(), printable(error.what())));
   }
@@ -221,16 +282,17 @@ Server::~Server() { stop(); }
 // PostgreSQL does not run as root. Other processes may run as nobody too, so it is the group that
 // opens the folder.
 void Server::make_folder() {
-  const fs::path wished = surroundings.temporary_folder;
-  std::string name = (suits_server(wished) ? wished : "/tmp") / "scrutineer-postgres-XXXXXX";
+  std::string name = parent_folder() / "scrutineer-postgres-XXXXXX";
   require_success(mkdtemp(name.data()) != nullptr, name);
   folder_ = name;
   const fs::path own = folder_ / "own";
   fs::create_directory(own);
-  std::ofstream(folder_ / "clock.so", std::ios::binary) << clock_library();
+  std::ofstream library(folder_ / "clock.so", std::ios::binary);
+  require_success(!(library << clock_library()).flush().fail(), name);
   const int file = open((folder_ / "clock").c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0600);
+  // A file with a hole would raise SIGBUS on a full disk.
   void* const memory =
-      ftruncate(file, sizeof(std::int64_t)) != 0
+      write(file, &first_second, sizeof first_second) < 0
           ? MAP_FAILED
           : mmap(nullptr, sizeof(std::int64_t), PROT_READ | PROT_WRITE, MAP_SHARED, file, 0);
   require_success(memory != MAP_FAILED, name);
@@ -283,7 +345,7 @@ void Server::set_up() {
 }
 
 std::string Server::log() const {
-  std::string text(600, '\0');
+  std::string text(1000, '\0');
   text.resize(
       static_cast<std::size_t>(std::max<ssize_t>(pread(log_, text.data(), text.size(), 0), 0)));
   return text.erase(text.find_last_not_of('\n') + 1);

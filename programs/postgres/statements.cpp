@@ -32,6 +32,10 @@ constexpr auto refused_errors = std::to_array<Obstacle>({
     {"denied for function pg_terminate_backend", "no session may end another one"},
     {"denied for function pg_cancel_backend", "no session may cancel another one"},
     {"denied for view pg_stat_activity", "pg_stat_activity is not played; pg_locks is"},
+    {"denied for function uuid_extract_timestamp",
+     "a UUID from uuidv7() has no time here, so uuid_extract_timestamp is not played"},
+    {"denied for function uuidv7", "a UUID has no time here, so uuidv7(shift) is not played"},
+    {"denied for function array_s", "array_sample and array_shuffle are not played; random() is"},
     {"denied to create temporary tables", "a state has no temporary tables"},
     {"is not yet defined in this session",
      "currval and lastval last only until the end of their transaction; use RETURNING"},
@@ -86,8 +90,7 @@ std::string Statement::shown() const {
   return !arguments || arguments->empty() ? text : text + " with " + postgres::shown(*arguments);
 }
 
-Reply Reply::of(const Statement& statement, const std::vector<Result>& results,
-                Milliseconds present) {
+Reply Reply::of(const std::vector<Result>& results, bool has_order, Milliseconds present) {
   Reply reply;
   for (const Result& result : results) {
     reply.parameters = result.parameters;
@@ -95,7 +98,7 @@ Reply Reply::of(const Statement& statement, const std::vector<Result>& results,
     if (!result.error.empty()) break;
     Part& part = reply.parts.emplace_back(Part{{}, rows_of(result, present), result.tag});
     // The order would otherwise depend on where earlier restores have left free space.
-    if (!statement.mentions("order")) std::ranges::sort(part.rows);
+    if (!has_order) std::ranges::sort(part.rows);
     if (!result.columns) continue;
     part.columns.emplace();
     for (const Column& one : *result.columns) part.columns->emplace_back(one.name, one.type);

@@ -52,7 +52,8 @@ struct Reply {
 
   bool operator==(const Reply&) const = default;
 
-  [[nodiscard]] static Reply of(const Statement& statement, const std::vector<Result>& results,
+  /// Sorts the rows unless the statement has given them an order.
+  [[nodiscard]] static Reply of(const std::vector<Result>& results, bool has_order,
                                 Milliseconds present);
   [[nodiscard]] bool has_tag(FunctionRef<bool(std::string_view)> fits) const;
   /// Says why we cannot play what the statement has done, or returns "".

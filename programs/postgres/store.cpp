@@ -5,6 +5,7 @@
 
 #include <fmt/format.h>
 
+#include "programs/postgres/stalls.h"
 #include "programs/postgres/views.h"
 
 namespace scrutineer::postgres {
@@ -45,9 +46,13 @@ const Statement& last_statement_of(const Contents& contents, const std::string& 
 json StoreState::members(bool has_state) const {
   json all = json::object();
   if (has_state) all["state"] = contents;
+  if (has_state && !ties.shown.empty()) all["state"]["shown"] = ties.shown;
   std::set<std::string> breakable;
   for (const auto& [key, connection] : contents.advisory_locks) breakable.insert(connection);
-  for (const auto& [connection, activity] : contents.activities) breakable.insert(connection);
+  for (const auto& [connection, activity] : contents.activities) {
+    if (activity.stall == Stall::none) breakable.insert(connection);
+    if (activity.stall != Stall::none) all["due"].push_back(connection);
+  }
   for (const auto& [connection, link] : links) {
     if (link.linger > 0) breakable.erase(connection);
     if (link.is_due) all["due"].push_back(connection);
@@ -98,11 +103,13 @@ void StoreStep::apply(const Entry& entry) {
   forget_old_ages(state.contents, timing_);
   if (!effect->bound.empty()) answer["bound"] = effect->bound;
   for (const auto& [connection, reply] : effect->replies) {
+    state.ties.note_shown(connection, reply, effect->contents, timing_);
     StoreState::Link& link = state.links[connection];
-    link = {.reply = reply, .is_due = true};
+    link = {.reply = without_microseconds(reply), .is_due = true};
     if (const json session = session_of(connection); !session.is_null())
       link.reply["session"] = session;
   }
+  state.ties.rank(state.contents);
 }
 
 void StoreStep::note_effect(const Entry& entry, const Effect& effect) {
@@ -114,10 +121,16 @@ void StoreStep::note_effect(const Entry& entry, const Effect& effect) {
         is_own ? entry.statement : last_statement_of(state.contents, connection);
     if (!statement.is_prepare || !reply.error.empty())
       statements.emplace_back(statement.sql, reply.error);
-    if (!is_own) notes.push_back(fmt::format("the wait of {} ends", connection_text(connection)));
+    if (!is_own && (entry.kind != Entry::Kind::resume || connection != entry.connection))
+      notes.push_back(fmt::format("the wait of {} ends", connection_text(connection)));
     if (!reply.error.empty()) notes.push_back(reply.shown());
   }
   for (const std::string& one : effect.changes) notes.push_back(one);
+  const Stall stall = stall_of(effect.contents, entry.connection);
+  if (stall == Stall::before_write)
+    notes.emplace_back("the statement has taken its snapshot, and has not written yet");
+  if (stall == Stall::before_commit)
+    notes.emplace_back("the statement has written, and has not committed yet");
 }
 
 // A client echoes this text, so the store can tell that it has lost the session.
@@ -137,15 +150,11 @@ void StoreStep::serve(const std::string& node, const json& request) {
   for_each_time(entry, [&](Milliseconds& one) { one -= request.value("age", 0) * timing_.tick; });
   entry.from_now = 0;
   const std::string caller = request.value("caller", "");
-  if (caller == "gone") return serve_orphan(node, body, entry.statement);
+  if (caller == "gone") return serve_orphan(node, body, entry);
   json& reply = state.links[connection].reply;
-  if (reply.is_null() && !waits_in(state.contents, connection)) {
+  if (reply.is_null()) {
     try {
-      if (body.value("session", json()) != session_of(connection)) {
-        reply = {{"type", "Lost"}};
-      } else {
-        apply(entry);
-      }
+      advance(entry, body.value("session", json()), caller == "lets_stall");
     } catch (const Refused& refused) {
       // The node passes the refusal on, since it knows the user's line.
       reply = refusal_for(refused.effect, one_line(entry.statement.sql, 120));
@@ -159,14 +168,32 @@ void StoreStep::serve(const std::string& node, const json& request) {
   state.links.erase(connection);
 }
 
+// Begins the statement, or lets it go on after a stall.
+void StoreStep::advance(Entry entry, const json& session, bool may_stall) {
+  if (const Stall stall = stall_of(state.contents, entry.connection); stall != Stall::none) {
+    const bool stalls_again = may_stall && stall == Stall::before_write && session != "transaction";
+    return apply({.kind = Entry::Kind::resume,
+                  .connection = entry.connection,
+                  .stall = stalls_again ? Stall::before_commit : Stall::none});
+  }
+  if (waits_in(state.contents, entry.connection)) return;
+  if (session != session_of(entry.connection)) {
+    state.links[entry.connection].reply = {{"type", "Lost"}};
+    return;
+  }
+  state.ties.place_arguments(entry, state.contents, timing_);
+  if (may_stall) entry.stall = first_stall(engine_, state.contents, entry, timing_);
+  apply(entry);
+}
+
 // The node has closed the connection of this call. A transaction has ended with it, but a statement
 // outside of one still runs.
-void StoreStep::serve_orphan(const std::string& node, const json& body,
-                             const Statement& statement) {
-  if (body.value("session", "idle") != "idle" || statement.is_prepare) return;
-  const std::string connection = node + " late";
-  apply({.connection = connection, .statement = statement});
-  close(connection);
+void StoreStep::serve_orphan(const std::string& node, const json& body, const Entry& entry) {
+  if (body.value("session", "idle") != "idle" || entry.statement.is_prepare) return;
+  Entry late{.connection = node + " late", .statement = entry.statement};
+  state.ties.place_arguments(late, state.contents, timing_);
+  apply(late);
+  close(late.connection);
 }
 
 // ---- the ends of connections
@@ -243,6 +270,8 @@ void StoreStep::limit_journal() {
 
 void StoreStep::tick() {
   for_each_time(state.contents, [&](Milliseconds& one) { one -= timing_.tick; });
+  state.ties.tick(state.contents, timing_);
+  state.ties.rank(state.contents);
   forget_old_ages(state.contents, timing_);
   std::vector<std::string> all;
   for (const std::string& connection : connections()) all.push_back(connection);

@@ -13,6 +13,7 @@
 #include <nlohmann/json.hpp>
 
 #include "programs/postgres/engine.h"
+#include "programs/postgres/ties.h"
 
 namespace scrutineer::postgres {
 
@@ -27,6 +28,7 @@ struct StoreState {
   };
   Contents contents = {};
   std::map<std::string, Link> links = {};
+  Ties ties = {};
 
   /// Returns the members `state`, `inputs` and `due` of an answer (`docs/wire.md`).
   [[nodiscard]] nlohmann::json members(bool has_state) const;
@@ -53,8 +55,8 @@ class StoreStep {
   };
 
   void serve(const std::string& node, const nlohmann::json& request);
-  void serve_orphan(const std::string& node, const nlohmann::json& body,
-                    const Statement& statement);
+  void advance(Entry entry, const nlohmann::json& session, bool may_stall);
+  void serve_orphan(const std::string& node, const nlohmann::json& body, const Entry& entry);
   void hear_endings(const std::string& node, const nlohmann::json& body);
   void break_connection(const std::string& connection, int linger);
   void tick();

@@ -1,8 +1,9 @@
-// What the command line tells this folder about the process. Only `cli/` reads variables and
-// prints.
+// What the command line and this folder tell each other about the process. Only `cli/` reads
+// variables and prints.
 #pragma once
 
 #include <functional>
+#include <stdexcept>
 #include <string>
 
 namespace scrutineer::postgres {
@@ -15,6 +16,12 @@ struct Surroundings {
   std::string temporary_folder = {};
   /// At the end of a program, this gets a text such as "start 1.02 s, work 0.40 s, 312 effects".
   std::function<void(const std::string&)> on_costs = {};
+};
+
+/// The server's folder has no space left, which is no fault of the user's code.
+class FullDisk : public std::runtime_error {
+ public:
+  using std::runtime_error::runtime_error;
 };
 
 /// Set this before any node program starts.

@@ -16,19 +16,20 @@ namespace {
 // A timestamp that is further from the present is a constant, such as 'epoch' or '2999-01-01'.
 constexpr Milliseconds reach = 730 * one_day;
 
-// Reads a text such as "2137-03-15 12:00:00.25+05:30" as a Unix time.
-std::optional<Milliseconds> time_in(const std::string& text) {
+// Reads a text such as "2137-03-15 12:00:00.25+05:30" as a Unix time in microseconds.
+std::optional<std::int64_t> time_in(const std::string& text) {
   std::tm parts{};
   const char* rest = strptime(text.c_str(), "%Y-%m-%d %H:%M:%S", &parts);
   if (rest == nullptr) return std::nullopt;
-  Milliseconds time = timegm(&parts) * 1000;
+  std::int64_t time = timegm(&parts) * 1'000'000;
   char* end = nullptr;
   if (*rest == '.') {
-    time += std::llround(std::strtod(rest, &end) * 1000);
+    time += std::llround(std::strtod(rest, &end) * 1'000'000);
     rest = end;
   }
-  const Milliseconds sign = *rest == '-' ? -1 : 1;
-  for (Milliseconds unit = 3'600'000; *rest == '+' || *rest == '-' || *rest == ':'; unit /= 60) {
+  const std::int64_t sign = *rest == '-' ? -1 : 1;
+  for (std::int64_t unit = 3'600'000'000; *rest == '+' || *rest == '-' || *rest == ':';
+       unit /= 60) {
     time -= sign * unit * std::strtol(rest + 1, &end, 10);
     rest = end;
   }
@@ -41,19 +42,23 @@ Value Value::of(const Text& text, Oid type, Milliseconds present) {
   if (!text) return {};
   const bool has_zone = type == types::timestamptz;
   const auto time = has_zone || type == types::timestamp ? time_in(*text) : std::nullopt;
-  if (!time || std::abs(*time - present) > reach) return {Kind::text, *text};
-  return {has_zone ? Kind::timestamptz : Kind::timestamp, "", *time - present};
+  if (!time || std::abs(*time / 1000 - present) > reach) return {Kind::text, *text};
+  const Milliseconds whole = (*time + 500) / 1000;
+  return {has_zone ? Kind::timestamptz : Kind::timestamp, "", whole - present,
+          static_cast<int>(*time - whole * 1000)};
 }
 
 Text Value::text_at(Milliseconds present) const {
   if (!is_time()) return kind == Kind::null ? Text() : text;
-  const Milliseconds time = present + from_now;
-  const std::time_t seconds = time / 1000;
+  const std::int64_t time = (present + from_now) * 1000 + microseconds;
+  const std::time_t seconds = time / 1'000'000;
   std::tm parts{};
   gmtime_r(&seconds, &parts);
-  return fmt::format("{}-{:02}-{:02} {:02}:{:02}:{:02}.{:03}{}", 1900 + parts.tm_year,
+  const std::string fraction = fmt::format("{:06}", time % 1'000'000);
+  return fmt::format("{}-{:02}-{:02} {:02}:{:02}:{:02}.{}{}", 1900 + parts.tm_year,
                      1 + parts.tm_mon, parts.tm_mday, parts.tm_hour, parts.tm_min, parts.tm_sec,
-                     time % 1000, kind == Kind::timestamptz ? "+00" : "");
+                     fraction.substr(0, microseconds == 0 ? 3 : 6),
+                     kind == Kind::timestamptz ? "+00" : "");
 }
 
 std::string Value::shown() const {
@@ -74,6 +79,7 @@ void to_json(nlohmann::json& made, const Value& value) {
   made = {{"now", value.from_now / 1000},
           {"form", value.kind == Value::Kind::timestamptz ? "aware" : "naive"}};
   if (value.from_now % 1000 != 0) made["now"] = static_cast<double>(value.from_now) / 1000;
+  if (value.microseconds != 0) made["microseconds"] = value.microseconds;
 }
 
 void from_json(const nlohmann::json& made, Value& value) {

@@ -37,6 +37,7 @@ struct Value {
   Kind kind = Kind::null;
   std::string text = {};
   Milliseconds from_now = 0;
+  int microseconds = 0;  // They order the timestamps of one millisecond (`ties.h`).
 
   [[nodiscard]] bool is_time() const { return kind >= Kind::timestamp; }
   auto operator<=>(const Value&) const = default;

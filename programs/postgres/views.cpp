@@ -9,6 +9,7 @@
 #include <re2/re2.h>
 #include <nlohmann/json.hpp>
 
+#include "programs/postgres/ties.h"
 #include "programs/wire/wire.h"
 
 namespace scrutineer::postgres {
@@ -24,7 +25,11 @@ std::vector<Element> only_in(const std::vector<Element>& one, const std::vector<
 
 std::vector<Row> rows_in(const Contents& contents, const std::string& table) {
   const auto found = contents.latest.tables.find(table);
-  return found == contents.latest.tables.end() ? std::vector<Row>() : found->second;
+  if (found == contents.latest.tables.end()) return {};
+  std::vector<Row> rows = found->second;
+  drop_microseconds(rows);
+  std::ranges::sort(rows);
+  return rows;
 }
 
 std::set<std::string> tables_in(const Contents& one, const Contents& other) {

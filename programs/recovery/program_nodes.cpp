@@ -88,7 +88,7 @@ class ProgramNodes final : public recovery::Nodes {
       return Purpose::reply;
     // A node that stays down takes only the inputs that end its calls.
     if (meaning.step == Step::close && rules_->is_up(node)) return Purpose::reply;
-    if (meaning.step == Step::cut) return Purpose::other;
+    if (meaning.step == Step::cut || meaning.step == Step::stall) return Purpose::other;
     if (meaning.step != Step::input) return Purpose::failure;
     if (is_resume(meaning.name)) return Purpose::resume;
     if (meaning.name == "fail") return Purpose::failure;
@@ -108,8 +108,8 @@ class ProgramNodes final : public recovery::Nodes {
       return answer != nullptr &&
              (answer->inputs.contains(meaning.name) || answer->signals.contains(meaning.name));
     }
-    // Recovery needs no client, but the trace that it begins in may have one.
-    if (meaning.step == Step::call) return false;
+    // Recovery needs no client and no stall, but the trace that it begins in may have one.
+    if (meaning.step == Step::call || meaning.step == Step::stall) return false;
     if (meaning.step == Step::answer) return rules_->waiting_in(node).has_replies();
     if (meaning.step == Step::close) return !rules_->pending_in(node).endings.is_empty();
     if (meaning.step == Step::cut) return true;

@@ -207,10 +207,12 @@ void CallRules::send(Pending& pending, const Sent& call) const {
   pending.slots[slot] = {Phase::asked, call.body, 0, first_age_of(call.body, pending.missed)};
 }
 
-Request CallRules::request_for(ServerId node, const Pending& pending, std::size_t slot) const {
+Request CallRules::request_for(ServerId node, const Pending& pending, std::size_t slot,
+                               bool may_stall) const {
   const OpenCall& call = pending.slots[slot];
   Request request{
       .kind = Request::Kind::deliver, .server = node, .what = call.body, .age = call.age};
+  if (may_stall) request.caller = Request::Caller::lets_stall;
   if (call.is_cancelled) request.caller = Request::Caller::cancels;
   if (has_connections_ && is_orphan(slot)) request.caller = Request::Caller::is_gone;
   return request;

@@ -109,7 +109,8 @@ class CallRules {
   /// A new call abandons any open call with the same name.
   void send(Pending& pending, const Sent& call) const;
   /// Returns the request that lets the service handle the call.
-  [[nodiscard]] Request request_for(ServerId node, const Pending& pending, std::size_t slot) const;
+  [[nodiscard]] Request request_for(ServerId node, const Pending& pending, std::size_t slot,
+                                    bool may_stall) const;
   /// Without a reply, the service holds the call.
   void serve(Pending& pending, std::size_t slot, std::optional<std::uint64_t> reply) const;
   void fail(Pending& pending, std::size_t slot) const;

@@ -38,7 +38,7 @@ class Rules::HandlerCall {
       // A call that has got its lock ends its wait before time goes on.
       is_possible_ = ask(no_server, {Request::Kind::tick}) &&
                      (!rules.environment().has_connections || from_->answer->due.empty() ||
-                      needs(false, "", "serves a call first that has got its lock"));
+                      needs(false, "", "first ends a call that waits for no lock"));
       return;
     }
     is_possible_ = !rules.has_panicked(node) || needs(false, "runs", "has panicked");
@@ -95,7 +95,8 @@ class Rules::HandlerCall {
     if (asked_ && asked_->server != no_server) return outcome_at_node(*transition);
     if (asked_) outcome.service = rules_.service_->value_after(*transition);
     if (me_ == no_server) return outcome;
-    if (const Meaning* const served = meaning_if(Step::serve)) {
+    for (const Meaning* const served : {meaning_if(Step::serve), meaning_if(Step::stall)}) {
+      if (served == nullptr) continue;
       const std::vector<Sent>& sent = transition->answer->sent;
       rules_.calls_.serve(pending_, served->slot,
                           sent.empty() ? std::nullopt : std::optional(sent[0].body));
@@ -192,10 +193,11 @@ class Rules::HandlerCall {
     if (!needs(call.phase != Phase::none, "has this call open", "has no such call open")) {
       return false;
     }
-    if (meaning.step == Step::serve) {
+    if (meaning.serves()) {
       return needs(call.phase == Phase::asked, "has not been served", "has been served") &&
              are_endings_heard() &&
-             ask(no_server, rules_.calls_.request_for(me_, pending_, meaning.slot)) &&
+             ask(no_server, rules_.calls_.request_for(me_, pending_, meaning.slot,
+                                                      meaning.step == Step::stall)) &&
              (!call.is_held || needs(from_->answer->due.contains(connection_of(meaning.slot)),
                                      "has got its lock", "still waits for a lock"));
     }

@@ -223,6 +223,8 @@ void Rules::list_inputs() {
 }
 
 void Rules::list_connection_inputs() {
+  for (std::size_t slot = 0; !calls_.is_orphan(slot); ++slot)
+    add_input({Meaning::Step::stall, "", slot}, "Stall" + calls_.suffix_of(slot), "");
   add_input({Meaning::Step::close}, "Close", "");
   if (!bounds_.cluster.has_budget(kit::break_budget) && !words_.is_of_simulation()) return;
   for (std::size_t slot = 0; !calls_.is_orphan(slot); ++slot)

@@ -59,7 +59,8 @@ struct Meaning {
     call,
     answer,
     close,
-    cut
+    cut,
+    stall  // Like `serve`, but PostgreSQL may stop half way (`programs/postgres/stalls.h`).
   };
   Step step = Step::input;
   std::string name = {};  // The program's own name for the input.
@@ -72,8 +73,9 @@ struct Meaning {
   std::string_view spent_budget = {};
   ClientCall call = ClientCall::get;  // A client begins this in `call`, and ends in `answer`.
 
+  [[nodiscard]] bool serves() const { return step == Step::serve || step == Step::stall; }
   [[nodiscard]] bool is_at_service() const {
-    return step == Step::serve || step == Step::close || step == Step::cut;
+    return serves() || step == Step::close || step == Step::cut;
   }
 };
 

@@ -138,7 +138,8 @@ class LeaseStory {
       call.held_ticks += is_tick(k) && call.held_since > 0 && !call.ended ? 1U : 0U;
     for (const Exchange& one : run_) {
       if (one.step != k || one.is_preview) continue;
-      if (one.server == no_server && is(Meaning::Step::serve, k)) serve(k, one);
+      if (one.server == no_server && meaning_at(k) != nullptr && meaning_at(k)->serves())
+        serve(k, one);
       if (one.server == no_server && rules_.environment().has_connections) show_sql(k, one.note);
       const Answer& answer = *one.answer;
       const std::size_t count = one.crash_point == 0
@@ -166,12 +167,16 @@ class LeaseStory {
       deliver(k, call);
     } else {
       story_.moments[k].event =
-          fmt::format("answers n{}'s {}", call.node, story_.transits[call.request].label);
+          fmt::format("{} n{}'s {}", exchange.answer->sent.empty() ? "goes on with" : "answers",
+                      call.node, story_.transits[call.request].label);
     }
     call.served = k;
     if (call.slot && exchange.answer->sent.empty()) {
       call.held_since = k;
-      story_.moments[k].twists.emplace_back("and waits for a lock");
+      const bool has_stalled = exchange.answer->due.contains(
+          name_of_connection(call.node, rules_.calls().names()[*call.slot]));
+      story_.moments[k].twists.emplace_back(has_stalled ? "and has not finished it yet"
+                                                        : "and waits for a lock");
       return;
     }
     if (call.slot) {

@@ -10,7 +10,7 @@ namespace scrutineer::node {
 
 using nlohmann::json;
 
-constexpr std::array<const char*, 3> caller_names = {"waits", "cancels", "gone"};
+constexpr std::array<const char*, 4> caller_names = {"waits", "cancels", "gone", "lets_stall"};
 
 std::string Request::party() const {
   return service == 0 ? fmt::format("n{}", server)
@@ -76,7 +76,7 @@ Request Request::of(const json& all) {
   request.service = request.server == no_server ? number_of_json(who) : 0;
   request.call = number_of_json(member_of(all, "call"));
   request.age = all.value("age", 0);
-  for (const Caller one : {Caller::cancels, Caller::is_gone}) {
+  for (const Caller one : {Caller::cancels, Caller::is_gone, Caller::lets_stall}) {
     if (member_of(all, "caller") == caller_names[static_cast<std::size_t>(one)])
       request.caller = one;
   }

@@ -80,7 +80,8 @@ struct Request {
   kit::StepVariant step_variant = kit::StepVariant::delay;
   std::uint8_t taken = 0;  // Has a bit for each token of the node that still exists.
   /// A store with connections must know what its caller has done with a call since sending it.
-  enum class Caller : std::uint8_t { waits, cancels, is_gone };
+  /// With `lets_stall`, the caller waits too, and the store may stop half way through the call.
+  enum class Caller : std::uint8_t { waits, cancels, is_gone, lets_stall };
   Caller caller = Caller::waits;
 
   /// Returns the name of the party that starts, or of the sender.

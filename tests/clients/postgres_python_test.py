@@ -14,6 +14,7 @@ from running import ROOT, RUNS_ALL, expect, folder_of, only_with_all, python, ru
 
 CASES = ROOT / "tests/clients/postgres_python"
 ELECTIONS = python(CASES / "elections.py")
+NO_ENTRY = 54321  # As under `docker run --user`, /etc/passwd does not have this user id.
 
 
 def ask(command, case, *words, **settings):
@@ -75,6 +76,69 @@ class Elections(unittest.TestCase):
                    max_crashes=1, linger=2), 0, "recovers")
 
 
+def race(command, case, *words, **settings):
+    return run(command, *python(CASES / "races.py"), "--threads", 1, *words,
+               *sets(case=case, **{"max_delay": 0, "max_failures": 0, **settings}))
+
+
+class Races(unittest.TestCase):
+    def test_overlapping_statements_give_two_leaders(self):
+        trace = folder_of(self) / "trace.json"
+        for case in "own_rows", *("subquery", "function", "first_id") * RUNS_ALL:
+            with self.subTest(case):
+                expect(race("check", case, "--trace", trace), 1, "VIOLATED: single_leader",
+                       "has not finished it yet")
+                expect(run("replay", trace, *python(CASES / "races.py")), 0)
+
+    def test_a_simulation_overlaps_them_too(self):
+        expect(race("simulate", "own_rows", "--walks", 100, "--seed", 1), 1,
+               "VIOLATED: single_leader", "has not finished it yet")
+
+    def test_a_key_a_lock_or_serializable_keeps_them_apart(self):
+        for case in "unique_key", *("serializable", "advisory") * RUNS_ALL:
+            with self.subTest(case):
+                expect(race("check", case), 0, "HOLDS")
+
+    def test_a_timestamp_serves_as_a_version(self):
+        expect(race("check", "version", max_ticks=3, memory=8), 0, "HOLDS")
+
+    def test_a_plain_server_lets_these_statements_overlap(self):
+        folder = scripts.plain_server(self.addCleanup)
+        done = subprocess.run([sys.executable, "-B", CASES / "real_races.py", folder],
+                              stdout=subprocess.PIPE, text=True, check=True)
+        self.assertEqual(json.loads(done.stdout),
+                         {"own_rows": 2, "subquery": 2, "version": 1, "last_token": 1})
+
+
+def version_of_server():
+    return int(subprocess.run([scripts.folder_of_programs() / "pg_dump", "--version"], text=True,
+                              stdout=subprocess.PIPE, check=True).stdout.split()[2].split(".")[0])
+
+
+class Versions(unittest.TestCase):
+    def test_new_random_functions_are_played(self):
+        if version_of_server() < 18:
+            self.skipTest("needs PostgreSQL 18")
+        expect(race("simulate", "chance", "--walks", 1, "--seed", 1), 2, "met no violation")
+        expect(race("check", "chance"), 65, "a search cannot try each value of random()")
+        expect(race("check", "uuid", max_ticks=3), 0, "HOLDS")
+        expect(race("check", "uuid_time"), 65, "uuid_extract_timestamp is not played")
+
+    def test_a_real_dump_is_a_migration(self):
+        folder, server = folder_of(self), scripts.plain_server(self.addCleanup)
+
+        def client(name, *words):
+            subprocess.run([scripts.folder_of_programs() / name, "-h", server, "-U", "app", *words,
+                            "postgres"], stdout=subprocess.DEVNULL, check=True)
+        client("psql", "-c", "CREATE ROLE billing; CREATE EXTENSION pgcrypto;"
+               "CREATE TABLE leader_lease (holder text, ends timestamptz);"
+               "INSERT INTO leader_lease VALUES ('', 'epoch'); GRANT ALL ON leases TO billing;"
+               "ALTER TABLE leader_lease OWNER TO billing")
+        client("pg_dump", "-f", folder / "dump.sql")
+        (folder / "elector.py").write_text(SERVICE)
+        expect(run("init", "python", folder), 0, " leads a")
+
+
 SERVICE = '''import socket
 import time
 
@@ -107,6 +171,16 @@ class Draft(unittest.TestCase):
             "CREATE TABLE leader_lease (holder text, ends timestamptz);"
             "INSERT INTO leader_lease VALUES ('', 'epoch')")
         expect(run("init", "python", folder), 0, "a client of PostgreSQL", " leads a")
+
+    def test_the_draft_names_the_folder_of_several_migrations(self):
+        folder = folder_of(self)
+        (folder / "elector.py").write_text(SERVICE)
+        (folder / "db").mkdir()
+        for name, sql in {"V1__lease": "CREATE TABLE leader_lease (holder text)",
+                          "V1.1__step_down": "ALTER TABLE leader_lease ADD ends timestamptz",
+                          "R__seed": "INSERT INTO leader_lease VALUES ('', 'epoch')"}.items():
+            (folder / f"db/{name}.sql").write_text(sql)
+        expect(run("init", "python", folder), 0, " leads a")
 
 
 def processes_in(folder):
@@ -157,13 +231,24 @@ class Server(unittest.TestCase):
             shutil.copy(one, self.temporary)
         done = subprocess.run(
             ["./scrutineer", "check", "--python", "elections.py", *sets(max_delay=0)],
-            cwd=self.temporary, user="nobody" if os.geteuid() == 0 else None, text=True,
+            cwd=self.temporary, user=NO_ENTRY if os.geteuid() == 0 else None, text=True,
             stdout=subprocess.PIPE, stderr=subprocess.STDOUT, check=False,
             env={"PATH": "/usr/bin:/bin", "HOME": self.temporary, "TMPDIR": self.temporary,
                  "PGHOST": self.temporary / "none", "PGPORT": "1", "PGUSER": "x", "PGTZ": "Japan",
                  "PGOPTIONS": "-c default_transaction_read_only=on", "PGSERVICE": "none"})
         expect(done, 0, "HOLDS")
         self.assertEqual(list(self.temporary.glob("scrutineer-postgres-*")), [])
+
+    def test_a_full_disk_is_no_fault_of_the_code(self):
+        mount = 'mount -t tmpfs -o size=$1,mode=1777 none "$TMPDIR" || exit 77; shift; exec "$@"'
+        for size in "4k", "4m":
+            done = subprocess.run(
+                ["unshare", "--mount", "sh", "-c", mount, "sh", size, os.environ["SCRUTINEER"],
+                 "check", *ELECTIONS], env={**os.environ, "TMPDIR": str(self.temporary)}, text=True,
+                stdout=subprocess.PIPE, stderr=subprocess.STDOUT, check=False)
+            if done.returncode == 77 or "unshare failed" in done.stdout:
+                self.skipTest("needs the right to mount a small disk")
+            expect(done, 74, "No space left on device; TMPDIR chooses another place")
 
     def test_without_a_server_the_refusal_says_how_to_install_one(self):
         expect(run("check", *ELECTIONS, SCRUTINEER_POSTGRES=str(self.temporary)), 65,

@@ -39,6 +39,17 @@ class Example(unittest.TestCase):
         expect(PROJECT.draft(), 0, "a client of PostgreSQL", " leads a")
         self.assertIn('Migrations: "schema.sql"', (PROJECT.folder / "scrutineer.go").read_text())
 
+    @only_with_all
+    def test_the_draft_names_the_folder_if_the_first_row_has_its_own_migration(self):
+        change("elector.go", ", growingTokens bool", "")
+        change("elector.go", "if growingTokens", "if true")
+        change("schema.sql", "INSERT INTO lease VALUES (0, 'epoch');", "")
+        (PROJECT.folder / "db").mkdir()
+        (PROJECT.folder / "schema.sql").rename(PROJECT.folder / "db/1_lease.sql")
+        (PROJECT.folder / "db/2_step_down.sql").write_text("INSERT INTO lease VALUES (0, 'epoch')")
+        expect(PROJECT.draft(), 0, " leads a")
+        self.assertIn('Migrations: "db"', (PROJECT.folder / "scrutineer.go").read_text())
+
     def test_mistakes_in_the_adapter_are_not_green(self):
         for old, new, status, part in sample(2, [
                 ("schema.sql", "shema.sql", 65, "has no such file of SQL"),
@@ -67,6 +78,10 @@ class Mistakes(unittest.TestCase):
         expect(self.ask("check", "fencing", max_failures=failures), 1,
                "VIOLATED: fencing in 15 steps")
         expect(self.ask("check", "fencing", max_failures=failures, fixed="true"), 0, "HOLDS")
+
+    def test_a_new_leader_overtakes_a_write_that_tests_the_lease(self):
+        expect(self.ask("check", "fencing", subquery="true", max_failures=0), 1,
+               "VIOLATED: fencing", "has taken its snapshot")
 
     def test_a_pool_hides_that_the_lock_is_gone(self):
         bounds = {"max_breaks": 1, "linger": 3, "max_delay": 0, "max_failures": 1}

@@ -27,24 +27,25 @@ class PlayedDatabase {
   enum class Mode : std::uint8_t { search, simulation };
 
   explicit PlayedDatabase(const std::string& schema, Mode mode = Mode::search, int memory = 0,
-                          const std::string& view = "")
+                          const std::string& view = "", const std::string& migrations = "")
       : hello_(
             json{{"type", "hello"}, {"settings", {{"memory", memory}, {"case", ++count}}}}.dump()),
         party_(shared_host(), hello_,
                json{{"service", "store"},
                     {"tick", "1s"},
-                    {"postgres", {{"schema", schema}, {"view", view}}}}
+                    {"postgres", {{"schema", schema}, {"view", view}, {"migrations", migrations}}}}
                    .dump()) {
     ask(mode == Mode::search ? R"({"type":"start","node":"store"})"
                              : R"({"type":"start","node":"store","seed":1})");
   }
 
   // Returns the rows, an error's code, "waits", "Lost", or why the statement is refused.
-  std::string run(const std::string& node, const std::string& sql, const json& args = {}) {
+  std::string run(const std::string& node, const std::string& sql, const json& args = {},
+                  const std::string& caller = "waits") {
     json body = {{"type", "Query"}, {"connection", "c1"}, {"sql", sql}};
     if (!args.is_null()) body["args"] = args;
     if (!sessions_[node].is_null()) body["session"] = sessions_[node];
-    deliver(node, body);
+    deliver(node, body, caller);
     if (last.contains("unsupported")) return last["unsupported"];
     if (!last.contains("send")) return "waits";
     const json& reply = last["send"][0]["body"];
@@ -55,8 +56,13 @@ class PlayedDatabase {
                                   : reply.value("tag", reply["type"].get<std::string>());
   }
 
-  void deliver(const std::string& node, const json& body) {
-    ask(fmt::format(R"({{"type":"deliver","src":"{}","body":{}}})", node, body.dump()));
+  std::string stall(const std::string& node, const std::string& sql) {
+    return run(node, sql, {}, "lets_stall");
+  }
+
+  void deliver(const std::string& node, const json& body, const std::string& caller = "waits") {
+    ask(fmt::format(R"({{"type":"deliver","src":"{}","body":{},"caller":"{}"}})", node, body.dump(),
+                    caller));
   }
 
   void tick(int ticks = 1) {
@@ -67,6 +73,8 @@ class PlayedDatabase {
   [[nodiscard]] std::vector<std::string> failing() const {
     return shared_host().failing_statements(hello_);
   }
+
+  [[nodiscard]] std::string warnings() const { return json(party_.warnings()).dump(); }
 
   json last;
 
@@ -113,6 +121,129 @@ TEST_CASE("now() stands still in a transaction, and stored timestamps age") {
         R"([[{"form":"aware","now":-3}],[{"form":"aware","now":-1}]])");
   CHECK(db.run("n2", "SELECT k FROM t WHERE seen = $1", {{{"now", -1}, {"form", "aware"}}}) ==
         R"([["2"]])");
+}
+
+const std::string one_row = "CREATE TABLE t (v int, seen timestamptz); INSERT INTO t VALUES (0)";
+const json this_tick = {{{"now", 0}, {"form", "aware"}}};
+
+TEST_CASE("a timestamp is a version of its row, also within one tick") {
+  if (lacks_postgres()) return;
+  const std::string read = "SELECT seen FROM t", swap = "UPDATE t SET seen = now() WHERE seen = $1";
+  for (const auto mode : {PlayedDatabase::Mode::search, simulated}) {
+    for (const std::string begin : {"SELECT", "BEGIN"}) {
+      PlayedDatabase db(one_row, mode, 4);
+      db.run("n1", "UPDATE t SET seen = now()");
+      for (const char* node : {"n1", "n2"}) db.run(node, begin);
+      for (const char* node : {"n1", "n2"})
+        CHECK(db.run(node, read) == json::array({this_tick}).dump());
+      CHECK(db.run("n1", swap, this_tick) == "UPDATE 1");
+      db.run("n1", "COMMIT");
+      db.tick();
+      const json last_tick = {{{"now", -1}, {"form", "aware"}}};
+      CHECK(db.run("n2", swap, last_tick) == "UPDATE 0");
+      db.run("n2", read);
+      CHECK(db.run("n2", swap, last_tick) == "UPDATE 1");
+    }
+  }
+}
+
+TEST_CASE("the timestamps of one tick keep their order, and states still repeat") {
+  if (lacks_postgres()) return;
+  PlayedDatabase db(two_rows, PlayedDatabase::Mode::search, 2);
+  const auto touch = [&](const char* key) {
+    db.run("n1", "UPDATE t SET seen = now() WHERE k = $1 RETURNING seen", {key});
+  };
+  std::set<std::string> states;
+  for (int k = 0; k < 8; ++k) {
+    touch(k % 2 == 0 ? "1" : "2");
+    if (k > 1) states.insert(db.last["state"].dump());
+  }
+  CHECK(states.size() == 2);
+  touch("1");
+  db.tick(5);
+  CHECK(db.run("n2", "SELECT k FROM t ORDER BY seen, k") == R"([["2"],["1"]])");
+}
+
+TEST_CASE("an argument finds its row if a node has read several timestamps of one tick") {
+  if (lacks_postgres()) return;
+  PlayedDatabase db(two_rows, PlayedDatabase::Mode::search, 4);
+  for (const char* key : {"1", "2"}) db.run("n1", "UPDATE t SET seen = now() WHERE k = $1", {key});
+  db.run("n2", "SELECT seen, now() FROM t");
+  for (const std::string key : {"1", "2"})
+    CHECK(db.run("n2", "SELECT FROM t WHERE seen = $1 AND k = " + key, this_tick) == "[[]]");
+}
+
+TEST_CASE("a statement may stall before its first write, and before its commit") {
+  if (lacks_postgres()) return;
+  const std::string claim =
+      "UPDATE t SET v = 1 WHERE NOT EXISTS (SELECT FROM t WHERE v = 1) AND k = ";
+  for (const int stalls : {0, 1, 2}) {
+    PlayedDatabase db(two_rows);
+    for (int k = 0; k < stalls; ++k) {
+      CHECK(db.stall("n1", claim + "1") == "waits");
+      CHECK(db.due() == R"(["n1 c1"])");
+    }
+    if (stalls == 0) db.run("n1", claim + "1");
+    CHECK(db.run("n3", "SELECT FROM pg_locks WHERE locktype = 'advisory'") == "SELECT 0");
+    CHECK(db.run("n3", "SELECT k FROM t FOR UPDATE SKIP LOCKED") ==
+          (stalls == 2 ? R"([["2"]])" : R"([["1"],["2"]])"));
+    CHECK(db.run("n2", claim + "2") == (stalls == 0 ? "UPDATE 0" : "UPDATE 1"));
+    CHECK(db.run("n1", claim + "1") == (stalls == 0 ? "UPDATE 0" : "UPDATE 1"));
+    CHECK(db.due() == "[]");
+  }
+}
+
+TEST_CASE("a statement stalls only where that could matter") {
+  if (lacks_postgres()) return;
+  const std::string function =
+      one_row + "; CREATE FUNCTION take() RETURNS void LANGUAGE sql AS 'UPDATE t SET v = 1'";
+  const std::string reading = "UPDATE t SET v = 1 WHERE EXISTS (SELECT FROM t)";
+  const std::vector<std::tuple<std::string, std::string, std::string, bool>> cases = {
+      {one_row, "SELECT", "UPDATE t SET v = 1", false},
+      {one_row, "SELECT", "DELETE FROM t", false},
+      {one_row, "SELECT", "SELECT v FROM t", false},
+      {one_row, "SELECT", "CREATE TABLE other AS SELECT 1", false},
+      {one_row, "SELECT", "INSERT INTO t VALUES (1)", true},
+      {one_row, "SELECT", reading, true},
+      {one_row, "SELECT", reading + " AND false", false},
+      {one_row, "BEGIN", reading, true},
+      {one_row, "BEGIN", "UPDATE t SET v = 1", false},
+      {one_row, "BEGIN ISOLATION LEVEL SERIALIZABLE", reading, false},
+      {two_rows, "SELECT", update_one, true},
+      {function, "SELECT", "SELECT take()", true}};
+  for (const auto& [schema, first, sql, stalls] : cases) {
+    PlayedDatabase db(schema), whole(schema);
+    for (PlayedDatabase* one : {&db, &whole}) one->run("n1", first);
+    const std::string reply = whole.run("n1", sql), about = first + "; " + sql;
+    CHECK_MESSAGE(db.stall("n1", sql) == (stalls ? "waits" : reply), about);
+    if (stalls) CHECK_MESSAGE(db.run("n1", sql) == reply, about);
+    CHECK_MESSAGE(db.last["state"] == whole.last["state"], about);
+  }
+}
+
+TEST_CASE("a key makes the rival of a stalled statement wait, and a crash undoes the statement") {
+  if (lacks_postgres()) return;
+  const std::string insert = "INSERT INTO t VALUES (3)";
+  for (const bool crashes : {false, true}) {
+    PlayedDatabase db(two_rows);
+    CHECK(db.stall("n1", insert) == "waits");
+    CHECK(db.run("n2", insert) == "waits");
+    if (crashes) db.deliver("n1", {{"type", "Close"}, {"crashed", true}, {"linger", 0}});
+    if (!crashes) CHECK(db.run("n1", insert) == "INSERT 0 1");
+    CHECK(db.run("n2", insert) == (crashes ? "INSERT 0 1" : "23505"));
+  }
+}
+
+TEST_CASE("rows keep the order that a function, a view or a cursor gives them") {
+  if (lacks_postgres()) return;
+  PlayedDatabase db(two_rows +
+                    "; CREATE VIEW down AS SELECT k FROM t ORDER BY k DESC;"
+                    "CREATE FUNCTION listed() RETURNS SETOF int LANGUAGE sql AS 'TABLE down'");
+  db.run("n1", "PREPARE ranked AS SELECT k FROM t ORDER BY k DESC");
+  db.run("n1", "BEGIN; DECLARE c CURSOR FOR SELECT k FROM t ORDER BY k DESC");
+  for (const std::string sql : {"TABLE down", "SELECT listed()", "EXECUTE ranked", "FETCH ALL c"})
+    CHECK_MESSAGE(db.run("n1", sql) == R"([["2"],["1"]])", sql);
+  CHECK(db.run("n2", "VALUES (2), (1)") == R"([["1"],["2"]])");
 }
 
 TEST_CASE("a statement that depends on a forgotten age asks for enough memory") {
@@ -353,10 +484,129 @@ TEST_CASE("migrations run in the order of their numbers, and only forward") {
   folder.write("1_a.sql", "\ufeffa");
   folder.write("notes.txt", "none");
   std::string all;
-  for (const auto& one : postgres::migrations_in(folder.path(), ".")) all += one.sql + '|';
+  for (const auto& one : postgres::migrations_in(folder.path(), ".").scripts) all += one.sql + '|';
   CHECK(all == "a|-- +goose Up\nb\n|c|");
-  CHECK(postgres::migrations_in(folder.path(), "*.up.sql").size() == 1);
+  CHECK(postgres::migrations_in(folder.path(), "*.up.sql").scripts.size() == 1);
   CHECK_THROWS_AS((void)postgres::migrations_in(folder.path(), "absent"), kit::Refusal);
+}
+
+using Files = std::map<std::string, std::string>;
+
+// Each file of a case adds its letter to this table.
+const std::string make_log =
+    "CREATE TABLE log (id serial, v text); INSERT INTO log (v) VALUES ('a');\n";
+std::string logs(const char* letter) {
+  return fmt::format("INSERT INTO log (v) VALUES ('{}');\n", letter);
+}
+
+// Returns the letters and the warnings, or the refusal.
+std::string migrated(const Files& files, const std::string& line_end = "\n") try {
+  const TemporaryFolder folder;
+  for (const auto& [name, text] : files) {
+    std::filesystem::create_directories(
+        std::filesystem::path(folder.path() + "/" + name).parent_path());
+    std::string written;
+    for (const char c : text) written += c == '\n' ? line_end : std::string(1, c);
+    folder.write(name, written);
+  }
+  PlayedDatabase db("", PlayedDatabase::Mode::search, 0, "", folder.path());
+  const std::string letters =
+      db.run("n1", "SELECT string_agg(coalesce(v, '-'), '' ORDER BY id) FROM log");
+  return json::parse(letters)[0][0].get<std::string>() +
+         (db.warnings() == "[]" ? "" : db.warnings());
+} catch (const kit::Refusal& refusal) {
+  return refusal.what();
+}
+
+const std::string dump = R"sql(--
+-- PostgreSQL database dump
+--
+\restrict abc123
+SET transaction_timeout = 0;
+SELECT pg_catalog.set_config('search_path', '', false);
+CREATE FUNCTION public.f(a int, b int) RETURNS int LANGUAGE sql
+    BEGIN ATOMIC SELECT CASE WHEN a > b THEN a END; END;
+ALTER FUNCTION public.f(a int, b int) OWNER TO "the boss";
+CREATE TABLE public.log (id int GENERATED ALWAYS AS IDENTITY, v text);
+ALTER TABLE public.log OWNER TO billing;
+COPY public.log (id, v) FROM stdin;
+\.
+-- Data for Name: log; Type: TABLE DATA
+COPY public.log (id, v) FROM stdin;
+1	it's;\t\\N
+2	\N
+3	
+\.
+SELECT pg_catalog.setval('public.log_id_seq', 3, true);
+GRANT SELECT ON TABLE public.log TO reader;
+\unrestrict abc123
+)sql";
+
+TEST_CASE("migrations run as their tools run them") {
+  if (lacks_postgres()) return;
+  const std::string b = logs("b"), c = logs("c"), d = logs("d"), back = "DROP TABLE log;\n";
+  const std::string index = "CREATE INDEX CONCURRENTLY ON log (v);\n";
+  const std::vector<std::pair<Files, std::string>> cases = {
+      // Flyway
+      {{{"V1__a.sql", make_log},
+        {"V1.1__b.sql", b},
+        {"V1_10__d.sql", d},
+        {"more/V1.2__c.sql", c},
+        {"U1.1__b.sql", back}},
+       "abcd"},
+      {{{"V1__a.sql", make_log},
+        {"R__seed.sql", c},
+        {"V2__step_down.sql", index + b},
+        {"afterMigrate.sql", d}},
+       "abcd"},
+      {{{"V1__a.sql", back}, {"V2__a.sql", back}, {"B2__all.sql", make_log}, {"V3__b.sql", b}},
+       "ab"},
+      // yoyo
+      {{{"0001.a.sql", make_log},
+        {"0001.a.rollback.sql", back},
+        {"0003.b.sql", b},
+        {"0002.c.sql", "-- depends: 0001.a 0003.b\n" + c}},
+       "abc"},
+      // goose and dbmate
+      {{{"001.sql", "-- +goose NO TRANSACTION\n-- +goose Up\n" + make_log + index +
+                        "-- +goose StatementBegin\nDO $x$ BEGIN " + b +
+                        "END $x$; /* ; /* ' */ */\n-- +goose StatementEnd\n-- +goose Down\n" +
+                        back}},
+       "ab"},
+      {{{"1_a.sql",
+         "-- migrate:up\n" + make_log + "-- migrate:down\n" + back + "-- migrate:up\n" + b}},
+       "ab"},
+      // golang-migrate, db-migrate and Diesel
+      {{{"1_a.up.sql", make_log},
+        {"1_a.down.sql", back},
+        {"2_let_leaders_step_down.sql", b},
+        {"3-c-up.sql", c},
+        {"3-c-down.sql", back},
+        {"4_d.SQL", "LOCK log;" + d}},
+       "abcd"},
+      {{{"1_a/up.sql", make_log}, {"1_a/down.sql", back}, {"2_b/up.sql", b}}, "ab"},
+      {{{"1.sql",
+         "CREATE TABLE log (id serial, owner text); ALTER TABLE log RENAME owner TO v;" + b}},
+       "b"},
+      // pg_dump
+      {{{"1.sql", dump}, {"2.sql", b}}, "it's;\t\\N-b"}};
+  for (const auto& [files, letters] : cases) CHECK(migrated(files) == letters);
+  for (const std::size_t k : {3U, 4U, 9U})
+    CHECK(migrated(cases[k].first, "\r\n") == cases[k].second);
+}
+
+TEST_CASE("a migration that does not run is named") {
+  if (lacks_postgres()) return;
+  const std::vector<std::pair<Files, std::string>> cases = {
+      {{{"1_a.sql", make_log}, {"2_b.go", ""}}, "2_b.go: only SQL runs here"},
+      {{{"1_a.sql", make_log}, {"old/2_b.sql", ""}}, "old/2_b.sql: only the topmost files"},
+      {{{"V1__a.sql", make_log}, {"afterClean.sql", ""}}, "afterClean.sql: of Flyway's callbacks"},
+      {{{"1.sql", make_log + "\n\\i other.sql"}}, "1.sql has \\i other.sql, a command of psql"},
+      {{{"1.sql", dump + "VACUUM;\nSELECT\nnothing"}}, "rejects line 25 of"}};
+  for (const auto& [files, why] : cases) {
+    const std::string got = migrated(files);
+    CHECK_MESSAGE(has_part(got, why), got);
+  }
 }
 
 }  // namespace

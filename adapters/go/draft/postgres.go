@@ -30,6 +30,8 @@ const (
 var (
 	writtenTable = regexp.MustCompile(`(?im)(?:\binsert\s+into|^\s*update)\s+(?:\w+\.)?"?(\w+)`)
 	ownDDL       = regexp.MustCompile(`(?i)\bcreate\s+(unlogged\s+)?table\b`)
+	versioned    = regexp.MustCompile(`^([VB]?\d|R__)`)
+	wayBack      = regexp.MustCompile(`(^|\.)(down|rollback)\.sql$|^U\d.*__`)
 )
 
 func isPostgres(c *patch.Client) bool { return c != nil && c.Name == "Postgres" }
@@ -131,20 +133,37 @@ func definitionPattern(verbs, tables string) string {
 // migrationsOf prefers one file to its folder, since each further table slows each step.
 func (d *drafter) migrationsOf(tables string) string {
 	changes := regexp.MustCompile(definitionPattern("create|alter", tables))
-	var found []string
+	creates := regexp.MustCompile(definitionPattern("create", tables))
+	mentions := regexp.MustCompile(`(?i)\b(` + tables + `)\b`)
+	first, counts := "", map[string]int{}
 	for _, name := range d.project.FilesWith(".sql") {
 		text, _ := os.ReadFile(name) // An unreadable file defines nothing.
-		if changes.Match(text) && !strings.HasSuffix(name, "down.sql") &&
-			(found == nil || filepath.Dir(name) == filepath.Dir(found[0])) {
-			found = append(found, name)
+		if wayBack.MatchString(filepath.Base(name)) {
+			continue
+		} else if first == "" && creates.Match(text) {
+			first = name
+		}
+		// A file of queries mentions the table too, but it has no version.
+		hasVersion := versioned.MatchString(filepath.Base(name)) || homeOf(name) != filepath.Dir(name)
+		if changes.Match(text) || hasVersion && mentions.Match(text) {
+			counts[homeOf(name)]++
 		}
 	}
-	if found == nil {
+	if first == "" {
 		return ""
-	} else if len(found) > 1 {
-		found[0] = filepath.Dir(found[0])
+	} else if counts[homeOf(first)] > 1 {
+		first = homeOf(first)
 	}
-	return try.Must(filepath.Rel(d.Root.Dir, found[0]))
+	return try.Must(filepath.Rel(d.Root.Dir, first))
+}
+
+// homeOf returns the folder of all migrations. Diesel and Prisma give each its own folder in there.
+func homeOf(file string) string {
+	folder := filepath.Dir(file)
+	if matches(`(up|migration)\.sql`, filepath.Base(file)) {
+		return filepath.Dir(folder)
+	}
+	return folder
 }
 
 // definitionsOf finds CREATE TABLE in the project's code, in its tests or in its documents.

@@ -142,8 +142,9 @@ std::string Cluster::head_of_request(const Step& step) const {
     const std::size_t slot = slot_of(step.message).value();
     const int age = party.pending.slots[slot].age;
     if (step.kind == Kind::serve) {
-      std::string line =
-          calls().request_for(message.from, party.pending, slot).line(false, message.body);
+      std::string line = calls()
+                             .request_for(message.from, party.pending, slot, step.may_stall)
+                             .line(false, message.body);
       line.pop_back();
       return line;
     }

@@ -63,6 +63,7 @@ struct Step {
   Twist twist = {};
   bool is_copy = false;    // The message has arrived before.
   bool is_orphan = false;  // The node has given up this call to the store.
+  bool may_stall = false;  // PostgreSQL may stop half way through the call that it serves.
 
   std::uint32_t id = 0;
   std::uint32_t seed = 1;

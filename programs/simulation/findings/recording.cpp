@@ -245,7 +245,8 @@ bool Recording::is_action_of(const Shown& shown, const kit::Action& action, cons
                                               {Kind::deliver, Means::reply},
                                               {Kind::fail, Means::fail},
                                               {Kind::drop, Means::drop}};
-  if (meaning.step != means.at(step.kind)) return false;
+  const bool may_stall = shown.request.caller == node::Request::Caller::lets_stall;
+  if (meaning.step != (may_stall ? Means::stall : means.at(step.kind))) return false;
   if (!step.is_orphan) return meaning.slot == rules.calls().slot_of(shown.call_name);
   return rules.calls().is_orphan(meaning.slot) &&
          rules.pending_in(world.node[at(step.node)]).slots[meaning.slot].body == shown.call_body;

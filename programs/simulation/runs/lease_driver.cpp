@@ -9,6 +9,17 @@ namespace scrutineer::simulation {
 using Kind = Step::Kind;
 using Phase = node::OpenCall::Phase;
 
+namespace {
+
+bool is_held(const Cluster& cluster, const Step& step) {
+  return step.kind == Kind::serve &&
+         std::ranges::any_of(cluster[step.node].pending.slots, [&](const node::OpenCall& call) {
+           return call.is_held && call.body == step.message;
+         });
+}
+
+}  // namespace
+
 bool LeaseDriver::advance(Time end) {
   if (cluster.is_over()) return false;
   while (delivered_ < cluster.messages.size()) {
@@ -23,6 +34,8 @@ bool LeaseDriver::advance(Time end) {
   }
   while (!ready.empty()) {
     const auto chosen = ready.begin() + chance.below(static_cast<int>(ready.size()));
+    // Other nodes need several steps to overtake a statement that has stalled.
+    if (is_held(cluster, *chosen) && chance.percent(75)) continue;
     if (take(*chosen)) return true;
     ready.erase(chosen);
   }
@@ -167,6 +180,7 @@ class LeaseFaults final : LeaseDriver {
     }
     const recovery::NodeStatus before = cluster.statuses[at(i)];
     const bool has_led = before.leads(), is_served = step.kind == Kind::serve;
+    step.may_stall = is_served && stall_ > 0 && chance.percent(stall_);
     const std::string store = cluster[no_server].view.text;
     if (!LeaseDriver::take(std::move(step))) return false;
     if (!has_led && cluster.leads(i) && chance.percent(at_leader_)) strike(i);
@@ -230,6 +244,7 @@ class LeaseFaults final : LeaseDriver {
             crash_inside_ = maybe({0, 2});
   const int at_leader_ = maybe({30, 80}), at_store_ = chance.one_of({0, 30, 80});
   const int strike_gap_ = chance.one_of({1, 2, 6});
+  const int stall_ = setup.program.environment().has_connections ? chance.one_of({0, 30, 80}) : 0;
   std::vector<Fault> strikes_;
   std::map<std::pair<Fault, ServerId>, Time> until_;
 };

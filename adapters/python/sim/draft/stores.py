@@ -4,6 +4,7 @@ import math
 import os
 import re
 from collections.abc import Iterable, Iterator
+from pathlib import Path
 
 from . import clients, names
 from .candidates import Candidate
@@ -17,6 +18,7 @@ WAITS = {"sleep": 0, "wait": 0, "wait_for": 1, "join": 0, "Timer": 0, "call_late
 EXPIRIES = {"expire": 1, "pexpire": 1, "setex": 1, "psetex": 1, "lock": 1, "add": 2}
 TICKS_MAX = 60  # A lease of more ticks is too slow to search, so its short waits are rounded up.
 SIMULATED_MAX = 200  # A lease of more ticks gets few runs, so its tick may exceed a second.
+CREATE_TABLE = r'(?is)create table (?:if not exists )?(?:\w+\.)?"?(\w+)"?\s*\(([^;]*)\)'
 HOLDER = r"\w*(holder|owner|leader|locked_by|instance|node|worker)\w*"
 
 
@@ -129,7 +131,7 @@ def claimed_tables(sheet: Sheet, candidate: Candidate) -> Iterator[tuple[re.Matc
         for one in scope.nodes if isinstance(one, (ast.Constant, ast.JoinedStr))]
     texts += [(one.read_text(errors="replace"), None) for one in project.others(r".*\.sql")]
     for text, node in texts:
-        for table in re.finditer(r"(?is)create table (?:if not exists )?(\w+)\s*\(([^;]*)\)", text):
+        for table in re.finditer(CREATE_TABLE, text):
             if re.search(rf"\b{table[1]}\b", claims):
                 target = getattr(getattr(node, "parent", None), "targets", [None])[0]
                 home = target and meaning(target)
@@ -148,12 +150,32 @@ def sql_words(sheet: Sheet, candidate: Candidate) -> list[str]:
             "holder=" + fill_in("a query for the holder's row, with no row if the lease is free")]
 
 
+def home_of(file: Path) -> Path:
+    """Returns the folder of all migrations. Diesel and Prisma give each its own folder in there."""
+    return file.parents[file.name in ("up.sql", "migration.sql")]
+
+
+def migrations_of(table: str, files: list[Path]) -> Path | None:
+    """Prefers one file to its folder, since each further table slows each step."""
+    texts = {one: one.read_text(errors="replace") for one in sorted(files)
+             if not re.search(r"(^|\.)(down|rollback)\.sql$|^U\d.*__", one.name)}
+    named = rf'\s+table\s+(if\s+not\s+exists\s+)?(only\s+)?(\w+\.)?"?{table}\b'
+    first = next((one for one in texts if re.search("(?i)create" + named, texts[one])), None)
+
+    def matters(file: Path) -> bool:
+        # A file of queries mentions the table too, but it has no version.
+        has_version = re.match(r"[VB]?\d|R__", file.name) or home_of(file) != file.parent
+        pattern = rf"\b{table}\b" if has_version else "(create|alter)" + named
+        return bool(re.search(pattern, texts[file], re.I))
+    if first and sum(home_of(one) == home_of(first) and matters(one) for one in texts) > 1:
+        return home_of(first)
+    return first
+
+
 def postgres_words(sheet: Sheet, candidate: Candidate) -> list[str]:
-    """A file of SQL runs whole, since it may also have the lease's first row."""
     for table, schema in claimed_tables(sheet, candidate):
-        for path in candidate.module.project.others(r".*\.sql"):
-            if table[0] in path.read_text(errors="replace"):
-                return [f"migrations={quoted(os.path.relpath(path, sheet.root))}"]
+        if path := migrations_of(table[1], candidate.module.project.others(r".*\.sql")):
+            return [f"migrations={quoted(os.path.relpath(path, sheet.root))}"]
         return [schema]
     text = candidate.reach.text.lower()
     needs_none = "create table" in text or re.search("advisory_(xact_)?lock", text)

@@ -1,0 +1,21 @@
+// Turns a file of SQL, as a tool for migrations or pg_dump writes it, into what the server runs.
+#pragma once
+
+#include <string>
+#include <vector>
+
+namespace scrutineer::postgres {
+
+/// The server gets this text in one call, so it is one transaction.
+struct Script {
+  std::string name;  // An error names the script like this.
+  std::string sql;
+  int first_line = 1;
+};
+
+/// Returns one script, or one for each statement if the text cannot run in a transaction. It leaves
+/// out the parts that undo a migration, and those about roles, since one role owns everything here.
+/// Throws kit::Refusal.
+[[nodiscard]] std::vector<Script> scripts_in(const std::string& name, const std::string& text);
+
+}  // namespace scrutineer::postgres
