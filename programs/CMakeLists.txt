@@ -2,7 +2,7 @@
 
 target_sources(scrutineer_nodes PRIVATE
   cache/answers.cpp cache/batches.cpp cache/coverage.cpp cache/itineraries.cpp
-  cache/process_pool.cpp cache/program.cpp cache/refusals.cpp
+  cache/process_pool.cpp cache/program.cpp cache/refusals.cpp cache/store_writes.cpp
   cache/tokens.cpp cache/transitions.cpp
   checked_program.cpp
   clients/history.cpp clients/waiting_clients.cpp

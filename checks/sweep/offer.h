@@ -57,7 +57,9 @@ class Offer {
     return {};
   }
   /// Returns what the searches so far have noticed beside the properties. Each report lists it.
-  [[nodiscard]] virtual std::vector<std::string> warnings() const { return {}; }
+  [[nodiscard]] virtual std::vector<std::string> warnings(const Check& /*check*/) const {
+    return {};
+  }
 
   /// Returns whether a node loses all its state in a restart.
   [[nodiscard]] virtual bool lacks_disk(const Check& /*check*/) const { return false; }

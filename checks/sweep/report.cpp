@@ -310,6 +310,14 @@ std::string needs_text(const Finding& finding) {
                      unsure.empty() ? "" : "; the run also has " + others);
 }
 
+// The simulation's section may have a warning already.
+void add_warnings(const Invocation& invocation, std::string& text) {
+  for (const std::string& one : invocation.warnings) {
+    if (const std::string lines = labelled("warning", one); text.find(lines) == std::string::npos)
+      text += lines;
+  }
+}
+
 std::string table_text(const SweepResult& result, const Invocation& invocation) {
   std::string text;
   for (const ResultTable& table : result.tables) {
@@ -324,7 +332,7 @@ std::string table_text(const SweepResult& result, const Invocation& invocation) 
   if (!result.closed.empty() && std::ranges::any_of(result.tables, has_proof)) {
     text += "note         a proof leaves out the properties that had a finding before it\n";
   }
-  for (const std::string& one : invocation.warnings) text += labelled("warning", one);
+  add_warnings(invocation, text);
   text += "not tried    any larger bounds\n";
   if (!result.findings.empty()) text += labelled("no search", result.search_obstacle);
   text += not_varied_text(invocation);
@@ -348,7 +356,9 @@ std::string summary_text(const SweepResult& result, const Invocation& invocation
     if (!has_finding && result.search_obstacle.empty()) {
       std::vector<std::string> notes = notes_on_plan(table);
       std::ranges::move(urgent_remarks_in(table.validated_results()), std::back_inserter(notes));
-      for (const std::string& note : notes) own += labelled("note", note);
+      for (const std::string& note : notes) {
+        if (std::ranges::count(invocation.warnings, note) == 0) own += labelled("note", note);
+      }
       caveats += notes_of(table).size() - notes.size();
       const std::string untried = smallest_text(table, Status::not_tried);
       const std::string hunted = smallest_text(table, Status::hunted);
@@ -361,7 +371,7 @@ std::string summary_text(const SweepResult& result, const Invocation& invocation
     text += own;
   }
   for (const std::string& one : invocation.relies_on) text += labelled("assumes", one);
-  for (const std::string& one : invocation.warnings) text += labelled("warning", one);
+  add_warnings(invocation, text);
   if (has_finding) return text + labelled("no search", result.search_obstacle);
   text += not_varied_text(invocation);
   text += labelled("fixed", fixed_choices_text(fixed_choices_in(result), true));

@@ -113,7 +113,7 @@ class SweepCommand final : public Command {
       invocation_ = invocation_of(usual_check(result.tables[0].plan.raised, streams));
     }
     if (const sweep::Offer* const offer = check.protocol->sweep_offer())
-      invocation_.warnings = offer->warnings();
+      invocation_.warnings = offer->warnings(check);
     std::erase_if(invocation_.not_varied, [&](const auto& one) {
       return !result.tables.empty() && result.tables[0].plan.axis_of(one.first) != nullptr;
     });

@@ -125,6 +125,7 @@ Process::Response ProcessPool::ask(Process& process, std::string_view text, std:
     if (response.end.empty() && time > slowest_answer_.load()) slowest_answer_ = time;
     return response;
   };
+  if (has_store_) store_writes.read(text);
   return process.store ? process.store->ask(text, ask_process, heed_limits)
                        : ask_process(text, count);
 }
@@ -177,6 +178,7 @@ std::string ProcessPool::greet(Process& process, const std::string& hello, Purpo
         quoted_line(hello)));
   }
   require_no_more(process, response, 1);
+  has_store_ = Environment::of(answer).has_service();
   if (Environment::of(answer).has_connections)
     process.store = std::make_shared<postgres::Party>(postgres, hello, response.lines[0]);
   process.greeting = hello;

@@ -15,6 +15,7 @@
 #include <string>
 #include <vector>
 
+#include "programs/cache/store_writes.h"
 #include "programs/postgres/party.h"
 #include "programs/wire/child.h"
 #include "programs/wire/overtime.h"
@@ -60,6 +61,7 @@ class ProcessPool {
   const Command command;
   Overtime overtime;
   postgres::Host postgres;  // It starts no server unless the program asks for one.
+  StoreWrites store_writes;
   // Only the thread that reads the settings may write the following members.
   std::string first_greeting;
   Deadline deadline;  // The whole command ends at this deadline.
@@ -76,6 +78,7 @@ class ProcessPool {
                                                            Purpose purpose) const;
   [[nodiscard]] std::unique_ptr<Process> idle_one(const Claim& claim, std::size_t replays);
 
+  std::atomic<bool> has_store_ = false;
   std::chrono::seconds import_time_{};  // The first `hello` of Python or Java took this long.
   std::atomic<bool> has_met_hang_{false};
   std::atomic<std::chrono::milliseconds> slowest_answer_{};

@@ -224,6 +224,13 @@ class Program {
   [[nodiscard]] std::vector<std::string> failing_statements() const {
     return is_live() ? pool_->postgres.failing_statements(hello) : std::vector<std::string>();
   }
+  /// Returns "" unless the calls so far may write beside the lease, and `fencing` is off.
+  [[nodiscard]] std::string warning_on_fencing() const {
+    const auto shows_writes = [](const Answer& one) { return one.view.contains("write_term"); };
+    if (!is_live() || !pool_->store_writes.may_go_beyond_lease() || answers_.any_of(shows_writes))
+      return "";
+    return unchecked_fencing_text(dialect.environment, pool_->command.code);
+  }
   [[nodiscard]] bool has_state() const { return answers_.has_state(); }
   /// A program that fails at its start has had no chance to give a `state`.
   [[nodiscard]] bool lacks_state() const { return !has_state() && transitions_.local_count() > 0; }

@@ -313,7 +313,7 @@ std::unique_ptr<simulation::Simulator> ProgramSubject::simulator(const Check& ch
   return simulation::make_simulator(*program_, check, subject_of,
                                     view_errors(program_->rules(check.settings)->words(), check),
                                     [program = program_->program_for(check.settings), check] {
-                                      return remarks_on_sql(*program, check);
+                                      return remarks_on_store(*program, check);
                                     });
 }
 

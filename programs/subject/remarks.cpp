@@ -8,6 +8,7 @@
 #include "checks/vacuity/small_searches.h"
 #include "model/user_text.h"
 #include "programs/checked_program.h"
+#include "programs/properties/lease_properties.h"
 #include "programs/properties/view_properties.h"
 #include "properties/lua/question_text.h"
 #include "traces/text/amounts.h"
@@ -218,12 +219,14 @@ std::vector<Remark> view_errors(const Vocabulary& words, const Check& check) {
   return remarks;
 }
 
-std::vector<Remark> remarks_on_sql(const Program& program, const Check& check) {
+std::vector<Remark> remarks_on_store(const Program& program, const Check& check) {
   std::vector<Remark> remarks;
   for (std::string& text : program.failing_statements()) {
     remarks.push_back(caveat("sql", std::move(text), Weight::decisive));
     remarks.back().is_allowed = check.allowed.contains("sql");
   }
+  if (const std::string text = program.warning_on_fencing(); !text.empty())
+    remarks.emplace_back(notice(std::string(fencing), text)).kind = Remark::Kind::warning;
   return remarks;
 }
 
@@ -236,8 +239,8 @@ void add_remarks(const std::shared_ptr<const Rules>& rules, const Check& check,
            (rules->environment().has_connections && one.subject == "Close");
   });
   // A broken statement is often the cause of the other remarks, so it comes first.
-  const std::vector<Remark> on_sql = remarks_on_sql(rules->program(), check);
-  outcome.remarks.insert(outcome.remarks.begin(), on_sql.begin(), on_sql.end());
+  const std::vector<Remark> on_store = remarks_on_store(rules->program(), check);
+  outcome.remarks.insert(outcome.remarks.begin(), on_store.begin(), on_store.end());
   remark_on_roles(rules->words(), outcome);
   remark_on_view(rules->words(), check, outcome);
   if (!check.properties.companions_stop) remark_on_defaults(rules->words(), check, outcome.remarks);

@@ -138,8 +138,11 @@ class ProgramOffer : public sweep::Offer {
     return program_of(check).caveats().relies_on;
   }
 
-  [[nodiscard]] std::vector<std::string> warnings() const override {
-    return program_->pool().postgres.failing_statements("");
+  [[nodiscard]] std::vector<std::string> warnings(const Check& check) const override {
+    std::vector<std::string> all = program_->pool().postgres.failing_statements("");
+    if (std::string text = program_of(check).warning_on_fencing(); !text.empty())
+      all.push_back(std::move(text));
+    return all;
   }
 
   [[nodiscard]] bool lacks_disk(const Check& check) const override {

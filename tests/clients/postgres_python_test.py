@@ -109,6 +109,15 @@ class Races(unittest.TestCase):
         self.assertEqual(json.loads(done.stdout),
                          {"own_rows": 2, "subquery": 2, "version": 1, "last_token": 1})
 
+    def test_a_report_says_that_fencing_is_off_if_a_leader_writes(self):
+        warning = "fencing is not checked", "a view that selects term and write_term"
+        expect(race("check", "ledger"), 0, *warning)
+        sweep = run("sweep", *python(CASES / "races.py"), "--no-recovery", "--threads", 1,
+                    *sets(case="ledger", max_delay=0, max_pause=0, max_drift=0, max_failures=0,
+                          servers=2), calls="5k")
+        self.assertEqual(sweep.stdout.count(warning[0]), 1, sweep.stdout)
+        self.assertNotIn("fencing", ask("check", "row").stdout)
+
 
 def version_of_server():
     return int(subprocess.run([scripts.folder_of_programs() / "pg_dump", "--version"], text=True,
