@@ -1,12 +1,14 @@
 """Tests how a project of Java is built, and what its user hears of a mistake."""
 import os
+import pathlib
 import shutil
+import subprocess
 import time
 import unittest
 
-from nodes import tool
+from nodes import command_of, tool
 from projects import HERE, INCIDENT, edit, pom, snapshot, write
-from running import expect, folder_of, only_with_all, run
+from running import ROOT, expect, folder_of, only_with_all, run
 
 RULE, NODE, ADAPTER = ((HERE / "rule" / f"{name}.java").read_text()
                        for name in ("Rule", "Node", "ScrutineerAdapter"))
@@ -47,6 +49,12 @@ class PlainFolder(Project):
         self.lay_out("server/code")
         self.expect_holds_and_writes_nothing()
         self.expect_edit_is_noticed()
+
+    def test_folder_with_an_accent_in_the_locale_c(self):
+        self.root = self.root.with_name("café")
+        self.adapter = self.root / self.adapter.name
+        self.lay_out()
+        expect(self.check(LC_ALL="C"), 0, "HOLDS")
 
     @only_with_all
     def test_sources_outside_the_folders_of_their_packages(self):
@@ -227,6 +235,48 @@ class Mistakes(Project):
     def test_cache_cannot_be_written(self):
         # No folder can be made below a file, not even by root.
         expect(self.check(XDG_CACHE_HOME=str(self.rule)), 74, str(self.rule), "XDG_CACHE_HOME")
+
+
+class Cache(Project):
+    """Each test has a cache of its own, with a copy of the runtime that is built already."""
+
+    def setUp(self):
+        super().setUp()
+        self.cache = folder_of(self)
+        options = pathlib.Path(command_of(HERE / "register")[-1].removeprefix("@"))
+        self.runtime = self.cache / options.parents[2].name
+        shutil.copytree(options.parents[2], self.runtime, ignore=shutil.ignore_patterns("builds"))
+        self.lay_out("src/main/java")
+
+    def build(self, limit="unlimited", **variables):
+        """A limit on the size of files fails a write, as a full disk does."""
+        return subprocess.run(
+            ["sh", "-c", f'ulimit -f {limit}; exec "$0" build "$1"', ROOT / "adapters/java/run",
+             self.root], env={**os.environ, "SCRUTINEER_JAVA_BUILD": self.cache, **variables},
+            text=True, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, check=False)
+
+    def maven(self, script):
+        write(self.root, {"pom.xml": pom("rule"), "mvn": f"#!/bin/sh\n{script}\n"})
+        (self.root / "mvn").chmod(0o755)
+        return {"MAVEN": self.root / "mvn"}
+
+    def test_full_disk(self):
+        expect(self.build(0), 74, "File too large", "XDG_CACHE_HOME")
+        maven = self.maven("echo '[ERROR] error while writing A: No space left on device'; exit 1")
+        expect(self.build(**maven), 74, "No space left on device", "XDG_CACHE_HOME")
+
+    @only_with_all
+    def test_full_disk_under_the_runtime(self):
+        shutil.rmtree(self.runtime)
+        expect(self.build(0), 74, "File too large", "XDG_CACHE_HOME")
+        self.assertEqual(list(self.cache.iterdir()), [])
+
+    def test_the_next_build_removes_what_a_killed_one_has_left(self):
+        self.build(**self.maven("kill -s KILL $PPID"))
+        self.assertEqual(len(list(self.runtime.glob("builds/building-*"))), 1)
+        (self.root / "pom.xml").unlink()
+        expect(self.build(), 0)
+        self.assertEqual(list(self.runtime.glob("builds/building-*")), [])
 
 
 if __name__ == "__main__":

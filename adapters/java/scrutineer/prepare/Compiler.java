@@ -59,6 +59,11 @@ final class Compiler {
           .getTask(
               null, manager, messages, options, null, manager.getJavaFileObjectsFromPaths(files))
           .call()) {
+        for (Diagnostic<?> one : messages.getDiagnostics()) {
+          if ("compiler.err.class.cant.write".equals(one.getCode())) {
+            throw new IOException(one.getMessage(Locale.ROOT));
+          }
+        }
         throw new Mistake(
             messages.getDiagnostics().stream()
                 .filter(one -> one.getKind() == Diagnostic.Kind.ERROR)

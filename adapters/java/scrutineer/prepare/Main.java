@@ -1,6 +1,7 @@
 package scrutineer.prepare;
 
 import java.io.IOException;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import scrutineer.json.Json;
@@ -15,7 +16,7 @@ public final class Main {
   /** The arguments are the folders of the runtime and of its sources, a verb, a path and a name. */
   public static void main(String[] arguments) {
     Path runtime = Path.of(arguments[0]);
-    try {
+    try (FileChannel _ = Tree.beginBuild(runtime.resolve("builds"))) {
       Target target = new Target(arguments[3]);
       Object answer;
       if (!arguments[2].equals("draft")) {

@@ -1,10 +1,14 @@
 package scrutineer.prepare;
 
 import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.channels.FileLock;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.time.Instant;
@@ -19,6 +23,7 @@ import java.util.stream.Stream;
 /** Walks folders, and keeps the results of builds in the cache. */
 final class Tree {
   private static final Duration KEPT_FOR = Duration.ofDays(7);
+  private static final String UNFINISHED = "building-";
 
   /** A maker fills a folder that is then renamed, so it also gets that later name. */
   interface Maker {
@@ -88,10 +93,33 @@ final class Tree {
     return Files.setLastModifiedTime(finished, FileTime.from(Instant.now()));
   }
 
+  /**
+   * Deletes what killed builds have left, unless another build runs. Each build shares a lock until
+   * it closes the result, or is killed.
+   */
+  static FileChannel beginBuild(Path cache) throws IOException {
+    FileChannel file =
+        FileChannel.open(
+            Files.createDirectories(cache).resolveSibling("builds.lock"),
+            StandardOpenOption.CREATE,
+            StandardOpenOption.READ,
+            StandardOpenOption.WRITE);
+    try (FileLock alone = file.tryLock();
+        DirectoryStream<Path> unfinished = Files.newDirectoryStream(cache, UNFINISHED + "*")) {
+      if (alone != null) {
+        for (Path one : unfinished) {
+          delete(one);
+        }
+      }
+    }
+    file.lock(0, Long.MAX_VALUE, true);
+    return file;
+  }
+
   /** Returns an empty folder of the cache, which the caller deletes. */
   static Path scratch(Path cache) throws IOException {
     dropUnused(Files.createDirectories(cache));
-    return Files.createTempDirectory(cache, "building-");
+    return Files.createTempDirectory(cache, UNFINISHED);
   }
 
   private static void dropUnused(Path cache) throws IOException {
