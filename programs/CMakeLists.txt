@@ -31,7 +31,8 @@ target_sources(scrutineer_simulation PRIVATE
   recovery/program_nodes.cpp
   simulation/cluster/cluster.cpp simulation/cluster/processes.cpp
   simulation/cluster/property_watch.cpp simulation/cluster/reply.cpp
-  simulation/cluster/requests.cpp simulation/cluster/setup.cpp simulation/findings/recording.cpp
+  simulation/cluster/requests.cpp simulation/cluster/setup.cpp simulation/cluster/spins.cpp
+  simulation/findings/recording.cpp
   simulation/findings/script.cpp simulation/findings/setback_story.cpp
   simulation/findings/setbacks.cpp simulation/findings/shrinking.cpp
   simulation/findings/tracing.cpp simulation/findings/violations.cpp

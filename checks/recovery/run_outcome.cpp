@@ -6,6 +6,7 @@
 namespace scrutineer::recovery {
 
 std::string_view RunOutcome::symptom_text() const {
+  if (has_spin) return "a loop spins for ever";
   if (has_two_leaders) return "two nodes lead for ever";
   switch (late) {
     case Goal::nothing: return "no leader comes";
@@ -18,8 +19,8 @@ std::string_view RunOutcome::symptom_text() const {
 }
 
 std::string RunOutcome::real_evidence_text() const {
-  return fmt::format("in {} of {} runs of {} with real timers", has_two_leaders ? "each" : "any",
-                     real_runs, span);
+  return fmt::format("in {} of {} runs of {} with real timers",
+                     has_two_leaders || has_spin ? "each" : "any", real_runs, span);
 }
 
 std::vector<std::string> dropped_goals(const Demand& demand, std::string_view why_alone) {

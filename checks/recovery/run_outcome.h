@@ -20,6 +20,7 @@ struct RunOutcome {
   std::string inconclusive_reason = {};  // If set, this says why a missed goal does not show a bug.
   bool has_heartbeats = false;
   bool has_two_leaders = false;  // Several nodes have led throughout the end of the run.
+  bool has_spin = false;         // A busy loop has kept a node from its work for just as long.
 
   // ---- the explanation, which only a plan with `explains` fills in
 

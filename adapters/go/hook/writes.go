@@ -18,6 +18,9 @@ var rootsBeforeWrite string
 
 // WillWrite records the node before an assignment, so that Wrote can see whether it has changed.
 func WillWrite() {
+	if sched.IsDeepInLoop() {
+		return
+	}
 	if program.Library.Path != "" {
 		changesOfView() // The library has made these changes, and not this assignment.
 	}
@@ -53,6 +56,9 @@ func Wrote(target string, values func() Values) { wrote(target, values, false) }
 func WroteCaptured(target string, values func() Values) { wrote(target, values, true) }
 
 func wrote(target string, values func() Values, isCaptured bool) {
+	if sched.IsDeepInLoop() {
+		return
+	}
 	fact, meaning, hasChanged := "", "", false
 	var changes []string
 	sched.Outside(func() {

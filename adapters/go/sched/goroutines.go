@@ -101,6 +101,7 @@ type Goroutine struct {
 	isIdle      func() bool // IdlesWhile sets this condition.
 
 	iterations, polls int // Both count from the last wait, so that Spins can detect a busy wait.
+	loop              busyLoop
 
 	hasBegun, isResting, isDone bool
 	isDead                      bool // A dump has found that nothing can wake the goroutine.
@@ -262,6 +263,9 @@ func Park(on *state.WaitPoint) {
 	}
 	g.isParked, g.on, g.iterations, g.polls, g.isFresh = true, on, 0, 0, false
 	g.hasJustLocked = false
+	if !g.isResting {
+		g.loop = busyLoop{}
+	}
 	if g.keepShares(); g.lock == nil { // A waiter for a lock keeps its place in the queue.
 		g.ticket = live.nextTicket()
 	}

@@ -2,7 +2,12 @@
 
 package sched
 
-import "scrutineer/clock"
+import (
+	"time"
+
+	"scrutineer/clock"
+	"scrutineer/node"
+)
 
 // Poll records that the running goroutine has read something that others change.
 func Poll() { me.polls++ }
@@ -13,7 +18,8 @@ func Spins() bool {
 	g := me
 	g.iterations++
 	live.iterations++
-	const pollsMax, iterationsMax = 20, 10000
+	const iterationsMax = 10000
+	pollsMax := 20 * g.restsAtOnce()
 	isPolling := g.iterations > pollsMax && g.polls > pollsMax && len(g.locks) == 0
 	return (isPolling || g.iterations > iterationsMax) && g != outside
 }
@@ -21,9 +27,25 @@ func Spins() bool {
 // Rest waits until another goroutine has run, or time has passed.
 func Rest() {
 	g := me
-	g.isResting = true
-	sleep(clock.Current().PollInterval())
-	g.isResting = false
+	if g.probesLoop() {
+		return
+	}
+	rests := g.loop.rests + 1
+	if g.mayEndByClock() {
+		rests = 0
+	}
+	g.isResting, g.loop = true, busyLoop{rests: rests, isPassive: g.loop.isPassive}
+	sleep(clock.Current().PollInterval() * time.Duration(g.restsAtOnce()))
+	g.isResting, g.loop.isPassive = false, false
+}
+
+// restsAtOnce saves a simulation many requests. Any other goroutine ends a long rest anyway.
+func (g *Goroutine) restsAtOnce() int {
+	const shortRestsMax, restsAsOne = 500, 50
+	if g.loop.rests > shortRestsMax && node.Current.IsSimulated && !node.Current.SharesClock {
+		return restsAsOne
+	}
+	return 1
 }
 
 func wakeResting() {

@@ -33,11 +33,15 @@ func BeginStep(options step.Options) {
 	}
 }
 
-// EndStep looks for a deadlock. In a search, it also limits equal goroutines to duplicatesMax.
+// EndStep looks for a deadlock or an endless loop. In a search, it also limits equal goroutines
+// to duplicatesMax.
 func EndStep(duplicatesMax int) {
 	letIntrudersRun()
 	if !node.IsOver() {
 		node.Current.Panic = deadlock()
+	}
+	if !node.IsOver() {
+		node.Current.Panic = endlessLoop()
 	}
 	if !node.IsOver() {
 		live.policy.prune(duplicatesMax)

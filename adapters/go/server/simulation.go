@@ -170,6 +170,9 @@ func (m *simulation) appendNode(text []byte, v nodeview.View) []byte {
 	if v.Text != m.view {
 		text, m.view = append(append(text, `,"view":`...), v.Text...), v.Text
 	}
+	if spins := sched.Spinning(); spins != nil {
+		text = jsonbuf.Member(append(text, ','), "spins", spins)
+	}
 	inputs, due := m.timing.inputs(v)
 	if live.Write != nil && m.server.options.MaxWrites > 0 && v.Leads() {
 		inputs = append(inputs, "write")

@@ -192,6 +192,14 @@ func TextOfTask(task Task) string {
 	return string(d.text)
 }
 
+// TextWithRoots returns all that the task can reach, also through global variables.
+func TextWithRoots(task Task) string {
+	var d Dumper
+	d.roots(program.Packages)
+	task.Write(&d)
+	return string(d.text)
+}
+
 // FindDeadTasks calls SetDead on each task that can never run again.
 func FindDeadTasks() { new(Dumper).wholeState(nil) }
 

@@ -311,6 +311,7 @@ void Cluster::apply(Step& step, ServerId i, const Reply& reply) {
   }
   if (!sent.empty() && !leads(i))
     watch_.announce(i, reply.announced_ballot(i, party.view.ballot()));
+  party.spins.read(reply.spins, party.view.status.leads());
 }
 
 // The search reports the panics of an adopted node, so the others go on without it. A process that
@@ -451,6 +452,7 @@ void Cluster::go_down(const Step& step, std::string_view disk, bool has_sent) {
   has_lost_state |= party.disk == "null";
   party.next_timer.reset();
   party.preempted.clear();
+  party.spins = {};
   party.waiting.hang_up();
   calls().crash(party.pending);
   close_calls(i, [](const Message&) { return true; });

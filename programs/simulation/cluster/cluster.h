@@ -12,6 +12,7 @@
 #include "programs/simulation/cluster/processes.h"
 #include "programs/simulation/cluster/property_watch.h"
 #include "programs/simulation/cluster/setup.h"
+#include "programs/simulation/cluster/spins.h"
 
 namespace scrutineer::simulation {
 
@@ -46,6 +47,7 @@ struct Party {
   Time origin{};             // An adopted node that restarts counts its time from this reading.
   std::optional<Time> skew;  // The clock has been this far ahead since it began to run.
   std::string panic, last_exit;
+  Spins spins;
   Time leads_since{};
   std::uint64_t last_change = 0;  // The last step that changed the view had this signature.
 

@@ -113,6 +113,7 @@ Reply Reply::of(std::string_view line) {
                                                        {"bound", &Reply::bound},
                                                        {"clients", &Reply::clients},
                                                        {"replies", &Reply::replies},
+                                                       {"spins", &Reply::spins},
                                                        {"unsupported", &Reply::unsupported}});
   const std::vector<std::string_view> parts = parts_of(line);
   if (!line.starts_with('{') || !line.ends_with('}') || parts.size() % 2 != 0)

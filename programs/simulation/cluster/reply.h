@@ -39,7 +39,8 @@ struct View {
 /// The members of one answer, as JSON texts that point into its line. An absent member is empty.
 struct Reply {
   std::string_view view, send, inputs, due, signals, next, timer, longest, now, skipped, gave_up,
-      preempted, faults, disk, crash_points, exit, panic, bound, unsupported, clients, replies;
+      preempted, faults, disk, crash_points, exit, panic, bound, unsupported, clients, replies,
+      spins;
   std::string_view line;
 
   [[nodiscard]] static Reply of(std::string_view line);

@@ -105,15 +105,27 @@ Clue clue_of_no_leader(const Cluster& cluster, std::span<const Event> late,
   return clue;
 }
 
+Clue clue_of_spin(const Driver& driver, const recovery::Demand& demand) {
+  const ServerId i = spinning_node(driver, demand);
+  if (i == no_server) return {};
+  const Spin& spin = *driver.cluster[i].spins.harmful(!demand.wants_one_leader);
+  const Event event{.party = i, .answer = fmt::format(R"({{"note":{}}})", spin.note)};
+  return {site_of(driver.cluster, event, ""),
+          fmt::format("n{} never leaves the loop at {}, {}.", i, spin.place,
+                      spin.blocks ? "and its other work waits for that loop"
+                                  : "which it has entered as leader")};
+}
+
 Clue watch_stuck_cluster(const Context& context, Cluster& cluster, const Conditions& conditions,
-                         bool has_two_leaders) {
+                         const Recovery& failure) {
   const auto driver = fault_free_driver(cluster, context.baseline.election, 1);
   driver->end_faults(conditions);
   (void)watch_leaders(*driver, Patience::short_span / 2);
   const std::size_t first = cluster.events.size();
   (void)watch_leaders(*driver, Patience::short_span / 2);
   const auto late = std::span(cluster.events).subspan(first);
-  if (has_two_leaders) return clue_of_two_leaders(cluster, late);
+  if (failure.has_spin) return clue_of_spin(*driver, context.baseline.demand);
+  if (failure.has_two_leaders) return clue_of_two_leaders(cluster, late);
   const Clue resignation = clue_of_resignation(cluster, late);
   return resignation.site ? resignation : clue_of_no_leader(cluster, late, conditions);
 }
@@ -127,13 +139,13 @@ std::optional<Found> explained_setback(const Context& context, const Script& scr
   replay(cluster, script.steps);
   if (cluster.is_over()) return std::nullopt;
   const Tracer tracer(context, cluster, script);
-  const Clue clue = watch_stuck_cluster(context, cluster, conditions, failure.has_two_leaders);
+  const Clue clue = watch_stuck_cluster(context, cluster, conditions, failure);
   const std::size_t last = tracer.recording.length();
   const std::string_view symptom =
       conditions.is_harsh() ? "no majority hears a leader" : failure.symptom_text();
   Setback setback{conditions.down, conditions.is_silent,
                   fmt::format("{} {}", symptom, failure.real_evidence_text())};
-  setback.has_two_leaders = failure.has_two_leaders;
+  setback.has_two_leaders = failure.has_two_leaders && !failure.has_spin;
   if (is_last_fatal && last > 0)
     setback.why.push_back(
         {fmt::format("Step {} is the fatal one: before it, the cluster recovers.", last), {last}});

@@ -115,6 +115,16 @@ bool ignores_further_nodes(const Cluster& cluster) {
   return std::ranges::any_of(asked, [](ServerSet some) { return some.size() == listed - 1; });
 }
 
+// Such a leader is not silent by design. It may sleep in an endless loop while it holds the lock.
+// A loop that spins has a finding of its own.
+bool has_locked_up_leader(Cluster& cluster) {
+  const auto is_for_lock = [](const std::string& wait) { return wait.find(" lock") != wait.npos; };
+  return std::ranges::any_of(cluster.leaders(), [&](ServerId i) {
+    return cluster[i].spins.harmful(false) == nullptr &&
+           std::ranges::any_of(cluster.waits(i), is_for_lock);
+  });
+}
+
 class Measurer {
  public:
   Measurer(const Setup& setup, const Deadline& deadline, const std::function<void(Driver&)>& begin)
@@ -124,18 +134,20 @@ class Measurer {
     measure_election();
     if (!result_.obstacle.empty()) return result_;
     result_.demand = {Goal::steady};
-    for (int k = 0; k < 2; ++k) with_cluster([&](Driver& driver) { watch_one(driver); });
+    for (int k = 0; k < watches; ++k) with_cluster([&](Driver& driver) { watch_one(driver); });
     if (has_loss_) measure_tenure();
     recovery::Demand& demand = result_.demand;
     if (result_.short_tenure) demand.goal = Goal::majority;
     // Without heartbeats, nothing makes a node follow the leader, or deposes a stale one.
     if (setup_.is_lease || !result_.has_heartbeats) demand.goal = Goal::somebody;
-    demand.wants_one_leader =
-        setup_.is_lease || result_.has_heartbeats || (is_heard_ && !has_loss_);
+    demand.wants_one_leader = setup_.is_lease || result_.has_heartbeats ||
+                              (is_heard_ && !has_loss_) || locked_up_ == watches;
     return result_;
   }
 
  private:
+  static constexpr int watches = 2;
+
   void with_cluster(FunctionRef<void(Driver&)> work) {
     Cluster cluster(setup_, deadline_);
     cluster.leave_bounds();
@@ -210,6 +222,8 @@ class Measurer {
     result_.has_heartbeats |= tenure.heartbeats >= heartbeats_min;
     has_loss_ |= tenure.losses > 0 && tenure.last_loss > late - span_ / 4 * driver.election;
     is_heard_ |= tenure.is_heard;
+    if (!setup_.is_lease && !result_.has_heartbeats && has_locked_up_leader(driver.cluster))
+      ++locked_up_;
 
     const ServerId leader = await_single_leader(driver);
     if (leader == no_server || setup_.servers < 2 || result_.lone_tenure) return;
@@ -243,6 +257,7 @@ class Measurer {
   // The baseline has its own seeds, so that a replay measures the same one.
   std::uint64_t seed_ = 0;
   int span_ = watched_span;
+  int locked_up_ = 0;  // This many of the watches have ended with a leader that is locked up.
   bool has_loss_ = false, is_heard_ = false;
   Baseline result_;
 };

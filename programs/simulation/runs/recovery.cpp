@@ -45,7 +45,8 @@ class Waiter {
     if (cluster_.is_over())
       result_.inconclusive_reason = cluster_.has_panic ? "a node panics" : cluster_.void_reason;
     result_.span = cluster_.setup.text_of(end - begin_);
-    if (result_.has_failed() && !demand_.wants_one_leader && result_.meets(demand_)) {
+    if (result_.has_failed() && !result_.has_spin && !demand_.wants_one_leader &&
+        result_.meets(demand_)) {
       result_.is_recovered = true;
       result_.has_lasting_overlap = result_.has_two_leaders;
     }
@@ -84,6 +85,8 @@ class Waiter {
 
   // Returns whether the demand is met now.
   bool look() {
+    const bool spins = spinning_node(driver_, demand_) != no_server;
+    result_.has_spin = result_.has_spin && spins;
     if (conditions_.is_harsh()) return is_leader_heard();
     const auto leaders = std::ranges::count_if(cluster_.statuses, &recovery::NodeStatus::leads);
     Goal met = recovery::goal_met(cluster_.statuses, cluster_.setup.servers, conditions_.down,
@@ -95,7 +98,7 @@ class Waiter {
     result_.late = std::max(result_.late, met);
     result_.has_two_leaders = result_.has_two_leaders && leaders > 1;
     if (met == Goal::majority && cluster_.now >= cluster_.changed_at + driver_.election) write();
-    return met >= demand_.goal &&
+    return met >= demand_.goal && !spins &&
            (leaders == 1 || !(demand_.wants_one_leader || patience_.watches_overlap));
   }
 
@@ -117,6 +120,7 @@ class Waiter {
       if (!goes_on()) break;
       result_.late = Goal::nothing;
       result_.has_two_leaders = !conditions_.is_harsh();
+      result_.has_spin = true;
       late_messages_ = cluster_.messages.size();
       late_term_ = cluster_.top_term();
       while (!(result_.is_recovered = look()) && cluster_.now < until && goes_on()) {
@@ -131,6 +135,10 @@ class Waiter {
   }
 
   [[nodiscard]] std::uint64_t stuck_state() const {
+    if (result_.has_spin) {
+      const Spins& spins = cluster_[spinning_node(driver_, demand_)].spins;
+      return kit::hash_of_text(spins.harmful(!demand_.wants_one_leader)->place);
+    }
     std::set<std::uint64_t> parts;
     for (std::size_t k = late_messages_; k < cluster_.messages.size(); ++k)
       parts.insert(cluster_.messages[k].kind);
@@ -184,6 +192,14 @@ class Waiter {
 };
 
 }  // namespace
+
+ServerId spinning_node(const Driver& driver, const recovery::Demand& demand) {
+  if (driver.setup.is_lease || driver.conditions() != Conditions()) return no_server;
+  for (ServerId i = 1; i <= driver.setup.servers; ++i) {
+    if (driver.cluster[i].spins.harmful(!demand.wants_one_leader) != nullptr) return i;
+  }
+  return no_server;
+}
 
 Recovery await_recovery(Driver& driver, const recovery::Demand& demand, const Patience& patience) {
   Recovery result = Waiter(driver, demand, patience).run();

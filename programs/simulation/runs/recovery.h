@@ -32,6 +32,10 @@ struct Recovery : recovery::RunOutcome {
   [[nodiscard]] bool has_failed() const { return !is_recovered && inconclusive_reason.empty(); }
 };
 
+/// Returns a node that a busy loop keeps from its work, or `no_server`. It ignores the loops of a
+/// cluster that is not whole, since they may wait for a node that cannot answer.
+[[nodiscard]] ServerId spinning_node(const Driver& driver, const recovery::Demand& demand);
+
 /// Runs a fault-free driver until the cluster meets the demand. Under harsh conditions, it is
 /// enough that a majority hears a leader at one moment.
 [[nodiscard]] Recovery await_recovery(Driver& driver, const recovery::Demand& demand,

@@ -24,6 +24,7 @@ class FailureGlobals:
 
     answer: wire.Json | None = None
     stack: list[tuple[FrameType, int]] = []  # A panic's stack begins with the innermost call.
+    event = ""  # A trace says this of that call's line.
 
 
 Failure = FailureGlobals()
@@ -75,8 +76,20 @@ def is_slip_of_adapter(error: BaseException) -> bool:
     return is_in_adapter(frames[-1]) if frames else "argument" in str(error)
 
 
+def panic_here(what: str, frame: FrameType, line: int) -> NoReturn:
+    """Ends the step for a bug that raises no exception."""
+    if not Failure.answer:
+        Failure.event = "the loop spins"
+        Failure.stack = [(frame, line), *traceback.walk_stack(frame.f_back)]
+        Failure.answer = {"panic": f"{what} at {place_in(Failure.stack)}"}
+    elif scheduler := greenlet.getcurrent().parent:
+        scheduler.switch()  # A loop that catches every exception would retry for ever.
+    raise Stop(what)
+
+
 def panic(error: BaseException, advice: str = "") -> None:
     if not Failure.answer:
+        Failure.event = "the exception comes"
         Failure.stack = list(traceback.walk_tb(error.__traceback__))[::-1]
         place = place_in(Failure.stack)
         place = place and f" at {place}"

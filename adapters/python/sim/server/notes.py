@@ -159,4 +159,4 @@ class Narrator:
 def with_place(failure: Json) -> Json:
     """Adds the line of a panic to its answer."""
     lines = users_lines(Failure.stack) if "panic" in failure else []
-    return {**failure, "note": event_at(lines, "the exception comes")} if lines else failure
+    return {**failure, "note": event_at(lines, Failure.event)} if lines else failure

@@ -7,11 +7,14 @@ from collections.abc import Iterator
 from types import FrameType
 from typing import Any
 
+from wire import Json
+
 from ..base.places import line_of_function, outward, owner_of, stack_of_coroutine
 from ..clock.interface import Alarm, LongWait, duration_text
 from ..network import endpoints
 from ..sched.scheduler import Scheduler, Strand
 from ..standin import threads
+from ..standin.busy_loops import Rounds
 from ..standin.event_loop import Loop
 from ..state.frames import read_frame
 from ..state.registry import wrapper_codes
@@ -27,6 +30,20 @@ def all_waits() -> list[str]:
     found = {(kind, f"{place} {what}") for strand in Scheduler.strands.values()
              for place, (kind, what) in waits_in(strand) if place}
     return list(dict.fromkeys(text for _, text in sorted(found)))[:TEXTS_MAX]
+
+
+def spins() -> list[Json]:
+    """Returns the member `spins` of a simulation's answer."""
+    return [{"file": os.path.abspath(one.frame.f_code.co_filename), "line": one.line,
+             "function": one.frame.f_code.co_qualname,
+             "blocks": one.is_in_event_loop or strand.locks > 0 and any(
+                 awaited_lock(stack_of_strand(other)) for other in Scheduler.strands.values())}
+            for strand, one in Rounds.pauses.items() if one.is_timeless]
+
+
+def awaited_lock(stack: Stack) -> threads.Lock | None:
+    lock = owner_in(stack[:3], threads.Lock.acquire)
+    return lock if lock and stack[3].f_code is not threading.Condition.wait.__code__ else None
 
 
 def waits_in(strand: Strand) -> Iterator[tuple[str, Wait]]:
@@ -131,8 +148,9 @@ def wait_of_strand(strand: Strand, stack: Stack) -> Wait:
         return FOR_OTHERS, f"waits for the input {' or '.join(strand.inputs)}"
     if wait := for_store(stack) or for_socket(stack):
         return wait
-    lock = owner_in(stack[:3], threads.Lock.acquire)
-    if lock and stack[3].f_code is not threading.Condition.wait.__code__:
+    if strand in Rounds.pauses:
+        return FOR_OTHERS, "polls in a loop"
+    if lock := awaited_lock(stack):
         return FOR_LOCK, f"waits for {lock_text(lock, strand)}"
     alarms = [strand.alarms.alarm] if isinstance(strand.alarms, LongWait) else strand.alarms
     what = "" if strand.is_timer and not user_line(stack) else awaited_object(stack)

@@ -7,7 +7,8 @@ from ...clock.interface import MICROSECOND_S, Alarm, Time
 from ...network.calls import Network
 from ...sched import scheduler
 from ...sched.scheduler import Scheduler, Strand
-from .. import real_time
+from ...standin.busy_loops import Rounds
+from .. import real_time, waits
 from ..node_party import NodeParty
 from .incarnation import SimulatedHost, SimulatedNode
 from .timer_keys import TimerKeys, key_of_timer
@@ -73,6 +74,8 @@ class SimulatedPeer(SimulatedNode):
 
     def settle(self, request: Json = NO_EVENT) -> None:
         self.party.handle(request)
+        if not real_time.is_over() and Rounds.end_long_pauses():
+            self.party.handle(NO_EVENT)
         while not real_time.is_over() and go_on():
             self.party.handle(NO_EVENT)
 
@@ -97,6 +100,8 @@ class SimulatedPeer(SimulatedNode):
                     first = alarm
                 if alarm.seconds > longest_s:
                     longest_s = alarm.seconds
+        if spins := waits.spins():
+            answer["spins"] = spins
         if first:
             answer.update(next=first.due_us(), timer=key_of_timer(first),
                           longest=round(longest_s / MICROSECOND_S))

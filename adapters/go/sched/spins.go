@@ -1,0 +1,110 @@
+// A busy loop may never end. A search reports one that has shut the whole node out of its lock. A
+// simulation names each loop that no clock can end, and Scrutineer watches what becomes of it.
+
+package sched
+
+import (
+	"scrutineer/clock"
+	"scrutineer/lists"
+	"scrutineer/program"
+	"scrutineer/state"
+	"scrutineer/trail"
+)
+
+// A busyLoop describes what a goroutine has done since it last really waited.
+type busyLoop struct {
+	rests                  int // The loop has rested this often since it last read the clock.
+	hasReadClock, hasRaced bool
+	// The node had this state one iteration ago, after this many polls.
+	before      string
+	pollsBefore int
+	// An iteration reads only plain variables, and changes nothing.
+	isPassive bool
+}
+
+// IsDeepInLoop reports whether a busy loop repeats itself. A trace leaves its assignments out, since
+// it would have to dump the node for each one.
+func IsDeepInLoop() bool {
+	const firstMax, laterMax = 2000, 20
+	return me.iterations > firstMax || me.loop.rests > 0 && me.iterations > laterMax
+}
+
+// probesLoop reports whether the loop should take one more iteration, which shows if it is passive.
+func (g *Goroutine) probesLoop() bool {
+	if _, isSearch := live.policy.(canonical); !isSearch || len(g.locks) == 0 {
+		return false
+	}
+	var text string
+	Outside(func() { text = state.TextWithRoots(g.Task()) })
+	l := &g.loop
+	if l.before == "" {
+		l.before, l.pollsBefore, l.hasRaced = text, g.polls, false
+		return true
+	}
+	l.isPassive = text == l.before && g.polls == l.pollsBefore && !l.hasRaced
+	return false
+}
+
+// mayEndByClock also thinks of a loop that polls a context, or the channel of a timer.
+func (g *Goroutine) mayEndByClock() bool {
+	for _, one := range clock.Running() {
+		t := one.Alarm.(alarm).timer
+		mayCome := t.context != nil || t.channel != nil && len(t.channel.queue) == 0
+		if mayCome && g.polls > 0 && t.waiter() == nil {
+			return true
+		}
+	}
+	return g.loop.hasReadClock
+}
+
+func (g *Goroutine) blocksOthers() bool {
+	for _, other := range live.all {
+		if other.lock != nil && lists.Has(other.lock.blockers(other.reads), g) {
+			return true
+		}
+	}
+	return false
+}
+
+// endlessLoop describes a passive loop that holds a lock, if all other goroutines wait for a lock
+// or for each other. A message could end that loop only by a data race. Otherwise it returns "".
+func endlessLoop() string {
+	var stuck *Goroutine
+	for _, g := range live.all {
+		if g.isResting && g.loop.isPassive && stuck == nil {
+			stuck = g
+		} else if g.Calls != nil || g.IsPreempted() {
+			return ""
+		}
+	}
+	if stuck == nil || !stuck.blocksOthers() {
+		return ""
+	}
+	for _, t := range clock.Running() {
+		if t.IsAwaited() && t != &stuck.sleep.Timer {
+			return ""
+		}
+	}
+	if line, isKnown := stuck.site().Line(); isKnown {
+		trail.AddEvent(trail.SourceEvent{Text: "spins for ever", Line: line, Quiet: true})
+	}
+	return "a loop spins for ever while it holds a lock at " + stuck.Where()
+}
+
+// A Spin is an element of the member `spins` of a simulation's answer.
+type Spin struct {
+	program.Line
+	Blocks bool `json:"blocks"`
+}
+
+// Spinning lists the busy loops that no clock can end.
+func Spinning() (all []Spin) {
+	for _, g := range live.all {
+		if g.isResting && g.loop.rests > 0 {
+			if line, isKnown := g.usersSite().Line(); isKnown {
+				all = append(all, Spin{line, g.blocksOthers()})
+			}
+		}
+	}
+	return all
+}
