@@ -28,9 +28,9 @@ def compile_plainly(sources, output):
 
 
 def plain_output(source_folder, main_class, scratch):
-    """Returns the lines that a class prints on a plain JVM."""
+    """Returns the lines that a class prints on a plain JVM, with as many cores as a node has."""
     compile_plainly(source_folder.glob("*.java"), scratch / "plain")
-    return tool("java", "-cp", "plain", main_class, folder=scratch)
+    return tool("java", "-XX:ActiveProcessorCount=4", "-cp", "plain", main_class, folder=scratch)
 
 
 @functools.cache

@@ -8,13 +8,19 @@ from running import RUNS_ALL, folder_of, result_of, sets
 
 
 class AgainstPlainJava(unittest.TestCase):
+    maxDiff = None
+
     def test_scripts_have_the_same_results(self):
         real = plain_output(HERE / "primitives", "Primitives", folder_of(self))
         self.assertGreater(len(real), 80)
-        starts = [START, START, *({**START, "seed": seed, "now": 0} for seed in range(1, 6))]
-        for start, answer in zip(starts, answers(HERE / "primitives", *starts), strict=True):
-            with self.subTest(seed=start.get("seed")):
-                self.assertEqual(answer.get("view", answer), {"seen": real})
+        untimed = real[:real.index("[with real timers]")]
+        simulated = [{**START, "seed": seed, "now": 0} for seed in range(1, 6)]
+        for starts, is_timed in ([START, START], False), (simulated, True):
+            found = answers(HERE / "primitives", *starts, timed=is_timed)
+            for start, answer in zip(starts, found, strict=True):
+                with self.subTest(seed=start.get("seed")):
+                    self.assertEqual(answer.get("view", answer),
+                                     {"seen": real if is_timed else untimed})
 
     def test_the_search_has_each_real_outcome(self):
         count, folder = 30 if RUNS_ALL else 2, folder_of(self) / "compared"

@@ -177,11 +177,18 @@ class Endings(unittest.TestCase):
 
     def test_these_are_not(self):
         found = first_timeouts(["intended", "readLater", "readCallback", "lostMessage",
-                                "replacement", "defaultMethod"])
+                                "replacement", "defaultMethod", "flood"])
         self.assertEqual([name for name, answer in found.items() if "state" not in answer], [])
         self.assertEqual(found["lostMessage"]["bound"], "the adapter loses each Lost")
         self.assertEqual(found["replacement"]["view"]["seen"], 11)
         self.assertEqual(found["defaultMethod"]["view"]["seen"], 6)
+
+    def test_a_spin_in_a_library_lets_other_threads_and_timers_go_on(self):
+        found = first_timeouts(["librarySpin", "longLibrarySpin"])
+        self.assertEqual(found["librarySpin"]["view"]["seen"], "passed")
+        self.assertIs(found["longLibrarySpin"]["search_only"], True)
+        answer, = steps("longLibrarySpin", {"type": "real_time", "seed": 1, "now": 1_500_000})
+        self.assertEqual(answer["view"]["seen"], "passed")
 
     def test_a_refused_initialiser_is_refused_alike_for_the_next_node(self):
         first, _, second = steps("libraryThread", TIMEOUT, START, TIMEOUT)

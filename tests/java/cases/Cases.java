@@ -382,6 +382,28 @@ public final class Cases {
         .start();
   }
 
+  /** The heap has 1 GiB. */
+  public void flood() {
+    byte[] mebibyte = new byte[1 << 20];
+    for (int i = 0; i < 2048; i++) {
+      System.out.write(mebibyte, 0, mebibyte.length);
+    }
+  }
+
+  public void librarySpin() {
+    Registry.Gate gate = new Registry.Gate();
+    new Thread(gate::open).start();
+    gate.pass();
+    seen = "passed";
+  }
+
+  public void longLibrarySpin() {
+    Registry.Gate gate = new Registry.Gate();
+    CompletableFuture.delayedExecutor(50, TimeUnit.MILLISECONDS).execute(gate::open);
+    gate.pass();
+    seen = "passed";
+  }
+
   public void lambdaInMessage() {
     Sim.send("n2", (Runnable) () -> {});
   }

@@ -28,15 +28,20 @@ public final class Primitives {
     }
   }
 
-  static List<String> runAll() throws Exception {
+  static List<String> runAll(boolean hasRealTimers) throws Exception {
     Waiting.run();
     Pooling.run();
+    Forking.run();
     Storing.run();
+    if (hasRealTimers) {
+      see("with real timers");
+      Timing.run();
+    }
     return SEEN;
   }
 
   public static void main(String[] arguments) throws Exception {
-    runAll().forEach(System.out::println);
+    runAll(true).forEach(System.out::println);
     System.exit(0);
   }
 }

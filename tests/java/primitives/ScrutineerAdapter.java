@@ -5,10 +5,11 @@ final class ScrutineerAdapter {
   private ScrutineerAdapter() {}
 
   public static void main(String[] arguments) {
+    var hasRealTimers = Sim.setting("timed", false, "the scripts include those of Timing");
     Sim.main(
         "primitives",
         () -> {
-          List<String> seen = Primitives.runAll();
+          List<String> seen = Primitives.runAll(hasRealTimers.get());
           return () -> Sim.object("seen", seen);
         });
   }

@@ -22,6 +22,12 @@ public enum Choice {
   RANGE_END("an end of a random range", true, null),
   RANDOM_NUMBER("a random number", false, "random numbers are near the middle of their range"),
   RANDOM_ID("a random id", false, "random ids never collide"),
+  SPURIOUS_WAKEUP("a spurious wakeup", false, "no thread wakes without a cause"),
+  COMMON_POOL(
+      "the size of the common pool",
+      false,
+      "the common pool has a thread for each task in a search, and those of 4 cores with real"
+          + " timers"),
   HASH_ORDER(
       "the order of a hash table",
       false,

@@ -5,6 +5,7 @@ import java.util.concurrent.locks.Lock;
 import scrutineer.clock.Alarms;
 import scrutineer.coverage.Coverage;
 import scrutineer.jvm.Mode;
+import scrutineer.sched.Loops;
 import scrutineer.sched.Monitors;
 import scrutineer.sched.Preemptions;
 import scrutineer.sched.Scheduler;
@@ -88,6 +89,7 @@ public final class Hooks {
   public static void lock(Lock lock, String site) {
     if (beforeLock(lock, site)) {
       lock.lock();
+      Scheduler.current.locks++;
       afterLock();
     }
   }
@@ -96,6 +98,7 @@ public final class Hooks {
     if (beforeLock(lock, site)) {
       try {
         lock.lockInterruptibly();
+        Scheduler.current.locks++;
       } finally {
         afterLock();
       }
@@ -117,18 +120,24 @@ public final class Hooks {
 
   public static boolean tryLock(Lock lock, String site) {
     operation(site);
-    return !Scheduler.isInThread() || lock.tryLock();
+    return !Scheduler.isInThread() || counted(lock.tryLock());
   }
 
   public static boolean tryLock(Lock lock, long time, TimeUnit unit, String site)
       throws InterruptedException {
     operation(site);
-    return !Scheduler.isInThread() || lock.tryLock(time, unit);
+    return !Scheduler.isInThread() || counted(lock.tryLock(time, unit));
+  }
+
+  private static boolean counted(boolean hasLocked) {
+    Scheduler.current.locks += hasLocked ? 1 : 0;
+    return hasLocked;
   }
 
   public static void unlock(Lock lock, String site) {
     if (Scheduler.isInThread()) {
       lock.unlock();
+      Scheduler.current.locks--;
       Preemptions.afterUnlock();
     }
   }
@@ -142,7 +151,7 @@ public final class Hooks {
 
   /** Comes after all that may change the view. */
   public static void wrote() {
-    if (Trail.isOn && Scheduler.isInThread()) {
+    if (Trail.isOn && Scheduler.isInThread() && !Loops.isDeepInLoop()) {
       Trail.afterWrite();
     }
   }
@@ -150,7 +159,21 @@ public final class Hooks {
   /** Comes at the end of each round of a loop of the project. */
   public static void loop() {
     if (Scheduler.isInThread()) {
-      Scheduler.poll();
+      Loops.poll();
+    }
+  }
+
+  /** Comes instead if the loop only reads plain fields. */
+  public static void passiveLoop() {
+    if (Scheduler.isInThread()) {
+      Loops.pollPassively();
+    }
+  }
+
+  /** Comes at the end of each round of a library's loop, unless that loop counts. */
+  public static void libraryLoop() {
+    if (Scheduler.isInThread()) {
+      Loops.pollInLibrary();
     }
   }
 

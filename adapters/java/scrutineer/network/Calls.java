@@ -134,6 +134,7 @@ public final class Calls {
     Call call =
         new Call(peer, areNumbered ? "" : Bodies.keyOf(peer, body), ++lastId, typeOf(message));
     call.caller = caller;
+    Scheduler.current.hasJustCalled = true;
     if (!Clock.isReal) {
       drop(
           one -> one.key.equals(call.key),

@@ -5,6 +5,7 @@ import java.lang.classfile.CodeBuilder;
 import java.lang.classfile.CodeElement;
 import java.lang.classfile.CodeTransform;
 import java.lang.classfile.FieldModel;
+import java.lang.classfile.Instruction;
 import java.lang.classfile.Label;
 import java.lang.classfile.MethodModel;
 import java.lang.classfile.Opcode;
@@ -14,13 +15,11 @@ import java.lang.classfile.instruction.BranchInstruction;
 import java.lang.classfile.instruction.FieldInstruction;
 import java.lang.classfile.instruction.InvokeDynamicInstruction;
 import java.lang.classfile.instruction.InvokeInstruction;
-import java.lang.classfile.instruction.LabelTarget;
 import java.lang.classfile.instruction.LineNumber;
 import java.lang.classfile.instruction.MonitorInstruction;
 import java.lang.classfile.instruction.ReturnInstruction;
 import java.lang.reflect.AccessFlag;
-import java.util.HashSet;
-import java.util.Set;
+import java.util.List;
 
 /** Rewrites the code of one method: its monitors, static fields, writes, loops and lines. */
 final class CodeRewriter implements CodeTransform {
@@ -37,7 +36,7 @@ final class CodeRewriter implements CodeTransform {
   /** This is an initialiser that runs only once. */
   private final boolean isAnnounced;
 
-  private final Set<Label> passed = new HashSet<>();
+  private final LoopKinds loops = new LoopKinds();
   private Label body;
   private int line;
 
@@ -114,14 +113,8 @@ final class CodeRewriter implements CodeTransform {
   public void accept(CodeBuilder code, CodeElement element) {
     switch (element) {
       case LineNumber number -> beginLine(code.with(element), number.line());
-      case LabelTarget target -> {
-        passed.add(target.label());
-        code.with(element);
-      }
       case BranchInstruction branch -> {
-        if (!isLean && passed.contains(branch.target()) && project.has(model)) {
-          Emit.hook(code, "loop", "()V");
-        }
+        endRound(code, loops.bodyFrom(branch.target()));
         code.with(element);
       }
       case MonitorInstruction monitor -> {
@@ -151,6 +144,26 @@ final class CodeRewriter implements CodeTransform {
       case InvokeDynamicInstruction lambda -> CallRewriter.rewrite(code, lambda);
       default -> code.with(element);
     }
+    loops.pass(element);
+  }
+
+  /** The round is null if the jump closes no loop. */
+  private void endRound(CodeBuilder code, List<Instruction> round) {
+    if (round == null || isLean) {
+      return;
+    } else if (project.has(model)) {
+      Emit.hook(code, LoopKinds.isPassive(round, this::isPlain) ? "passiveLoop" : "loop", "()V");
+    } else if (!LoopKinds.counts(round)) {
+      Emit.hook(code, "libraryLoop", "()V");
+    }
+  }
+
+  private FieldModel fieldOf(FieldInstruction access) {
+    return project.fieldOf(model, access.owner().asInternalName(), access.name().stringValue());
+  }
+
+  private boolean isPlain(FieldInstruction access) {
+    return fieldOf(access) instanceof FieldModel field && !field.flags().has(AccessFlag.VOLATILE);
   }
 
   private void beginLine(CodeBuilder code, int number) {
@@ -163,8 +176,7 @@ final class CodeRewriter implements CodeTransform {
 
   private void access(CodeBuilder code, FieldInstruction access) {
     Opcode opcode = access.opcode();
-    FieldModel field =
-        project.fieldOf(model, access.owner().asInternalName(), access.name().stringValue());
+    FieldModel field = fieldOf(access);
     if (field != null && field.flags().has(AccessFlag.STATIC)) {
       use(code, field.parent().orElseThrow());
     }

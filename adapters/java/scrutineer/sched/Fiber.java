@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import jdk.internal.vm.Continuation;
 import jdk.internal.vm.ContinuationScope;
+import scrutineer.program.Place;
 
 /** A fiber runs one thread of the node, or one task of a pool, as a continuation. */
 public final class Fiber {
@@ -67,6 +68,21 @@ public final class Fiber {
 
   /** The fiber has polled without waiting, so a simulation lets it rest sooner. */
   transient boolean hasPolled;
+
+  /** The fiber has begun a call since it last waited. */
+  public transient boolean hasJustCalled;
+
+  /** The fiber sleeps only because its loop never waits. */
+  public transient boolean isResting;
+
+  /** While the fiber rests, this is its stack if the loop reads no clock, and null otherwise. */
+  public transient List<Place> spin;
+
+  /** The loop has rested this often since it last read the clock. */
+  transient int rests;
+
+  /** The fiber holds this many locks of java.util.concurrent. */
+  public transient int locks;
 
   Fiber(Thread thread, String name, Runnable body) {
     this.thread = thread;

@@ -116,6 +116,7 @@ public final class Monitors {
     if (Thread.interrupted()) {
       throw new InterruptedException();
     }
+    Choice.SPURIOUS_WAKEUP.meetHere();
     int depth = monitor.depth;
     monitor.waiting.add(Scheduler.current);
     release(monitor, depth);

@@ -85,7 +85,7 @@ public final class Preemptions {
   public static void offer(String site) {
     Fiber me = Scheduler.current;
     me.site = site;
-    Scheduler.poll();
+    Loops.poll();
     boolean matters = hasTouched && bans == 0;
     hasTouched = true;
     if (matters && Scheduler.policy.wantsToStop(me, site) && mayStop(site)) {

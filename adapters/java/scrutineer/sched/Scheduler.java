@@ -7,18 +7,13 @@ import java.util.Map;
 import java.util.concurrent.Callable;
 import jdk.internal.vm.Continuation;
 import scrutineer.clock.Alarms;
-import scrutineer.clock.Clock;
 import scrutineer.jvm.Internals;
 import scrutineer.jvm.Mode;
-import scrutineer.program.Place;
 import scrutineer.step.Ending;
 
 /** Runs the node's threads on one real thread. Each runs until it waits or is preempted. */
 public final class Scheduler {
   private static final int TURNS_MAX = 100_000;
-  private static final int POLLS_MAX = 300_000;
-  private static final int POLLS_OF_KNOWN_LOOP = 100;
-  private static final long REST = 10 * Clock.MILLISECOND;
 
   /** This is null while the view, a library's initialiser or the runtime runs. */
   public static Fiber current;
@@ -29,7 +24,6 @@ public final class Scheduler {
   private static final List<Fiber> READY = new ArrayList<>();
   private static final List<Fiber> PREEMPTED = new ArrayList<>();
   private static final Map<Thread, Fiber> OF_THREAD = new IdentityHashMap<>();
-  private static int polls;
 
   private Scheduler() {}
 
@@ -98,6 +92,15 @@ public final class Scheduler {
 
   /** Runs the ready threads until none is left. */
   public static void settle() {
+    Loops.beginEvent();
+    if (!READY.isEmpty()) {
+      runReady();
+      Loops.endLongRests();
+      runReady();
+    }
+  }
+
+  private static void runReady() {
     for (int turns = 0; !READY.isEmpty() && !Ending.isOver(); turns++) {
       if (turns == TURNS_MAX) {
         Ending.refuse(
@@ -118,7 +121,7 @@ public final class Scheduler {
   private static void run(Fiber fiber) {
     fiber.frames = null;
     fiber.isOfEvent = false;
-    polls = 0;
+    Loops.beginTurn();
     Preemptions.beginTurn();
     current = fiber;
     Mode.become(fiber.thread, true);
@@ -153,6 +156,7 @@ public final class Scheduler {
     }
     me.status = status;
     me.hasPolled = false;
+    me.hasJustCalled = false;
     if (!Continuation.yield(Fiber.SCOPE)) {
       throw Ending.refuse(
           "a thread waits below native code", "replace that method with Sim.replace");
@@ -160,19 +164,6 @@ public final class Scheduler {
     if (sleep != null) {
       Alarms.remove(sleep);
     }
-  }
-
-  /** Is called in each round of a loop. One that polls without waiting would never end. */
-  public static void poll() {
-    Fiber me = current;
-    if (++polls < (me.hasPolled ? POLLS_OF_KNOWN_LOOP : POLLS_MAX)) {
-      return;
-    } else if (!Clock.isReal) {
-      Ending.refuseSearch(
-          "a loop polls without waiting" + Place.suffix(Place.here()) + "; let it sleep");
-    }
-    await(Fiber.Status.BLOCKED, REST);
-    me.hasPolled = true;
   }
 
   /** Runs the user's code outside any thread of the node. It cannot wait, and locks let it pass. */

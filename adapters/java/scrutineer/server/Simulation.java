@@ -22,8 +22,8 @@ final class Simulation {
   private final RealTimers timers = new RealTimers(Clock.START);
   private final SeededPolicy policy = new SeededPolicy();
 
-  /** Only the search for the reader of an exception replays these requests. */
-  private final List<Request> history = new ArrayList<>();
+  /** Only the search for the reader of an exception replays these lines. A long run has many. */
+  private final List<String> history = new ArrayList<>();
 
   /** Each kind of exception gets only one such search. */
   private final Set<String> examined = new HashSet<>();
@@ -42,9 +42,9 @@ final class Simulation {
       return Map.of("skipped", true);
     }
     Step step = take(request, explains && !request.flag("replay"));
-    history.add(request);
+    history.add(request.line);
     if (!Ending.isOver() && hasNewUnread() && !Unread.reportIfNeverRead()) {
-      history.forEach(one -> take(one, false));
+      history.forEach(one -> take(new Request(one), false));
     }
     Map<String, Object> answer = timers.report(step);
     Object view = answer.get("view");
@@ -65,6 +65,7 @@ final class Simulation {
     if (fired != null) {
       answer.put("fired", fired);
     }
+    Answers.addAny(answer, "spins", Waits.spins());
     Answers.addAny(answer, "note", step.notes);
     return answer;
   }

@@ -5,6 +5,7 @@ import java.lang.invoke.MethodHandle;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.locks.AbstractOwnableSynchronizer;
 import java.util.concurrent.locks.ReentrantLock;
@@ -24,6 +25,7 @@ import scrutineer.sched.Scheduler;
 import scrutineer.sched.Sleep;
 import scrutineer.state.Frames;
 import scrutineer.step.Ending;
+import scrutineer.step.Trail;
 
 /** Says what the node's threads wait for, and finds those that wait for each other. */
 final class Waits {
@@ -71,10 +73,26 @@ final class Waits {
       return "is preempted";
     } else if (fiber.wantedLock != null) {
       return "waits for a lock";
+    } else if (fiber.isResting) {
+      return "polls in a loop";
     }
     boolean isTimed =
         Alarms.all().stream().anyMatch(one -> one instanceof Sleep sleep && sleep.fiber == fiber);
     return isTimed ? "waits for a timer" : "waits for another thread";
+  }
+
+  /** Returns the member {@code spins} of an answer. */
+  static List<Map<String, Object>> spins() {
+    List<Map<String, Object>> all = new ArrayList<>();
+    for (Fiber fiber : Scheduler.all()) {
+      if (fiber.isResting && fiber.spin != null && !fiber.spin.isEmpty()) {
+        Map<String, Object> spin = Trail.noteAt("spins", fiber.spin);
+        spin.put(
+            "blocks", Scheduler.all().stream().anyMatch(one -> blockersOf(one).contains(fiber)));
+        all.add(spin);
+      }
+    }
+    return all;
   }
 
   /** Returns the threads that hold the lock for which this one waits. */

@@ -4,12 +4,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Timer;
 import java.util.concurrent.ForkJoinPool;
-import java.util.concurrent.ForkJoinTask;
 import java.util.concurrent.ThreadPoolExecutor;
 import scrutineer.jvm.Patch;
 import scrutineer.sched.Fiber;
 import scrutineer.sched.Scheduler;
-import scrutineer.step.Ending;
 
 /** Runs the tasks of executors in fibers. */
 public final class Pools {
@@ -19,6 +17,7 @@ public final class Pools {
 
   public static void restart() {
     ALL.clear();
+    ForkPools.restart();
     Timers.restart();
   }
 
@@ -34,6 +33,9 @@ public final class Pools {
 
   /** Returns what a state has of an executor or a Timer, as if the absent fibers had ended. */
   public static Object partsOf(Object owner, List<Fiber> absent) {
+    if (owner instanceof ForkJoinPool pool) {
+      return ForkPools.of(pool).parts(absent);
+    }
     ThreadPoolExecutor executor =
         owner instanceof ThreadPoolExecutor given ? given : Timers.executorOf((Timer) owner);
     return of(executor).parts(absent);
@@ -41,12 +43,13 @@ public final class Pools {
 
   /** Says whether this fiber's wait would hold up the next task of its pool. */
   public static boolean isHoldingUp(Fiber fiber) {
-    return ALL.stream().anyMatch(one -> one.has(fiber) && one.isFull());
+    return ALL.stream().anyMatch(one -> one.has(fiber) && one.isFull())
+        || ForkPools.isHoldingUp(fiber);
   }
 
   /** Starts the tasks that wait for no reason, and says whether there were any. */
   public static boolean startIdleWork() {
-    boolean hasAny = false;
+    boolean hasAny = ForkPools.startIdleWork() | Timers.startTimeout();
     for (int i = 0; i < ALL.size(); i++) {
       Pool pool = ALL.get(i);
       hasAny |= pool.hasIdleWork() && Scheduler.outside(() -> pool.addWorker(null, false));
@@ -73,37 +76,5 @@ public final class Pools {
   })
   public static int busyCount(ThreadPoolExecutor executor) {
     return of(executor).busyCount();
-  }
-
-  /** Each task of a ForkJoinPool gets a thread, as on a machine with many cores. */
-  @Patch.Instead("java.util.concurrent.ForkJoinTask.fork")
-  public static ForkJoinTask<?> fork(ForkJoinTask<?> task) {
-    if (Threads.mayBegin("gives a pool a task")) {
-      Scheduler.spawn(Tasks.nameOf(task), task::quietlyInvoke);
-    }
-    return task;
-  }
-
-  @Patch.Instead("java.util.concurrent.ForkJoinPool.externalSubmit")
-  public static ForkJoinTask<?> submit(ForkJoinPool pool, ForkJoinTask<?> task) {
-    if (pool != ForkJoinPool.commonPool() && (pool.getParallelism() == 1 || pool.isShutdown())) {
-      unsupported();
-    }
-    return fork(task);
-  }
-
-  @Patch.Instead("java.util.concurrent.ForkJoinPool.poolSubmit")
-  public static ForkJoinTask<?> submit(ForkJoinPool pool, boolean signals, ForkJoinTask<?> task) {
-    return submit(pool, task);
-  }
-
-  @Patch.Before({
-    "java.util.concurrent.ForkJoinPool.awaitTermination",
-    "java.util.concurrent.ForkJoinPool.awaitQuiescence",
-    "java.util.concurrent.ForkJoinPool.invokeAny"
-  })
-  public static void unsupported() {
-    throw Ending.refuse(
-        "the code relies on the size or the end of a ForkJoinPool", "use a pool of Executors");
   }
 }

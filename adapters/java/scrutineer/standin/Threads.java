@@ -9,6 +9,7 @@ import scrutineer.jvm.Internals;
 import scrutineer.jvm.Patch;
 import scrutineer.jvm.Slot;
 import scrutineer.sched.Fiber;
+import scrutineer.sched.Loops;
 import scrutineer.sched.Scheduler;
 import scrutineer.state.ThreadParts;
 import scrutineer.statics.LibraryStatics;
@@ -130,7 +131,7 @@ public final class Threads {
   @Patch.Instead("java.lang.Thread.yield")
   public static void poll() {
     if (Scheduler.isInThread()) {
-      Scheduler.poll();
+      Loops.poll();
     }
   }
 

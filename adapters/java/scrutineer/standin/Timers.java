@@ -1,5 +1,9 @@
 package scrutineer.standin;
 
+import static scrutineer.clock.Clock.MILLISECOND;
+
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.IdentityHashMap;
 import java.util.Map;
 import java.util.Timer;
@@ -18,6 +22,7 @@ import scrutineer.jvm.Internals;
 import scrutineer.jvm.Patch;
 import scrutineer.jvm.Slot;
 import scrutineer.sched.Failures;
+import scrutineer.sched.Fiber;
 import scrutineer.sched.Scheduler;
 import scrutineer.step.Ending;
 
@@ -33,15 +38,36 @@ public final class Timers {
   private static final Slot PERIOD = Slot.of(TASK, "period");
   private static final Slot STATE = Slot.of(TimerTask.class, "state");
 
+  /** The task's own field period stays 0, so scheduledExecutionTime returns this field as it is. */
+  private static final Slot SCHEDULED_AT = Slot.of(TimerTask.class, "nextExecutionTime");
+
   private static final Map<Timer, ScheduledThreadPoolExecutor> EXECUTORS = new IdentityHashMap<>();
+
+  /** The JDK has one thread for all timeouts of futures, and for the stages that follow them. */
+  private static final Deque<ForkJoinTask<?>> DUE_TIMEOUTS = new ArrayDeque<>();
+
+  private static Fiber lastTimeout;
 
   private Timers() {}
 
   static void restart() {
     EXECUTORS.clear();
+    DUE_TIMEOUTS.clear();
+    lastTimeout = null;
   }
 
-  /** Without a pool, the task is a delayed part of a CompletableFuture. */
+  /** Starts the next due timeout, and says whether it could. A search lets timeouts overlap. */
+  static boolean startTimeout() {
+    boolean isBusy = Clock.isReal && Scheduler.all().contains(lastTimeout);
+    if (DUE_TIMEOUTS.isEmpty() || isBusy) {
+      return false;
+    }
+    ForkJoinTask<?> task = DUE_TIMEOUTS.removeFirst();
+    lastTimeout = Scheduler.spawn(Tasks.nameOf(task), task::quietlyInvoke);
+    return true;
+  }
+
+  /** Without a pool, the task is one of a ForkJoinPool, such as a future's timeout. */
   private static final class TaskAlarm extends Alarm {
     private final Pool pool;
     private final Future<?> task;
@@ -54,10 +80,14 @@ public final class Timers {
 
     @Override
     public void fire() {
-      if (pool == null) {
-        Scheduler.spawn(name, ((ForkJoinTask<?>) task)::quietlyInvoke);
-      } else {
+      if (pool != null) {
         pool.due.add((Runnable) task);
+      } else if ((Boolean) Slot.of(task.getClass(), "isImmediate").get(task)) {
+        DUE_TIMEOUTS.add((ForkJoinTask<?>) task);
+        startTimeout();
+      } else {
+        ForkPools.of((ForkJoinPool) Slot.of(task.getClass(), "pool").get(task))
+            .enqueue(new ForkPool.Entry((ForkJoinTask<?>) task, null));
       }
     }
 
@@ -98,10 +128,23 @@ public final class Timers {
     }
   }
 
+  /** A Timer knows a run by the time at which it was due, or, with a fixed delay, has begun. */
+  @Patch.Before("java.util.concurrent.ScheduledThreadPoolExecutor$ScheduledFutureTask.run")
+  public static void noteRun(Object task) {
+    if (Tasks.unwrapped(task) instanceof TimerTask chore) {
+      boolean countsFromNow = !Clock.isReal || (Long) PERIOD.get(task) < 0;
+      SCHEDULED_AT.set(chore, (countsFromNow ? Clock.now : (Long) TIME.get(task)) / MILLISECOND);
+    }
+  }
+
   /** After a pause, a fixed rate makes up for each missed run. A search's pause skips them. */
   @Patch.Before("java.util.concurrent.ScheduledThreadPoolExecutor.reExecutePeriodic")
   public static void repeat(ScheduledThreadPoolExecutor executor, RunnableScheduledFuture<?> task) {
     Alarm alarm = new TaskAlarm(Pools.of(executor), task, Math.abs((Long) PERIOD.get(task)));
+    // A pool counts a fixed delay from the end of a run, but a Timer from its start.
+    if (Tasks.unwrapped(task) instanceof TimerTask chore) {
+      TIME.set(task, (Long) SCHEDULED_AT.get(chore) * MILLISECOND + alarm.length);
+    }
     if (Clock.isReal && (Long) TIME.get(task) > Clock.now - Clock.JUMP / 2) {
       alarm.due = Math.max(Clock.now, (Long) TIME.get(task));
     } else {
@@ -169,12 +212,16 @@ public final class Timers {
     STATE.set(task, SCHEDULED);
     Chore chore = new Chore(timer, task, period != 0);
     long delay = time - Times.currentTimeMillis();
+    Future<?> future;
     if (period == 0) {
-      executor.schedule(chore, delay, TimeUnit.MILLISECONDS);
+      future = executor.schedule(chore, delay, TimeUnit.MILLISECONDS);
     } else if (period > 0) {
-      executor.scheduleAtFixedRate(chore, delay, period, TimeUnit.MILLISECONDS);
+      future = executor.scheduleAtFixedRate(chore, delay, period, TimeUnit.MILLISECONDS);
     } else {
-      executor.scheduleWithFixedDelay(chore, delay, -period, TimeUnit.MILLISECONDS);
+      future = executor.scheduleWithFixedDelay(chore, delay, -period, TimeUnit.MILLISECONDS);
+    }
+    if (delay < 0) { // A fixed rate also makes up for the runs before now.
+      TIME.set(future, time * MILLISECOND);
     }
   }
 

@@ -3,6 +3,7 @@ package scrutineer.standin;
 import java.time.Instant;
 import scrutineer.clock.Clock;
 import scrutineer.jvm.Patch;
+import scrutineer.sched.Loops;
 
 /** Lets the JDK read the node's clock. */
 public final class Times {
@@ -12,6 +13,7 @@ public final class Times {
       to = "java.lang.System.nanoTime",
       in = {"java.util.concurrent.", "java.util.Random"})
   public static long nanoTime() {
+    Loops.hasReadClock = true;
     return Clock.now;
   }
 
@@ -27,12 +29,12 @@ public final class Times {
         "sun.util.locale.provider.CalendarProviderImpl"
       })
   public static long currentTimeMillis() {
-    return Clock.now / Clock.MILLISECOND;
+    return nanoTime() / Clock.MILLISECOND;
   }
 
   @Patch.Instead("java.time.Clock.currentInstant")
   public static Instant currentInstant() {
     Threads.poll();
-    return Instant.ofEpochSecond(0, Clock.now);
+    return Instant.ofEpochSecond(0, nanoTime());
   }
 }

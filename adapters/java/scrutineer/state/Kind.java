@@ -23,6 +23,7 @@ import java.util.Map;
 import java.util.Timer;
 import java.util.UUID;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TransferQueue;
 import java.util.concurrent.locks.AbstractQueuedLongSynchronizer;
@@ -88,7 +89,9 @@ public enum Kind {
       return ERROR;
     } else if (Thread.class.isAssignableFrom(type)) {
       return THREAD;
-    } else if (ThreadPoolExecutor.class.isAssignableFrom(type) || type == Timer.class) {
+    } else if (ThreadPoolExecutor.class.isAssignableFrom(type)
+        || ForkJoinPool.class.isAssignableFrom(type)
+        || type == Timer.class) {
       return POOL;
     } else if (Reference.class.isAssignableFrom(type)) {
       return REFERENCE;

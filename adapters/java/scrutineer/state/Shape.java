@@ -38,7 +38,7 @@ public final class Shape {
           "java.util.Random",
           "java.util.SplittableRandom",
           "java.util.concurrent.Executors$DefaultThreadFactory",
-          "java.util.concurrent.ForkJoinPool",
+          "java.util.concurrent.ForkJoinPool$WorkQueue",
           "java.util.concurrent.locks.AbstractQueuedLongSynchronizer$Node",
           "java.util.concurrent.locks.AbstractQueuedSynchronizer$Node",
           "javax.management.MBeanServer",

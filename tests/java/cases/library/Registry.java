@@ -26,6 +26,19 @@ public final class Registry {
     public static void load() {}
   }
 
+  /** A thread spins here until another has opened the gate. */
+  public static final class Gate {
+    private volatile boolean isOpen;
+
+    public void open() {
+      isOpen = true;
+    }
+
+    public void pass() {
+      while (!isOpen) {}
+    }
+  }
+
   /** This class starts a thread that no node would own. */
   public static final class Daemon {
     static {
