@@ -51,8 +51,8 @@ Times stored_in(const Contents& contents) {
   return all;
 }
 
-int rank_of(int microseconds, const std::set<int>& all) {
-  const auto later = std::distance(all.upper_bound(microseconds), all.end());
+int rank_of(int one, const std::set<int>& all) {
+  const auto later = std::distance(all.upper_bound(one), all.end());
   return -std::min(static_cast<int>(later), rank_max);
 }
 

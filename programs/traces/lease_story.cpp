@@ -287,7 +287,7 @@ class LeaseStory {
                             kit::Value store) -> std::optional<std::string> {
       const std::string_view name = field.name;
       if ((name != "ttl" && !name.ends_with("_ttl")) || !is_number(field, store)) return {};
-      const std::int64_t ticks = count_in(&field, store);
+      const std::int64_t ticks = scrutineer::count_in(&field, store);
       if (ticks < 0) return {};
       return rules_.environment().time_text(static_cast<std::size_t>(ticks));
     };
