@@ -224,6 +224,13 @@ class Names(Case):
                     "list(itertools.cycle(''))"):
             self.assertEqual(self.seen(run), eval(run, {"itertools": itertools}))
 
+    def test_a_library_of_ctypes_has_one_state_in_all_processes(self):
+        states = []
+        for _ in range(2):
+            self.project("import ctypes\nLIBC = ctypes.CDLL(None)")
+            states.append(self.first("LIBC.abs(-1)")["state"])
+        self.assertEqual(*states)
+
 
 class Disk(Case):
     def test_a_stored_time_may_be_kept_but_not_used(self):

@@ -1,6 +1,7 @@
 """Says how the dump reads each class, and which frames it omits. Higher layers add entries."""
 import asyncio
 import contextvars
+import ctypes
 import enum
 import functools
 import gc
@@ -106,6 +107,7 @@ PARTS: dict[Any, Callable[[Any], wire.Json]] = {
     contextvars.Context: lambda context: {key.name: one for key, one in context.items()},
     contextvars.ContextVar: lambda variable: {"variable": variable.name},
     CACHE: lambda cache: {"cached": cache.__wrapped__},  # heap.py tracks the entries.
+    ctypes.CDLL: lambda library: {"library": library._name},  # Its handle is an address.
     re.Pattern: lambda pattern: {"pattern": pattern.pattern, "flags": pattern.flags},
     threading.Condition: lambda condition: {
         **{name: one for name, one in vars(condition).items() if not callable(one)},
