@@ -129,6 +129,7 @@ case $entry in
     cp -R tests/go/simulated tests/green/events/library "$own/src"
     cp -R tests/green "$own/src/green"
     rm -r "$own/src/green/chance/newer" # needs Go 1.22
+    rm -r "$own/src/green/escapes"      # needs cgo
     mkdir "$own/src/example.com" "$own/src/a.test"
     mv "$own/src/green/coverage/node" "$own/src/a.test"
     cp -R examples/go/service "$own/src/example.com"
@@ -136,6 +137,8 @@ case $entry in
     GO111MODULE=off GOPATH=$own:/usr/share/gocode go vet -tags scrutineer ./scrutineer/standin/... \
       ./example.com/... ./correct/... ./late_arguments/... ./odd/... ./standins/... \
       ./libraries/... ./leases/... ./versions/node ./slow_proof ./green/... ./a.test/... ./simulated
+    cd "$source/tests/green/escapes/go"
+    CGO_ENABLED=1 go vet ./... example.org/driver
     ;;
   loops)
     compare_versions go

@@ -229,7 +229,7 @@ TEST_CASE("released: the commands for several ranks end as documented" *
           doctest::test_suite("unsanitized")) {
 #ifdef SCRUTINEER_TESTS_MPI
   ReleasedReader reader("mpirun ");
-  CHECK(follow_all_commits(reader, test_paths::mpi_folder()) == 15);
+  CHECK(follow_all_commits(reader, test_paths::mpi_folder()) == 18);
 #else
   report_missing("MPI");
 #endif
