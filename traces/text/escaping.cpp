@@ -38,7 +38,7 @@ std::string markup_text(std::string_view text) {
   while (!text.empty()) {
     const std::string_view one = text.substr(0, std::max<std::size_t>(utf8_length(text), 1));
     const char c = one[0];
-    const bool is_high_control = c == '\x7f' || (one >= "\xC2\x80" && one < "\xC2\xA0");
+    const bool is_high_control = one >= " " && printable(one) != one;
     if (!filter.escape_of(c).empty() || c == '\'' || c == '\r') {
       result += fmt::format("&#{};", static_cast<int>(c));
     } else if (c == '&' || c == '<' || c == '>' || c == '"') {
