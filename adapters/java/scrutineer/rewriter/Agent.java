@@ -125,6 +125,8 @@ public final class Agent implements ClassFileTransformer {
     File fresh = new File(Plan.LIBRARY_CACHE, "." + ProcessHandle.current().pid());
     try (FileOutputStream out = new FileOutputStream(fresh)) {
       out.write(bytes);
+    } catch (IOException unwritable) { // The next process rewrites the class again.
+      return bytes;
     }
     fresh.renameTo(file);
     return bytes;
