@@ -37,11 +37,13 @@ class Words(ProjectCase):
         expect(self.scrutineer(*gate, "--full"), 0, "max_term 2 withholds inputs")
 
     def test_a_run_keeps_the_long_name_that_a_released_gate_has(self):
-        self.write_gate()
+        short = self.write_gate()[0]
         name = re.search('testsuite name="([^"]*max_delays=[^"]*)"',
                          (self.root / "j.xml").read_text())[1]
-        (self.root / "gate.toml").write_text(f'[[run]]\nname = "{name}"\ngo = "election"\n')
-        self.assertIn(name, self.write_gate())
+        gate = self.root / "gate.toml"
+        gate.write_text(gate.read_text().replace(f'"{short}"', f'"{name}"'))
+        names = self.write_gate()
+        self.assertEqual((name in names, short in names), (True, False))
 
 
 if __name__ == "__main__":
