@@ -16,9 +16,13 @@ namespace {
 constexpr int restores_between_truncations = 128;
 constexpr int rebuilds_between_vacuums = 32;
 
-// The server counts the position of an error in characters, from 1.
-std::string place_of(const Script& script, const Error& error) {
-  if (!error.contains("position")) return script.name;
+// Each statement up to the error has a result. The server counts a position in characters, from 1.
+std::string place_of(const Script& script, const std::vector<Result>& results) {
+  const Error& error = results.back().error;
+  if (!error.contains("position")) {
+    if (results.size() > script.statement_lines.size()) return script.name;
+    return fmt::format("line {} of {}", script.statement_lines[results.size() - 1], script.name);
+  }
   int line = script.first_line;
   for (int left = std::stoi(error.at("position")); const char c : script.sql) {
     if ((static_cast<unsigned char>(c) & 0xc0U) != 0x80U && --left == 0) break;
@@ -66,12 +70,13 @@ void Database::run_scripts(const std::vector<Script>& scripts, Milliseconds pres
   Connection& real = usual_pool_.take();
   for (const Script& script : scripts) {
     real.send(script.sql);
-    const Result last = real.await().back();
+    const std::vector<Result> results = real.await();
+    const Result& last = results.back();
     if (last.tag == "COPY")
       throw kit::Refusal(printable(script.name) + " has a COPY; accepted: INSERT");
     if (last.error.empty()) continue;
-    throw kit::Refusal(printable(fmt::format(
-        "PostgreSQL rejects {}: {}", place_of(script, last.error), last.error.at("message"))));
+    throw kit::Refusal(printable(fmt::format("PostgreSQL rejects {}: {}", place_of(script, results),
+                                             last.error.at("message"))));
   }
   if (real.status() != Connection::Status::idle)
     throw kit::Refusal(printable(scripts.back().name) + " ends in a transaction; add a COMMIT");

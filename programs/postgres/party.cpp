@@ -203,8 +203,8 @@ std::vector<std::string> Party::assumptions() const {
       "waits for a lock",
       "of the statements that wait for a lock, the one that has waited longest goes on first",
       "the server cancels a waiting statement whose connection has broken",
-      "statements overlap only within a tick, and stall only before their first write or their "
-      "commit",
+      "statements overlap only within a tick, and stall only before their first write, a lock "
+      "that they try, or their commit",
       "a node's own code sees the timestamps of one tick as equal",
       "rows without an ORDER BY are sorted"};
   std::ranges::copy(setup_.migrations().skipped, std::back_inserter(all));

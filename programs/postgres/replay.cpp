@@ -8,6 +8,7 @@
 #include <fmt/ranges.h>
 
 #include "model/kit/condition.h"
+#include "programs/postgres/stalls.h"
 
 namespace scrutineer::postgres {
 namespace {
@@ -127,7 +128,7 @@ bool Replay::take(const Entry& entry) {
   for (Player* one : waiting) set_stopped(*one, stops && one != &player);
   if (entry.kind == Entry::Kind::statement) {
     set_stall(player, entry.stall);
-    send(player, entry.statement);
+    send(player, statement_to_send(entry));
     if (!moves(player, usual_time) && waiting.empty()) return true;
   } else if (player.running && entry.kind == Entry::Kind::resume) {
     set_stall(player, entry.stall);
@@ -218,9 +219,10 @@ bool Replay::has_order(const Entry& entry) const {
 
 void Replay::take_results(Player& player, const std::vector<Result>& results) {
   const std::size_t entry = player.running.value();
-  const Statement& statement = contents_.journal[entry].statement;
-  if (std::exchange(player.asks_types, false) && results.back().error.empty())
-    return send_with_arguments(*player.real, statement, results.back().parameters);
+  if (std::exchange(player.asks_types, false) && results.back().error.empty()) {
+    return send_with_arguments(*player.real, statement_to_send(contents_.journal[entry]),
+                               results.back().parameters);
+  }
   player.running.reset();
   set_stall(player, Stall::none);
   finished[entry] = {Reply::of(results, has_order(contents_.journal[entry]), present_), position_};

@@ -17,9 +17,10 @@ using re2::StringPiece;
 
 // A statement with the comments before it, or a command of psql.
 struct Piece {
-  std::string text;
-  std::string code;  // It has one blank between its words, no comment, and no text of a literal.
-  int line = 1;      // The code begins there.
+  std::string text = {};
+  std::string code =
+      {};        // It has one blank between its words, no comment, and no text of a literal.
+  int line = 1;  // The code begins there.
 };
 
 // What is left out keeps its line ends, so that an error has the right line.
@@ -127,18 +128,27 @@ std::string insert_for(std::string copy, StringPiece& rest) {
 }
 
 // These statements are about the server around the database, and change no result here.
-bool is_about_surroundings(const std::string& code) {
+bool is_about_surroundings(const Piece& piece) {
+  const std::string& code = piece.code;
   static const RE2 always(
       R"(\\(?:(?:un)?restrict|c|connect|encoding)\b.*|)"
-      R"((?:CREATE|DROP) DATABASE .*|)"
+      R"((?:CREATE|DROP) (?:DATABASE|ROLE|USER) .*|)"
+      R"(ALTER (?:DATABASE|ROLE|USER) \S+ SET "?(?:TIMEZONE|LOG_\w+)\b.*|)"
+      R"(CREATE EXTENSION (?:IF NOT EXISTS )?"?(?:PG_STAT_STATEMENTS|PGAUDIT)\b.*|)"
       R"(COMMENT ON (?:EXTENSION|DATABASE) .*|(?:RE)?SET SESSION AUTHORIZATION.*|)"
       R"(SET TRANSACTION_TIMEOUT = 0)",
       RE2::Latin1),
       owner(R"(ALTER [^,(]*(?:\(.*\) )?OWNER TO (?:\S+|"[^"]*"))", RE2::Latin1),
-      rights(R"((?:GRANT|REVOKE|ALTER DEFAULT PRIVILEGES) .*)", RE2::Latin1),
-      of_owner(R"(REVOKE .* FROM (?:APP|CURRENT_USER)\b.*|GRANT .* TO (?:APP|CURRENT_USER)\b.*)",
-               RE2::Latin1);
+      rights(R"((?:GRANT|REVOKE|ALTER DEFAULT PRIVILEGES) .*|CREATE POLICY [^(]* TO .*)",
+             RE2::Latin1),
+      of_owner(R"(REVOKE .* FROM (?:APP|CURRENT_USER)\b.*|GRANT .* TO (?:APP|CURRENT_USER)\b.*|)"
+               R"(CREATE POLICY .* TO (?:APP|CURRENT_USER|PUBLIC)\b.*)",
+               RE2::Latin1),
+      new_role(R"((?i)\bcreate\s+(role|user)\b)", RE2::Latin1),
+      other_work(R"((?i)\b(table|index|insert|update|function|type|schema|view)\b)", RE2::Latin1);
   return RE2::FullMatch(code, always) ||
+         (code.starts_with("DO ") && RE2::PartialMatch(piece.text, new_role) &&
+          !RE2::PartialMatch(piece.text, other_work)) ||
          (RE2::FullMatch(code, owner) && code.find(" RENAME ") == std::string::npos) ||
          (RE2::FullMatch(code, rights) && !RE2::FullMatch(code, of_owner));
 }
@@ -160,8 +170,14 @@ bool runs_without_transaction(const std::string& text, const std::vector<Piece>&
 }  // namespace
 
 std::vector<Script> scripts_in(const std::string& name, const std::string& text) {
-  static const RE2 copy("COPY .* FROM STDIN", RE2::Latin1);
-  const std::string forward = way_forward_in(text);
+  static const RE2 copy("COPY .* FROM STDIN", RE2::Latin1),
+      cleaning("DROP .*|ALTER .* DROP .*", RE2::Latin1),
+      schema_owner(
+          R"((?i)(\bschema\s+(?:if\s+not\s+exists\s+)?[^\s;]+)[ \t]+authorization[ \t]+[^\s;]+)",
+          RE2::Latin1);
+  // A dump has no way back, and with --clean it first drops what an empty database lacks.
+  const bool is_dump = RE2::PartialMatch(text, R"(^--\s+-- PostgreSQL database dump)");
+  const std::string forward = is_dump ? text : way_forward_in(text);
   std::vector<Piece> pieces;
   std::vector<Script> scripts;
   int line = 1;
@@ -169,13 +185,16 @@ std::vector<Script> scripts_in(const std::string& name, const std::string& text)
     Piece& piece = pieces.emplace_back(take_piece(rest, line));
     if (RE2::FullMatch(piece.code, copy)) {
       piece.text = insert_for(piece.text, rest);
-    } else if (is_about_surroundings(piece.code)) {
-      piece.text = blanked(piece.text);
+    } else if (is_about_surroundings(piece) || (is_dump && RE2::FullMatch(piece.code, cleaning))) {
+      piece = {blanked(piece.text)};
+    } else if (piece.code.starts_with("CREATE SCHEMA ")) {
+      RE2::Replace(&piece.text, schema_owner, R"(\1)");
     } else if (piece.code.starts_with('\\')) {
       throw kit::Refusal(printable(fmt::format(
           "line {} of {} has {}, a command of psql; accepted: SQL", piece.line, name, piece.code)));
     }
     scripts.push_back({name, piece.text, line});
+    if (!piece.code.empty()) scripts.back().statement_lines = {piece.line};
     line += static_cast<int>(std::ranges::count(piece.text, '\n'));
   }
   // A dump empties the search path, and the next file must not inherit that.
@@ -183,7 +202,10 @@ std::vector<Script> scripts_in(const std::string& name, const std::string& text)
     scripts.push_back({name, "\n;RESET ALL", line});
   if (runs_without_transaction(forward, pieces)) return scripts;
   Script whole{name, ""};
-  for (const Script& one : scripts) whole.sql += one.sql;
+  for (const Script& one : scripts) {
+    whole.sql += one.sql;
+    std::ranges::copy(one.statement_lines, std::back_inserter(whole.statement_lines));
+  }
   return {whole};
 }
 

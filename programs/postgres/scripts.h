@@ -11,6 +11,7 @@ struct Script {
   std::string name;  // An error names the script like this.
   std::string sql;
   int first_line = 1;
+  std::vector<int> statement_lines = {};
 };
 
 /// Returns one script, or one for each statement if the text cannot run in a transaction. It leaves

@@ -117,12 +117,13 @@ CREATE FUNCTION scrutineer.stall_key(place int) RETURNS int LANGUAGE sql IMMUTAB
 CREATE FUNCTION scrutineer.must_stall(place int) RETURNS bool LANGUAGE sql RETURN
   CASE WHEN pg_try_advisory_lock_shared(scrutineer.stall_key(place), pg_backend_pid())
   THEN NOT pg_advisory_unlock_shared(scrutineer.stall_key(place), pg_backend_pid()) ELSE true END;
-CREATE FUNCTION scrutineer.stall() RETURNS trigger LANGUAGE plpgsql AS $$
+CREATE FUNCTION scrutineer.stall_query(place int = 1) RETURNS bool LANGUAGE plpgsql STABLE AS $$
 BEGIN
-  PERFORM pg_advisory_lock_shared(scrutineer.stall_key(tg_argv[0]::int), pg_backend_pid());
-  PERFORM pg_advisory_unlock_shared(scrutineer.stall_key(tg_argv[0]::int), pg_backend_pid());
-  RETURN NULL;
+  PERFORM pg_advisory_lock_shared(scrutineer.stall_key(place), pg_backend_pid());
+  RETURN pg_advisory_unlock_shared(scrutineer.stall_key(place), pg_backend_pid());
 END $$;
+CREATE FUNCTION scrutineer.stall() RETURNS trigger LANGUAGE plpgsql AS
+  'BEGIN PERFORM scrutineer.stall_query(tg_argv[0]::int); RETURN NULL; END';
 SET allow_system_table_mods = on;
 CREATE OR REPLACE VIEW pg_catalog.pg_locks AS SELECT * FROM pg_lock_status() WHERE
   (locktype = 'advisory' AND objsubid = 2

@@ -16,6 +16,18 @@ bool may_read_other_rows(std::string sql) {
   return RE2::PartialMatch(sql, reading);
 }
 
+bool writes(const std::string& sql) {
+  static const RE2 writing(R"((?is)\b(insert|update\s.*\bset|delete|merge|execute)\b)");
+  return RE2::PartialMatch(sql, writing);
+}
+
+// A rival may commit and free the lock after the snapshot. A statement that waits for its lock
+// meets that anyway.
+bool tries_lock(const std::string& sql) {
+  static const RE2 trying(R"((?i)\b(skip\s+locked\b|nowait\b|pg_try_advisory))");
+  return RE2::PartialMatch(sql, trying);
+}
+
 bool changes_only_a_single_row(const Tables& before, const Tables& after) {
   return std::ranges::any_of(before, [&](const auto& table) {
     if (table.second.size() != 1) return false;
@@ -44,16 +56,26 @@ bool is_serializable(const Contents& contents, const Entry& entry) {
 
 Stall stall_in_transaction(const Activity& activity, const Statement& statement, const Reply& reply,
                            bool has_own_sql) {
-  static const RE2 writing(R"((?is)\b(insert|update\s.*\bset|delete|merge|execute)\b)");
-  // Above READ COMMITTED, the snapshot is the transaction's, and others can overtake that anyway.
-  if (!activity.isolation.empty()) return Stall::none;
+  // Above READ COMMITTED, the snapshot is the transaction's. Others can overtake that anyway,
+  // unless this statement takes it together with a lock.
+  if (!activity.isolation.empty())
+    return tries_lock(statement.sql) ? Stall::before_write : Stall::none;
   if (reply.parts.empty() || reply.parts.back().tag.ends_with(" 0")) return Stall::none;
-  const bool matters = has_own_sql || (RE2::PartialMatch(statement.sql, writing) &&
-                                       may_read_other_rows(statement.sql));
+  const bool matters = has_own_sql || (writes(statement.sql) && may_read_other_rows(statement.sql));
   return matters ? Stall::before_write : Stall::none;
 }
 
 }  // namespace
+
+// A stable condition without a column is tested once, before the query reads or locks anything.
+Statement statement_to_send(const Entry& entry) {
+  static const RE2 query(R"((?is)((?:\s|--[^\n]*\n|/\*.*?\*/)*(?:select|with)\b[^;]*)[;\s]*)");
+  Statement sent = entry.statement;
+  if (std::string text; entry.stall == Stall::before_write && tries_lock(sent.sql) &&
+                        !writes(sent.sql) && RE2::FullMatch(sent.sql, query, &text))
+    sent.sql = "SELECT * FROM (" + text + "\n) AS own WHERE scrutineer.stall_query()";
+  return sent;
+}
 
 Stall stall_of(const Contents& contents, const std::string& connection) {
   const Activity* const activity = contents.activity_of(connection);
@@ -68,7 +90,9 @@ Stall first_stall(Engine& engine, const Contents& contents, Entry entry, const T
       before.schema != after.schema)
     return Stall::none;
   const bool has_own_sql = engine.has_own_sql(contents);
-  if (const Activity* const activity = contents.activity_of(entry.connection)) {
+  if (const Statement& own = entry.statement; tries_lock(own.sql) && own.mentions("from")) {
+    entry.stall = Stall::before_write;
+  } else if (const Activity* const activity = contents.activity_of(entry.connection)) {
     if (whole->contents.activity_of(entry.connection) != nullptr)
       entry.stall = stall_in_transaction(*activity, entry.statement, reply->second, has_own_sql);
   } else if (before.tables == after.tables || is_serializable(contents, entry)) {

@@ -3,7 +3,7 @@
 // Under READ COMMITTED, a statement takes a snapshot, then locks and writes rows, and outside a
 // transaction then commits. Others may run in between. So it may stall at two places:
 //
-// - Before its first write. What it reads beside the rows that it writes may then be out of date.
+// - Before its first write, or before it tries a lock. What else it reads may then be out of date.
 // - Before its commit. Others then miss its rows, or wait for them.
 //
 // Each stall costs states, and questions to the server. So a statement that only changes the single
@@ -21,6 +21,8 @@ namespace scrutineer::postgres {
 /// kit::Refusal.
 [[nodiscard]] Stall first_stall(Engine& engine, const Contents& contents, Entry entry,
                                 const Timing& timing);
+/// Returns the entry's statement. A query fires no trigger, so one that stalls gets a condition.
+[[nodiscard]] Statement statement_to_send(const Entry& entry);
 /// Returns where the connection's statement has stalled.
 [[nodiscard]] Stall stall_of(const Contents& contents, const std::string& connection);
 

@@ -128,7 +128,7 @@ void StoreStep::note_effect(const Entry& entry, const Effect& effect) {
   for (const std::string& one : effect.changes) notes.push_back(one);
   const Stall stall = stall_of(effect.contents, entry.connection);
   if (stall == Stall::before_write)
-    notes.emplace_back("the statement has taken its snapshot, and has not written yet");
+    notes.emplace_back("the statement has taken its snapshot, and has not locked or written yet");
   if (stall == Stall::before_commit)
     notes.emplace_back("the statement has written, and has not committed yet");
 }

@@ -84,7 +84,8 @@ def race(command, case, *words, **settings):
 class Races(unittest.TestCase):
     def test_overlapping_statements_give_two_leaders(self):
         trace = folder_of(self) / "trace.json"
-        for case in "own_rows", *("subquery", "function", "first_id") * RUNS_ALL:
+        more = "subquery", "function", "first_id", "try_lock", "repeatable_read"
+        for case in "own_rows", "skip_locked", *more * RUNS_ALL:
             with self.subTest(case):
                 expect(race("check", case, "--trace", trace), 1, "VIOLATED: single_leader",
                        "has not finished it yet")
@@ -107,7 +108,8 @@ class Races(unittest.TestCase):
         done = subprocess.run([sys.executable, "-B", CASES / "real_races.py", folder],
                               stdout=subprocess.PIPE, text=True, check=True)
         self.assertEqual(json.loads(done.stdout),
-                         {"own_rows": 2, "subquery": 2, "version": 1, "last_token": 1})
+                         {"own_rows": 2, "subquery": 2, "version": 1, "last_token": 1,
+                          "try_lock": 1, "skip_locked": 1})
 
     def test_a_report_says_that_fencing_is_off_if_a_leader_writes(self):
         warning = "fencing is not checked", "a view that selects term and write_term"

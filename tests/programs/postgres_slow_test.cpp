@@ -209,6 +209,11 @@ TEST_CASE("a statement stalls only where that could matter") {
       {one_row, "BEGIN", reading, true},
       {one_row, "BEGIN", "UPDATE t SET v = 1", false},
       {one_row, "BEGIN ISOLATION LEVEL SERIALIZABLE", reading, false},
+      {one_row, "BEGIN", try_lock, false},
+      {one_row, "BEGIN", "SELECT v FROM t FOR UPDATE", false},
+      {one_row, "BEGIN", "-- name: Try\nSELECT v, v FROM t FOR UPDATE SKIP LOCKED;", true},
+      {one_row, "BEGIN ISOLATION LEVEL REPEATABLE READ", try_lock, true},
+      {one_row, "SELECT", try_lock + " FROM t", true},
       {two_rows, "SELECT", update_one, true},
       {function, "SELECT", "SELECT take()", true}};
   for (const auto& [schema, first, sql, stalls] : cases) {
@@ -474,6 +479,10 @@ TEST_CASE("a wrong schema is refused with its line") {
                        "PostgreSQL rejects line 2 of the adapter's schema: type \"datetime\" does "
                        "not exist",
                        kit::Refusal);
+  CHECK_THROWS_WITH_AS(
+      PlayedDatabase("CREATE ROLE ro;\nCREATE TABLE a ();;\n-- again\nCREATE TABLE a ()"),
+      "PostgreSQL rejects line 4 of the adapter's schema: relation \"a\" already exists",
+      kit::Refusal);
 }
 
 TEST_CASE("migrations run in the order of their numbers, and only forward") {
@@ -524,6 +533,10 @@ const std::string dump = R"sql(--
 \restrict abc123
 SET transaction_timeout = 0;
 SELECT pg_catalog.set_config('search_path', '', false);
+ALTER TABLE ONLY public.log DROP CONSTRAINT log_pkey;
+DROP TABLE public.log;
+ALTER DATABASE shop SET "TimeZone" TO 'UTC';
+CREATE EXTENSION IF NOT EXISTS pg_stat_statements WITH SCHEMA public;
 CREATE FUNCTION public.f(a int, b int) RETURNS int LANGUAGE sql
     BEGIN ATOMIC SELECT CASE WHEN a > b THEN a END; END;
 ALTER FUNCTION public.f(a int, b int) OWNER TO "the boss";
@@ -538,6 +551,7 @@ COPY public.log (id, v) FROM stdin;
 3	
 \.
 SELECT pg_catalog.setval('public.log_id_seq', 3, true);
+CREATE POLICY own ON public.log FOR SELECT TO reader, billing USING (true);
 GRANT SELECT ON TABLE public.log TO reader;
 \unrestrict abc123
 )sql";
@@ -589,7 +603,13 @@ TEST_CASE("migrations run as their tools run them") {
          "CREATE TABLE log (id serial, owner text); ALTER TABLE log RENAME owner TO v;" + b}},
        "b"},
       // pg_dump
-      {{{"1.sql", dump}, {"2.sql", b}}, "it's;\t\\N-b"}};
+      {{{"1.sql", dump}, {"2.sql", b}}, "it's;\t\\N-b"},
+      // roles
+      {{{"1.sql",
+         "CREATE ROLE ro; CREATE SCHEMA ops AUTHORIZATION ro;\n"
+         "DO $$ BEGIN CREATE ROLE rw; END $$; CREATE TABLE ops.a ();" +
+             make_log}},
+       "a"}};
   for (const auto& [files, letters] : cases) CHECK(migrated(files) == letters);
   for (const std::size_t k : {3U, 4U, 9U})
     CHECK(migrated(cases[k].first, "\r\n") == cases[k].second);
@@ -602,7 +622,7 @@ TEST_CASE("a migration that does not run is named") {
       {{{"1_a.sql", make_log}, {"old/2_b.sql", ""}}, "old/2_b.sql: only the topmost files"},
       {{{"V1__a.sql", make_log}, {"afterClean.sql", ""}}, "afterClean.sql: of Flyway's callbacks"},
       {{{"1.sql", make_log + "\n\\i other.sql"}}, "1.sql has \\i other.sql, a command of psql"},
-      {{{"1.sql", dump + "VACUUM;\nSELECT\nnothing"}}, "rejects line 25 of"}};
+      {{{"1.sql", dump + "VACUUM;\nSELECT\nnothing"}}, "rejects line 30 of"}};
   for (const auto& [files, why] : cases) {
     const std::string got = migrated(files);
     CHECK_MESSAGE(has_part(got, why), got);

@@ -38,6 +38,22 @@ def advisory(db, me):
         return is_alone and own_rows(db, me)
 
 
+def try_lock(db, _, query=sql.TRY_LOCK):
+    with db.transaction():
+        is_free = db.execute(query).fetchone() == (True,)
+        return is_free and db.execute("UPDATE lease SET ends = now() + '1 s'")
+
+
+def skip_locked(db, me):
+    return try_lock(db, me, sql.SKIP_LOCKED)
+
+
+def repeatable_read(db, me):
+    """The statement that locks also takes the snapshot of the whole transaction."""
+    db.isolation_level = psycopg.IsolationLevel.REPEATABLE_READ
+    return advisory(db, me)
+
+
 def unique_key(db, _):
     db.execute("DELETE FROM keys WHERE ends <= now()")
     return db.execute("INSERT INTO keys VALUES ('a', now() + '1 s')").rowcount
@@ -75,7 +91,7 @@ def chance(db, me):
 
 CASES = {one.__name__: one for one in (
     own_rows, subquery, function, first_id, serializable, advisory, unique_key, version, ledger,
-    uuid, uuid_time, chance)}
+    uuid, uuid_time, chance, try_lock, skip_locked, repeatable_read)}
 
 
 class Elector:

@@ -43,4 +43,11 @@ with connect() as first:
                 "UPDATE ledger SET writer = %(me)s "
                 "WHERE EXISTS (SELECT FROM lease WHERE holder = %(me)s)", ["1"])
     results["last_token"] = int(first.execute("TABLE ledger").fetchone()[0])
+    # The query waits between its snapshot and its lock, and meanwhile a rival takes the lease.
+    for name in "TRY_LOCK", "SKIP_LOCKED":
+        first.execute("UPDATE lease SET ends = 'epoch'")
+        results[name.lower()] = overlapping(
+            "SELECT pg_advisory_xact_lock(1); UPDATE lease SET ends = 'infinity'",
+            f"SELECT FROM pg_advisory_xact_lock(1), ({getattr(sql, name)}) AS own (is_free) "
+            "WHERE is_free", ["n1"])
 print(json.dumps(results))

@@ -19,5 +19,10 @@ FUNCTION = """DO $$ BEGIN
                 IF (SELECT ends > now() FROM lease) THEN RAISE 'taken'; END IF;
                 UPDATE lease SET ends = now() + '1 s';
               END $$"""
+# A rival may take the lease and free the lock between the snapshot and the lock.
+TRY_LOCK = """SELECT NOT EXISTS (SELECT FROM lease WHERE ends > now())
+              AND pg_try_advisory_xact_lock(7)"""
+SKIP_LOCKED = """SELECT true FROM ledger WHERE NOT EXISTS (SELECT FROM lease WHERE ends > now())
+                 FOR UPDATE SKIP LOCKED"""
 READ = "SELECT changed, holder IN ('', %(me)s) OR changed <= now() - interval '1 s' FROM lease"
 SWAP = "UPDATE lease SET holder = %(me)s, changed = clock_timestamp() WHERE changed = %(seen)s"
