@@ -79,6 +79,7 @@ Destination destination_of(const seccomp_notif& call) {
   size = std::min<std::uint64_t>(static_cast<socklen_t>(size), sizeof address);
   if (pointer == 0 || size == 0) return {Destination::Kind::probe};
   if (!read_memory(call, pointer, &address, size)) return {};
+  if (address.ss_family == AF_NETLINK) return {Destination::Kind::own};
   const Destination destination = address.ss_family == AF_UNIX ? local_destination(address, size)
                                                                : network_destination(address, size);
   // A test for IPv6 binds a socket, and so does a server of metrics that an import starts.

@@ -9,6 +9,7 @@
 #include <system_error>
 
 #include <fcntl.h>
+#include <linux/capability.h>
 #include <linux/filter.h>
 #include <linux/landlock.h>
 #include <linux/seccomp.h>
@@ -28,7 +29,7 @@ struct LandlockRuleset {
 };
 constexpr std::uint64_t landlock_truncate = 1U << 14U, landlock_signals = 1U << 1U;
 
-// The next three functions return 0 or an error number.
+// The next four functions return 0 or an error number.
 
 int limit_writes(std::span<const std::string> writable) {
   const long version =
@@ -57,6 +58,16 @@ int limit_writes(std::span<const std::string> writable) {
   const int error = syscall(SYS_landlock_restrict_self, rules, 0) == 0 ? 0 : errno;
   close(rules);
   return error;
+}
+
+// Under root, a leader could otherwise give this machine its virtual address.
+int drop_network_right() {
+  __user_cap_header_struct header{_LINUX_CAPABILITY_VERSION_3, 0};
+  std::array<__user_cap_data_struct, 2> rights{};
+  if (syscall(SYS_capget, &header, rights.data()) != 0) return errno;
+  for (auto* const set : {&rights[0].effective, &rights[0].permitted, &rights[0].inheritable})
+    *set &= ~(1U << CAP_NET_ADMIN);
+  return syscall(SYS_capset, &header, rights.data()) == 0 ? 0 : errno;
 }
 
 // libseccomp's own loader keeps one listener for the whole process, but each program needs its own.
@@ -90,8 +101,13 @@ int hold_addressed_calls(int& held_calls) {
   for (const int call : {SCMP_SYS(connect), SCMP_SYS(bind), SCMP_SYS(sendmsg), SCMP_SYS(sendmmsg)})
     add(SCMP_ACT_NOTIFY, call, {});
   add(SCMP_ACT_NOTIFY, SCMP_SYS(sendto), {{4, SCMP_CMP_NE, 0, 0}});
-  // A socket of a later family, such as netlink, can act without any address.
-  add(SCMP_ACT_ERRNO(EAFNOSUPPORT), SCMP_SYS(socket), {{0, SCMP_CMP_GT, AF_INET6, 0}});
+  // A socket of a later family can act without any address. Netlink's first protocol lists the
+  // network's interfaces, and changes nothing without the right that `drop_network_right` takes.
+  const std::uint32_t unsupported = SCMP_ACT_ERRNO(EAFNOSUPPORT);
+  for (scmp_datum_t family = AF_INET6 + 1; family < AF_NETLINK; ++family)
+    add(unsupported, SCMP_SYS(socket), {{0, SCMP_CMP_EQ, family, 0}});
+  add(unsupported, SCMP_SYS(socket), {{0, SCMP_CMP_EQ, AF_NETLINK, 0}, {2, SCMP_CMP_NE, 0, 0}});
+  add(unsupported, SCMP_SYS(socket), {{0, SCMP_CMP_GT, AF_NETLINK, 0}});
   // io_uring connects without any of these calls.
   add(SCMP_ACT_ERRNO(ENOSYS), SCMP_SYS(io_uring_setup), {});
   // Before version 3, Landlock lets this call empty any file.
@@ -117,6 +133,7 @@ KernelLimits limit_this_thread(std::span<const std::string> writable) {
     if (error != 0) limits.lack = name + (": " + std::generic_category().message(error));
   };
   prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0);
+  note("capabilities", drop_network_right());
   note("Landlock", limit_writes(writable));
   note("seccomp", hold_addressed_calls(limits.held_calls));
   return limits;

@@ -34,7 +34,10 @@ def touch_the_world():
     elif WAY == "probes":
         loopback = struct.pack("H21xB4x", socket.AF_INET6, 1)
         LIBC.bind(LIBC.socket(socket.AF_INET6, 1, 0), loopback, len(loopback))
-        LIBC.getifaddrs(ctypes.byref(ctypes.c_void_p()))
+        assert (1, "lo") in socket.if_nameindex()
+        with open("/proc/self/status") as status:
+            rights = next(one for one in status if one.startswith("CapPrm"))
+        assert not int(rights.split()[1], 16) & 1 << 12, "it has CAP_NET_ADMIN"
 
 
 class Elector:
