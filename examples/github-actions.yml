@@ -10,7 +10,7 @@ name: leader election
 on: [push, pull_request]
 
 env:
-  # OWNER/NAME, or a URL for git. It stands here because a fork's pull request gets no variables.
+  # OWNER/NAME or a URL, readable without a token: a fork's pull request gets no variable or secret.
   SCRUTINEER_REPOSITORY: ''
 
 permissions:

@@ -96,6 +96,10 @@ class SuiteReader {
     const toml::array& runs = *table_["run"].as_array();
     for (std::size_t k = runs.size() - count; k < runs.size(); ++k)
       add_runs(suite, *runs[k].as_table());
+    // The defaults may have the settings of another program, which has not started.
+    if (defaults_ != nullptr &&
+        !(names_program(*defaults_) && names_program(*runs.back().as_table())))
+      require_keys(*defaults_, keys_of_any, settings(), "defaults");
   }
 
   void require_run_keys(const toml::table& run) const {

@@ -119,6 +119,13 @@ struct GateEntry {
   // If a sweep may delete the run, it lies between these offsets of the old text.
   std::size_t begin = 0, end = 0;
   bool stays = true;
+  bool is_matrix = false;
+
+  // The cells of a matrix have names such as NAME/servers=3.
+  [[nodiscard]] bool may_have_cell(const std::string& other) const {
+    return is_matrix && other.starts_with(name + '/') &&
+           other.find('=', other.rfind('/')) != std::string::npos;
+  }
 };
 
 // Sets the offsets if the run stands between empty lines as a sweep has left it: without a comment
@@ -135,7 +142,9 @@ void find_untouched(GateEntry& entry, const std::string& text, const toml::table
   const std::size_t begin = gap == std::string::npos ? 0 : gap + 1;
   const std::size_t end = std::min(text.find("\n\n", header), text.size() - 1) + 1;
   const std::string lines = text.substr(begin, end - begin);
-  if (has_users_comment(lines) || toml::parse(lines) != toml::table{{"run", toml::array{run}}})
+  const bool follows_comment = RE2::PartialMatch(text.substr(0, begin), R"((^|\n)\s*#.*\s*$)");
+  if (follows_comment || has_users_comment(lines) ||
+      toml::parse(lines) != toml::table{{"run", toml::array{run}}})
     return;
   entry.begin = begin;
   entry.end = end;
@@ -152,6 +161,8 @@ std::vector<GateEntry> entries_in(const std::string& path, const std::string& te
   for (const toml::table* run : runs_in(suite)) {
     GateEntry& entry = all.emplace_back();
     entry.name = (*run)["name"].value_or((*run)["trace"].value_or(std::string()));
+    for (const Setting& row : subject.settings)
+      entry.is_matrix |= toml::node_view(value_in_run(suite, *run, row.key)).is_array();
     if (!has_subject(path, suite, *run, wanted)) continue;
     entry.swept = read_swept_run(path, suite, *run, subject.variants.front().settings, bound_keys);
     if (entry.swept) find_untouched(entry, text, *run);
@@ -176,7 +187,9 @@ bool drop_needless(std::vector<GateEntry>& all, std::size_t old_count) {
     GateEntry& one = all[k];
     if (!one.stays || !one.swept || (k < old_count && one.end == 0)) continue;
     one.stays = std::ranges::none_of(all, [&](const GateEntry& other) {
-      return &other != &one && other.stays && other.swept && other.swept->includes(*one.swept);
+      return &other != &one && other.stays && other.swept && other.swept->includes(*one.swept) &&
+             (k >= old_count || other.swept->kind != one.swept->kind ||
+              other.swept->time_max >= one.swept->time_max);
     });
   }
   return keeps_simulation;
@@ -249,7 +262,8 @@ WrittenGate gate_after(const sweep::SweepResult& result, const Subject& subject,
   for (std::size_t k = 0; k < runs.size(); ++k) {
     if (!all[old_count + k].stays) continue;
     sweep::ProvedRun& one = added.emplace_back(runs[k]);
-    for (int nth = 2; names.contains(one.run.name); ++nth)
+    const auto has_name = [&](const GateEntry& old) { return old.may_have_cell(one.run.name); };
+    for (int nth = 2; names.contains(one.run.name) || std::ranges::any_of(all, has_name); ++nth)
       one.run.name = fmt::format("{}/{}", runs[k].run.name, nth);
     names.insert(one.run.name);
     text += text_of_run(one);

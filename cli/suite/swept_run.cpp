@@ -4,7 +4,9 @@
 #include <limits>
 
 #include "cli/files/toml_file.h"
+#include "cli/options/quantities.h"
 #include "cli/suite/file.h"
+#include "cli/system/errors.h"
 #include "model/kit/bounds.h"
 #include "programs/checked_program.h"
 
@@ -112,8 +114,8 @@ bool SweptRun::includes(const SweptRun& other) const {
     return false;
   if (kind == Kind::proof && other.kind == Kind::hunt) return true;
   return kind == other.kind && (kind == Kind::proof || has_same_faults(bounds, other.bounds)) &&
-         samples >= other.samples && std::ranges::includes(keeps, other.keeps) &&
-         std::ranges::includes(other.excused, excused);
+         samples >= other.samples && seed == other.seed &&
+         std::ranges::includes(keeps, other.keeps) && std::ranges::includes(other.excused, excused);
 }
 
 bool SweptRun::simulates_same(const SweptRun& other) const {
@@ -151,6 +153,12 @@ std::optional<SweptRun> read_swept_run(const std::string& path, const toml::tabl
     swept.kind = SweptRun::Kind::recovery;
     swept.samples = number("situations", usual_situations);
   }
+  swept.seed = swept.samples > 0 ? number("seed", 1) : 0;
+  if (const auto time = toml::node_view(value("budget"))["time"].value<std::string>()) try {
+      swept.time_max = parse_duration("time", *time);
+    } catch (const UsageError& error) {
+      reject_node(path, *value("budget"), error.what());
+    }
   if (!take_settings(swept, path, values, usual, bound_keys)) return std::nullopt;
   if (node::directed_runs_in(usual) == 0) {
     const auto runs = swept.other_settings.extract(std::string(node::directed_runs_key));

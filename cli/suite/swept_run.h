@@ -4,6 +4,7 @@
 // signal, and beside runs of programs that this machine cannot build.
 #pragma once
 
+#include <chrono>
 #include <cstdint>
 #include <map>
 #include <optional>
@@ -26,7 +27,8 @@ struct SweptRun {
   std::set<std::string> properties;  // The set is empty for the defaults.
   std::set<std::string> excused;     // These remarks and unreached witnesses do not fail the run.
   std::set<std::string> keeps;
-  std::int64_t samples = 0;
+  std::int64_t samples = 0, seed = 0;
+  std::chrono::milliseconds time_max = std::chrono::milliseconds::max();
 
   /// Returns whether this run checks all that `other` does.
   [[nodiscard]] bool includes(const SweptRun& other) const;
