@@ -177,11 +177,12 @@ class Endings(unittest.TestCase):
 
     def test_these_are_not(self):
         found = first_timeouts(["intended", "readLater", "readCallback", "lostMessage",
-                                "replacement", "defaultMethod", "flood"])
+                                "replacement", "defaultMethod", "flood", "hostName"])
         self.assertEqual([name for name, answer in found.items() if "state" not in answer], [])
         self.assertEqual(found["lostMessage"]["bound"], "the adapter loses each Lost")
         self.assertEqual(found["replacement"]["view"]["seen"], 11)
         self.assertEqual(found["defaultMethod"]["view"]["seen"], 6)
+        self.assertEqual(found["hostName"]["view"]["seen"], "n1")
 
     def test_a_spin_in_a_library_lets_other_threads_and_timers_go_on(self):
         found = first_timeouts(["librarySpin", "longLibrarySpin"])

@@ -390,6 +390,10 @@ public final class Cases {
     }
   }
 
+  public void hostName() throws java.net.UnknownHostException {
+    seen = java.net.InetAddress.getLocalHost().getCanonicalHostName();
+  }
+
   public void librarySpin() {
     Registry.Gate gate = new Registry.Gate();
     new Thread(gate::open).start();

@@ -44,6 +44,16 @@ public final class Machine {
         "the code looks up the host " + name, "give it the nodes' names, such as n1");
   }
 
+  @Patch.Instead("java.net.InetAddress.getHostFromNameService")
+  public static String nameOf(InetAddress address) {
+    String text = address.getHostAddress();
+    int index = text.startsWith("10.0.0.") ? address.getAddress()[3] - 1 : -1;
+    if (index >= 0 && index < Cluster.nodes.size()) {
+      return Cluster.nodes.get(index);
+    }
+    return address.isLoopbackAddress() ? "localhost" : text;
+  }
+
   @Patch.Instead("java.net.InetAddress.getLocalHost")
   public static InetAddress localHost() throws UnknownHostException {
     return lookUp(Scheduler.isInThread() ? Cluster.me : "localhost", false)[0];

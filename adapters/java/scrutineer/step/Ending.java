@@ -18,7 +18,7 @@ public final class Ending {
     private static final long serialVersionUID = 1;
 
     Stop(String text) {
-      super(text);
+      super(text, null, false, false); // From the adapter's main, a stack would hide the text.
     }
   }
 
