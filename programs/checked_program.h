@@ -151,6 +151,9 @@ class CheckedProgram {
   /// Returns the first steps of the one run that the recording of a simulation has.
   [[nodiscard]] Run kept_run(std::size_t steps);
 
+  /// A node has stored something in a simulation, whose answers no Program keeps.
+  std::atomic<bool> has_simulated_disk{false};
+
  private:
   // Configurations that differ only in max_term share a vocabulary, so that a state fits them all.
   struct Family {
