@@ -54,12 +54,20 @@ class Loops:
                        "a loop spins for ever", self.place_of(loop))
 
 
-class Go(Loops, unittest.TestCase):
+class MoreLoops(Loops):
+    def test_a_long_loop_that_makes_progress_delays_no_heartbeat(self):
+        expect(self.simulate("apply"), 2, "12 runs met no violation")
+
+    def test_a_leader_that_spins_and_reads_no_message_is_not_just_silent(self):
+        expect(self.simulate("deaf"), 1, "two nodes lead for ever", self.place_of("deaf"))
+
+
+class Go(MoreLoops, unittest.TestCase):
     source = HERE / "spins/go/election.go"
     target = ["--go", source.parent]
 
 
-class Python(Loops, unittest.TestCase):
+class Python(MoreLoops, unittest.TestCase):
     source = HERE / "spins/election.py"
     target = ["--python", source]
 

@@ -29,7 +29,7 @@ func (*Frame) Leave() { me.thread.depth-- }
 
 // At is called before each statement that may wait. It returns true, to fit into an expression.
 func (f *Frame) At(site *program.Site, variables ...any) bool {
-	if f.Site = site; !live.skipsVariables {
+	if f.Site = site; !live.skipsVariables || me.isBeforeRest {
 		f.Variables = append(f.Variables[:0], variables...)
 	}
 	return true

@@ -102,6 +102,7 @@ type Goroutine struct {
 
 	iterations, polls int // Both count from the last wait, so that Spins can detect a busy wait.
 	loop              busyLoop
+	isBeforeRest      bool // The loop's frame then gets its variables even in a simulation.
 
 	hasBegun, isResting, isDone bool
 	isDead                      bool // A dump has found that nothing can wake the goroutine.

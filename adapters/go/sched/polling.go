@@ -9,6 +9,8 @@ import (
 	"scrutineer/node"
 )
 
+const iterationsMax = 10000 // Each loop rests after so many iterations.
+
 // Poll records that the running goroutine has read something that others change.
 func Poll() { me.polls++ }
 
@@ -18,23 +20,29 @@ func Spins() bool {
 	g := me
 	g.iterations++
 	live.iterations++
-	const iterationsMax = 10000
 	pollsMax := 20 * g.restsAtOnce()
-	isPolling := g.iterations > pollsMax && g.polls > pollsMax && len(g.locks) == 0
-	return (isPolling || g.iterations > iterationsMax) && g != outside
+	mayPoll := len(g.locks) == 0 && !g.loop.isAtWork
+	isPolling := mayPoll && g.iterations > pollsMax && g.polls > pollsMax
+	g.isBeforeRest = (isPolling || g.iterations > iterationsMax) && g != outside
+	return g.isBeforeRest
 }
 
 // Rest waits until another goroutine has run, or time has passed.
 func Rest() {
 	g := me
-	if g.probesLoop() {
+	goesOn := g.probesLoop()
+	if g.isBeforeRest = false; live.skipsVariables {
+		g.thread.frames[g.thread.depth-1].Variables = nil
+	}
+	if goesOn {
 		return
 	}
 	rests := g.loop.rests + 1
 	if g.mayEndByClock() {
 		rests = 0
 	}
-	g.isResting, g.loop = true, busyLoop{rests: rests, isPassive: g.loop.isPassive}
+	g.isResting = true
+	g.loop = busyLoop{rests: rests, isPassive: g.loop.isPassive, isPolling: g.loop.isPolling}
 	sleep(clock.Current().PollInterval() * time.Duration(g.restsAtOnce()))
 	g.isResting, g.loop.isPassive = false, false
 }

@@ -16,10 +16,13 @@ type busyLoop struct {
 	rests                  int // The loop has rested this often since it last read the clock.
 	hasReadClock, hasRaced bool
 	// The node had this state one iteration ago, after this many polls.
-	before      string
-	pollsBefore int
+	before           string
+	pollsBefore      int
+	hasJustReadClock bool
 	// An iteration reads only plain variables, and changes nothing.
 	isPassive bool
+	// An iteration changes the node, or it does not. Both are false until a probe has told.
+	isAtWork, isPolling bool
 }
 
 // IsDeepInLoop reports whether a busy loop repeats itself. A trace leaves its assignments out, since
@@ -29,20 +32,26 @@ func IsDeepInLoop() bool {
 	return me.iterations > firstMax || me.loop.rests > 0 && me.iterations > laterMax
 }
 
-// probesLoop reports whether the loop should take one more iteration, which shows if it is passive.
+// probesLoop reports whether the loop should go on without a rest. One more iteration shows whether
+// it is passive, or at work. Frequent rests would make a loop at work far too slow.
 func (g *Goroutine) probesLoop() bool {
-	if _, isSearch := live.policy.(canonical); !isSearch || len(g.locks) == 0 {
+	l := &g.loop
+	_, isSearch := live.policy.(canonical)
+	mayBePassive := isSearch && len(g.locks) > 0
+	mayWork := g.iterations <= iterationsMax && !l.isPolling
+	if !mayBePassive && !mayWork {
 		return false
 	}
 	var text string
 	Outside(func() { text = state.TextWithRoots(g.Task()) })
-	l := &g.loop
 	if l.before == "" {
-		l.before, l.pollsBefore, l.hasRaced = text, g.polls, false
+		l.before, l.pollsBefore, l.hasRaced, l.hasJustReadClock = text, g.polls, false, false
 		return true
 	}
-	l.isPassive = text == l.before && g.polls == l.pollsBefore && !l.hasRaced
-	return false
+	l.isPassive = mayBePassive && text == l.before && g.polls == l.pollsBefore && !l.hasRaced
+	l.isPolling = text == l.before || l.hasJustReadClock
+	l.isAtWork, l.before = mayWork && !l.isPolling, ""
+	return l.isAtWork
 }
 
 // mayEndByClock also thinks of a loop that polls a context, or the channel of a timer.

@@ -26,6 +26,7 @@ class Spins {
   /// Returns a loop that blocks another thread, or null. If leaders are silent, a loop that a
   /// leader has entered may be the cause. It then counts too, if it outlasts the leader's office.
   [[nodiscard]] const Spin* harmful(bool are_leaders_silent) const;
+  [[nodiscard]] bool has_any() const { return !current_.empty(); }
 
  private:
   std::vector<Spin> current_;

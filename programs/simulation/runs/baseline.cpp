@@ -116,8 +116,13 @@ bool ignores_further_nodes(const Cluster& cluster) {
 }
 
 // Such a leader is not silent by design. It may sleep in an endless loop while it holds the lock.
-// A loop that spins has a finding of its own.
-bool has_locked_up_leader(Cluster& cluster) {
+// A loop that spins there has a finding of its own. Or its only thread may spin, so that it ignores
+// its successor although all messages arrive.
+bool has_locked_up_leader(Cluster& cluster, Time election) {
+  if (std::ranges::count_if(cluster.leaders(), [&](ServerId i) {
+        return cluster[i].spins.has_any() && cluster[i].leads_since + election < cluster.now;
+      }) > 1)
+    return true;
   const auto is_for_lock = [](const std::string& wait) { return wait.find(" lock") != wait.npos; };
   return std::ranges::any_of(cluster.leaders(), [&](ServerId i) {
     return cluster[i].spins.harmful(false) == nullptr &&
@@ -222,7 +227,8 @@ class Measurer {
     result_.has_heartbeats |= tenure.heartbeats >= heartbeats_min;
     has_loss_ |= tenure.losses > 0 && tenure.last_loss > late - span_ / 4 * driver.election;
     is_heard_ |= tenure.is_heard;
-    if (!setup_.is_lease && !result_.has_heartbeats && has_locked_up_leader(driver.cluster))
+    if (!setup_.is_lease && !result_.has_heartbeats &&
+        has_locked_up_leader(driver.cluster, driver.election))
       ++locked_up_;
 
     const ServerId leader = await_single_leader(driver);

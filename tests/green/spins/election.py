@@ -30,6 +30,8 @@ class Node:
             if self.loop == "unlocked" and self.role == "leader":
                 while not self.is_done:  # unlocked
                     pass
+            while self.loop == "deaf" and self.role == "leader":
+                pass  # deaf
             while self.loop == "office" and self.role == "leader":
                 pass
             with self.lock:
@@ -52,6 +54,8 @@ class Node:
         kind, term = message["type"], message["term"]
         if kind == "Ping":
             return self.finish()
+        if self.loop == "deaf" and self.role == "leader":
+            return None
         with self.lock:
             if kind == "Ask" and term > self.term:
                 self.become("follower", term)
@@ -91,6 +95,12 @@ class Node:
             rounds = 0
             while rounds < 4000:
                 rounds += 1
+        elif self.loop == "apply":
+            self.applied, pending = 0, ["entry"] * 4000
+            while self.applied < len(pending):
+                self.applied += 1
+            while pending:
+                pending.pop()
         elif self.loop == "idle" and not self.rounds:
             self.rounds = 1
             threading.Thread(target=self.idle, daemon=True).start()
@@ -109,5 +119,6 @@ def start(host):
                     view=lambda: {"role": node.role, "term": node.term})
 
 
-LOOPS = "locked sleeping counting flag unlocked thread message clock work idle office".split()
+LOOPS = """locked sleeping counting flag unlocked thread message clock work idle office apply
+           deaf""".split()
 sim.main("spins", start, settings={"loop": {"default": "locked", "choices": LOOPS}})

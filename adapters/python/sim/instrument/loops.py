@@ -6,8 +6,11 @@ can end it, by a change to one of the attributes or variables that it tests.
 import ast
 import collections
 import enum
+import functools
+import inspect
 from collections.abc import Iterator
-from types import FrameType
+from types import FrameType, ModuleType
+from typing import Any
 
 from ..base.places import is_users_class
 
@@ -80,6 +83,43 @@ def plain_reads(loop: ast.While, frame: FrameType) -> dict[str, object] | None:
                 found[name_in(one)] = value
     except (KeyError, TypeError):
         return None
+    return found
+
+
+@functools.cache
+def watched_in(loop: ast.While) -> list[tuple[ast.AST, bool]]:
+    """Returns the expressions that could show progress, each with whether it decides the end."""
+    exits = [loop.test, *(one.test for one in ast.walk(loop) if isinstance(one, ast.If) and any(
+        isinstance(step, (ast.Break, ast.Return, ast.Raise)) for step in one.body + one.orelse))]
+    deciding = {one for test in exits for one in ast.walk(test)}
+    receivers = {one.func.value for one in ast.walk(loop)
+                 if isinstance(one, ast.Call) and isinstance(one.func, ast.Attribute)}
+    owners = {one.value for one in deciding if isinstance(one, ast.Attribute)} - receivers
+    return [(one, one in deciding) for one in ast.walk(loop)
+            if one in receivers or one in deciding and one not in owners]
+
+
+def progress_of(loop: ast.While, frame: FrameType) -> list[object]:
+    """Returns the numbers that decide the loop's end, and the sizes of the containers that it uses.
+
+    It looks at the attributes of each object too, and runs none of the user's code.
+    """
+    def value_of(node: ast.AST) -> object:
+        if isinstance(node, ast.Attribute):
+            return inspect.getattr_static(value_of(node.value), node.attr, None)
+        name = getattr(node, "id", "")
+        return frame.f_locals.get(name, frame.f_globals.get(name))
+
+    found: list[object] = []
+    for node, decides in watched_in(loop):
+        value = value_of(node)
+        is_object = type(value).__dictoffset__ and not isinstance(value, (type, ModuleType))
+        members: dict[str, Any] = object.__getattribute__(value, "__dict__") if is_object else {}
+        for one in [value, *members.values()]:
+            if type(one) in (*CONTAINERS, collections.deque, str, bytes, bytearray):
+                found.append(len(one))
+            elif decides and type(one) in (int, float):
+                found.append(one)
     return found
 
 

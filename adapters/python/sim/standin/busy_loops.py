@@ -68,7 +68,7 @@ def report_if_endless(loop: ast.While, frame: FrameType) -> None:
 class RoundCounter:
     def __init__(self) -> None:
         self.counts: dict[int, int] = {}  # Each time slice counts anew. The keys are marks.
-        self.numbers: dict[int, list[int]] = {}
+        self.numbers: dict[int, list[object]] = {}
         self.busy: set[int] = set()
         self.pauses: dict[Strand, Pause] = {}
         self.events: dict[int, int] = {}  # This many events have met each loop in a pause.
@@ -101,9 +101,11 @@ class RoundCounter:
         if count < least or count % least > 1 or Quirks.never_pauses_loops:
             return
         loop, is_passive = loop_at(frame.f_code.co_filename, frame.f_lineno)
-        # A loop that counts is at work, and pauses would make it far too slow.
+        # A loop that counts or empties something is at work, and pauses would make it far too slow.
         before = self.numbers.get(mark)
         self.numbers[mark] = [one for one in frame.f_locals.values() if type(one) is int]
+        if Time.readings == self.readings:
+            self.numbers[mark] += loops.progress_of(loop, frame)
         is_in_event_loop = asyncio._get_running_loop() is not None
         is_at_work = not is_passive and (before != self.numbers[mark] or is_in_event_loop)
         if not count % least or is_at_work:

@@ -55,10 +55,19 @@ func (n *Node) Run() {
 	if n.loop == "message" {
 		go n.ping()
 	}
+	beats := 0
 	for range time.Tick(50 * time.Millisecond) {
 		if n.loop == "unlocked" && n.leads.Load() {
 			for !n.isDone.Load() { // unlocked
 			}
+		}
+		if n.loop == "apply" && n.leads.Load() {
+			beats = (beats + 1) % 8
+			for applied := 0; beats == 0 && applied < 12_000 && n.leads.Load(); {
+				applied++
+			}
+		}
+		for n.loop == "deaf" && n.leads.Load() { // deaf
 		}
 		for n.loop == "office" && n.leads.Load() {
 		}
@@ -152,7 +161,7 @@ func (n *Node) Ping(Request, *Reply) error {
 func (n *Node) Vote(request Request, reply *Reply) error {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	if request.Term > n.term {
+	if request.Term > n.term && (n.loop != "deaf" || n.role != "leader") {
 		n.become("follower", request.Term, request.From)
 		reply.Granted = true
 	}

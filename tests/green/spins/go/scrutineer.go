@@ -6,7 +6,7 @@ import "scrutineer/sim"
 
 func scrutineer() {
 	loop := sim.Setting("loop", "locked", "the busy loop", "locked", "counting", "flag", "unlocked",
-		"sleeping", "thread", "message", "clock", "work", "idle", "office")
+		"sleeping", "thread", "message", "clock", "work", "idle", "office", "apply", "deaf")
 	sim.Main("spins", func(h sim.Host) sim.Node {
 		disk := &simStore{}
 		h.Load(disk)
