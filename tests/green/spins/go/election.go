@@ -63,8 +63,10 @@ func (n *Node) Run() {
 		}
 		if n.loop == "apply" && n.leads.Load() {
 			beats = (beats + 1) % 8
-			for applied := 0; beats == 0 && applied < 12_000 && n.leads.Load(); {
+			for applied := 0; beats == 0 && applied < 12_000; {
+				n.mu.Lock()
 				applied++
+				n.mu.Unlock()
 			}
 		}
 		for n.loop == "deaf" && n.leads.Load() { // deaf
