@@ -38,11 +38,12 @@ class Loops:
             with self.subTest(loop):
                 expect(self.simulate(loop), 1, "a loop spins for ever", self.place_of(loop))
 
+    @only_with_all
     def test_a_leader_that_sleeps_for_ever_under_its_lock_is_not_just_silent(self):
         expect(self.simulate("sleeping"), 1, "two nodes lead for ever", self.place_of("sleeping"))
 
     def test_a_simulation_accuses_no_other_loop(self):
-        for loop in sample(2, HARMLESS):
+        for loop in sample(3, HARMLESS):
             with self.subTest(loop):
                 expect(self.simulate(loop), 2, "12 runs met no violation")
 

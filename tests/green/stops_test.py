@@ -1,7 +1,7 @@
 """A leader must come again after a signal, and after a failed write."""
 import unittest
 
-from running import HERE, expect, run, sets
+from running import HERE, expect, run, sample, sets
 
 LEASE = ["--python", HERE / "stops/lease.py", *sets(max_delay=0, max_pause=0, max_drift=0)]
 PEERS = ["--python", HERE / "stops/peers.py", "--servers", 3]
@@ -14,14 +14,14 @@ class Stops(unittest.TestCase):
         expect(run("sweep", *LEASE, *sets(stop="blanks")), 1, "VIOLATED: recovers", "SIGTERM")
 
     def test_a_node_that_outlives_its_signal_is_killed_and_restarted(self):
-        for words in SIMULATE, [*WALK, *sets(max_signals=2)]:
+        for words in sample(2, [[*WALK, *sets(max_signals=2)], SIMULATE]):
             for stop, status in ("deletes", 0), ("lingers", 0), ("blanks-lingers", 1):
                 with self.subTest(command=words[0], stop=stop):
                     expect(run(*words, *LEASE, *sets(stop=stop)), status,
                            "VIOLATED: recovers" if status else "SAMPLED")
 
     def test_a_node_may_exit_after_a_failed_write_but_not_stay_stuck(self):
-        for words in SIMULATE, [*WALK, *sets(max_signals=1, max_write_failures=1)]:
+        for words in sample(2, [SIMULATE, [*WALK, *sets(max_signals=1, max_write_failures=1)]]):
             for trouble, status in ("retries", 0), ("exits", 0), ("stays-busy", 1):
                 with self.subTest(command=words[0], trouble=trouble):
                     expect(run(*words, *PEERS, *sets(trouble=trouble)), status,
