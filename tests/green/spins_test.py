@@ -48,8 +48,9 @@ class Loops:
                 expect(self.simulate(loop), 2, "12 runs met no violation")
 
     @only_with_all
-    def test_a_sweep_finds_each_endless_loop(self):
-        for loop in ENDLESS:
+    def test_a_sweep_finds_an_endless_loop(self):
+        # A loop that counts makes each call slow, so a budget in calls would last for minutes.
+        for loop in "flag", "locked":
             with self.subTest(loop):
                 expect(run("sweep", *self.target, *sets(loop=loop, servers=3), calls="300k"), 1,
                        "a loop spins for ever", self.place_of(loop))

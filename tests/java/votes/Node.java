@@ -118,8 +118,8 @@ class Node {
         }
       }
       case "counting" -> {
-        while (votes < peers.size()) { // counting
-          rounds++;
+        while (votes < peers.size()) {
+          rounds++; // counting
         }
       }
       case "flag", "thread", "message" -> {
