@@ -32,11 +32,11 @@ std::string setting_text(const json& value) {
 
 constexpr std::string_view local_tokens = "local_tokens";
 
-std::string hello_with(int servers, const json& settings, std::string_view more = "") {
+std::string hello_with(int servers, const json& settings) {
   json names = json::array();
   for (ServerId i = 1; i <= servers; ++i) names.push_back(fmt::format("n{}", i));
-  return fmt::format(R"({{"type":"hello","version":1,"nodes":{},"settings":{}{}}})",
-                     text_of_json(names), text_of_json(settings), more);
+  return fmt::format(R"({{"type":"hello","version":1,"nodes":{},"settings":{}}})",
+                     text_of_json(names), text_of_json(settings));
 }
 
 std::vector<kit::FieldPlace> shown_fields(std::span<const kit::FieldPlace> fields) {
@@ -86,7 +86,6 @@ CheckedProgram::CheckedProgram(std::shared_ptr<ProcessPool> pool, std::string gr
   for (const char* format : {"go", "lcov"}) {
     if (hello.value("coverage", json()) == format) dialect_.coverage = format;
   }
-  if (hello.value("edition", json()).is_number_unsigned()) edition_ = hello["edition"];
   // Traces of release de478f2 may have any value under this name.
   if (is_live() || hello.value("hides", json()).is_array()) {
     for (std::string& name : texts_in(hello, "hides")) dialect_.hidden.insert(std::move(name));
@@ -350,21 +349,7 @@ std::string CheckedProgram::hello_for(const Settings& values) const {
     if (setting.type == SettingType::boolean) entry = value != 0;
     if (setting.type == SettingType::choice) entry = choices_.at(setting.choices[at(value)]);
   }
-  return hello_with(values["servers"], own,
-                    is_of_other_edition_ ? fmt::format(R"(,"edition":{})", edition_) : "");
-}
-
-// Also updates the greeting, because a trace that continues the recorded one must name its edition.
-void CheckedProgram::adopt_edition_of(const CheckedProgram& recorded) {
-  if (recorded.edition_ == edition_) return;
-  SCRUTINEER_REQUIRES(programs_.empty());
-  edition_ = recorded.edition_;
-  is_of_other_edition_ = true;
-  json greeting = object_in(greeting_);
-  greeting["edition"] = edition_;
-  if (dialect_.environment.reads != recorded.dialect_.environment.reads)
-    greeting["reads"] = dialect_.environment.reads = recorded.dialect_.environment.reads;
-  greeting_ = text_of_json(greeting);
+  return hello_with(values["servers"], own);
 }
 
 const std::shared_ptr<Program>& CheckedProgram::program_for(const Settings& values) {

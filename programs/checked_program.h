@@ -89,9 +89,6 @@ class CheckedProgram {
     dialect.servers = servers;
     return dialect;
   }
-  /// Makes the program use the edition of a recorded trace, so that it draws the same random
-  /// numbers. Call it before any search.
-  void adopt_edition_of(const CheckedProgram& recorded);
   /// The result keeps `program` alive.
   [[nodiscard]] static ServedProtocol served(const std::shared_ptr<CheckedProgram>& program);
 
@@ -188,9 +185,6 @@ class CheckedProgram {
   bool reports_waits_ = false;
   bool has_simulation_ = false;
   std::atomic<bool> has_shown_clients_ = false;
-  int edition_ = 1;
-  /// `edition_` comes from a trace, and differs from the program's own.
-  bool is_of_other_edition_ = false;
   std::map<std::string_view, int> for_progress_;  // The settings that `fit_to_progress` assigns.
   std::deque<std::string> texts_;
   ServedProtocol described_;

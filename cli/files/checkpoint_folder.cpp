@@ -16,6 +16,7 @@
 #include "explorer/base/durable_file.h"
 #include "model/packed/tables.h"
 #include "model/user_text.h"
+#include "model/version.h"
 #include "traces/kit/rulebook.h"
 #include "traces/text/amounts.h"
 
@@ -222,6 +223,9 @@ bool has_changed_file(const SavedCheck& stored) {
 
 std::string bring_up_to_date(SavedCheck& stored, const CheckOptions& options) {
   const Subject& protocol = *stored.check.protocol;
+  const bool is_of_other_version =
+      !stored.program.empty() &&
+      !stored.program.starts_with(fmt::format("scrutineer {} ", version));
   stored.program = identity_with(protocol);
   const std::string tables = stored.tables;
   const auto [identity, is_as_in_first_version] = tables_of_today(stored, options);
@@ -237,6 +241,9 @@ std::string bring_up_to_date(SavedCheck& stored, const CheckOptions& options) {
       return "they rest on a reduction that this program does not use for this check";
     }
   }
+  // The states of real code contain those of its runtime, which changes with the version.
+  if (protocol.may_change_unseen && is_of_other_version)
+    return "they come from another version of Scrutineer";
   const bool is_of_one_build =
       is_compiled_by_user(protocol) || stored.tables.starts_with(learned_by);
   if (tables.empty() ? !is_of_one_build && is_as_in_first_version : tables == stored.tables)

@@ -12,8 +12,8 @@
 // It compares the digest and finds the first 16,384 states again; for `settle` it expands a sample
 // again. It then evaluates every invariant and reachable property on all stored states, so a later
 // version may check more properties. It starts afresh for format 1; for other tables, states, steps
-// or reductions; for a new step invariant, which has not seen the stored steps; and for another
-// build with learned tables or a user's C++ functions.
+// or reductions; for a new step invariant, which has not seen the stored steps; for another build
+// with learned tables or a user's C++ functions; and for another version with real code.
 //
 // The program also refuses `--checkpoint` with a folder that is not empty, a later format, results
 // written into the folder, and a limit on states or memory below what the checkpoint holds. If the

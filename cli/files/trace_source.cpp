@@ -128,10 +128,7 @@ const node::ProgramSubject* live_program(const OpenTrace& trace, std::set<std::s
                           program_options));
   }
   for (const Setting& row : trace.model->settings.table()) keys.emplace(row.key);
-  if (!is_typed) return nullptr;
-  const node::ProgramSubject& live = typed_program(keys);
-  live.program().adopt_edition_of(*trace.node_program);
-  return &live;
+  return is_typed ? &typed_program(keys) : nullptr;
 }
 
 Settings settings_for(const Subject& program, const TraceFile& trace) {

@@ -435,7 +435,7 @@ std::optional<node::Departure> departure_from(const node::Run& recorded, const s
     const node::Exchange& old = recorded[k];
     const node::Exchange* const now = k < again.run().size() ? &again.run()[k] : nullptr;
     const std::string who = live.environment().name_of(old.server);
-    if (now == nullptr || now->server != old.server || now->request != old.request)
+    if (now == nullptr || !node::is_same_step(*now, old))
       return node::Departure{old.step, who + " no longer takes this step"};
     const std::string difference =
         node::visible_difference(*now->answer, *old.answer, old.is_preview);

@@ -1,6 +1,8 @@
 #include "programs/traces/departure.h"
 
 #include <array>
+#include <map>
+#include <tuple>
 
 #include <nlohmann/json.hpp>
 
@@ -8,10 +10,19 @@
 
 namespace scrutineer::node {
 
+bool is_same_step(const Exchange& one, const Exchange& other) {
+  Request request = one.request;
+  if (request.kind == Request::Kind::deliver || request.kind == Request::Kind::start)
+    request.what = other.request.what;
+  return one.server == other.server && request == other.request;
+}
+
 std::optional<Departure> departure_from(const Run& run, Program& program) {
   Run again = run;
   std::array<std::uint64_t, servers_max + 1> disks{};
   std::array<const Answer*, servers_max + 1> last{};
+  // Maps a recorded message, by its sender, receiver and body, to the body that it has now.
+  std::map<std::tuple<ServerId, ServerId, std::uint64_t>, std::uint64_t> bodies;
   std::optional<Departure> found;
   const auto depart = [&](const Exchange& one, const std::string& text) {
     if (!found && !text.empty()) {
@@ -20,6 +31,10 @@ std::optional<Departure> departure_from(const Run& run, Program& program) {
   };
   const auto prepare = [&](Exchange& one) {
     if (one.request.kind == Request::Kind::start) one.request.what = disks[at(one.server)];
+    if (one.request.kind == Request::Kind::deliver) {
+      const auto body = bodies.find({one.request.server, one.server, one.request.what});
+      if (body != bodies.end()) one.request.what = body->second;
+    }
     if (one.request.kind == Request::Kind::client && !last[at(one.server)]->takes_clients)
       depart(one, "no longer takes clients");
     if (one.request.kind != Request::Kind::input) return;
@@ -37,6 +52,9 @@ std::optional<Departure> departure_from(const Run& run, Program& program) {
     if (one.crash_point > now.crash_points.size()) depart(one, "no longer has this crash point");
     if (found) return false;
     if (one.is_preview) return true;
+    const std::vector<Sent> recorded = old.sent_by_receiver(), sent = now.sent_by_receiver();
+    for (std::size_t k = 0; k < std::min(recorded.size(), sent.size()); ++k)
+      bodies[{one.server, sent[k].to, recorded[k].body}] = sent[k].body;
     disks[at(one.server)] =
         one.crash_point == 0 ? now.disk : now.crash_points[one.crash_point - 1].disk;
     if (one.crash_point == 0) return true;

@@ -14,8 +14,11 @@ struct Departure {
   std::string text;  // For example "n2 now does otherwise: view.role is ...".
 };
 
-/// Sends the requests of a recorded run to new processes. Returns the first step at which a node
-/// shows, sends or offers something else. Differences in `state` and `disk` are ignored.
+/// Ignores the contents of a message or a disk, which may have random numbers.
+[[nodiscard]] bool is_same_step(const Exchange& one, const Exchange& other);
+
+/// Takes the steps of a recorded run in new processes, with the messages and disks that these
+/// produce. Returns the first step that cannot be taken, or that has a `visible_difference`.
 [[nodiscard]] std::optional<Departure> departure_from(const Run& run, Program& program);
 
 }  // namespace scrutineer::node

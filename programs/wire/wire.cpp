@@ -466,6 +466,12 @@ std::string explaining(std::string hello) {
   return hello.insert(hello.size() - 1, R"(,"explain":true)");
 }
 
+std::vector<Sent> Answer::sent_by_receiver() const {
+  std::vector<Sent> sorted = sent;
+  std::ranges::stable_sort(sorted, {}, &Sent::to);
+  return sorted;
+}
+
 std::string visible_difference(const Answer& now, const Answer& old, bool only_view) {
   const auto visible = [&](const Answer& one, const Answer& other) {
     json all = defined_part(one, {});
@@ -478,11 +484,10 @@ std::string visible_difference(const Answer& now, const Answer& old, bool only_v
     part["due"] = one.due;
     part["exit"] = !one.exit.empty();
     part["replies"] = replies_json(one, false);
-    std::vector<Sent> sent = one.sent;
-    std::ranges::stable_sort(sent, {}, &Sent::to);
-    for (const Sent& message : sent) {
+    for (const Sent& message : one.sent_by_receiver()) {
       part["send"].push_back({{"dest", Environment{"the service"}.name_of(message.to)},
-                              {"body", json::parse(kit::datum_of(message.body).json)}});
+                              {"type", message.type},
+                              {"term", message.term}});
     }
     return part;
   };

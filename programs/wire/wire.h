@@ -215,6 +215,7 @@ struct Answer {
   std::uint64_t whole_state = 0;
 
   [[nodiscard]] std::string line() const;
+  [[nodiscard]] std::vector<Sent> sent_by_receiver() const;
   /// Returns the datum of this member of the view, or 0 if it is absent.
   [[nodiscard]] std::uint64_t shown(const std::string& member) const {
     const auto found = view.find(member);
@@ -264,7 +265,8 @@ struct Dialect {
 [[nodiscard]] nlohmann::json defined_part(const Answer& answer, const Dialect& dialect);
 
 /// Describes the first difference between a repaired program's answer and a recorded answer, or
-/// returns "". Compares panics, messages, replies, and the members that both views have.
+/// returns "". Compares panics, replies, the members that both views have, and the receiver, type
+/// and term of each message. The rest of a message may have random numbers.
 [[nodiscard]] std::string visible_difference(const Answer& now, const Answer& old, bool only_view);
 /// Describes the first difference, as in `view.term is 1 THEN, and 2 NOW`, or returns "".
 [[nodiscard]] std::string first_difference(const nlohmann::json& one, std::string_view then,

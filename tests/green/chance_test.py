@@ -75,10 +75,6 @@ class Ids(unittest.TestCase):
     def test_two_draws_of_a_step_differ(self):
         self.assertEqual(len(set(talk(lease(), "two ids", start(), BEGIN)[-1]["view"]["seen"])), 2)
 
-    def test_the_first_edition_keeps_its_draws(self):
-        answer = talk(lease(), "two ids", start("n2"), BEGIN, hello={"edition": 1})[-1]
-        self.assertEqual(answer["view"]["seen"], [(1073742555 << 32) + 2] * 2)
-
     def test_equal_ids_are_found(self):
         for case in ("fixed seed", "fixed global", "seed of seconds", "few values"):
             with self.subTest(case):

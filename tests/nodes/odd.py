@@ -582,6 +582,29 @@ class CommitFalls(Log):
 
 
 FAILURES = {"panic": panic, "exit": leave, "signal": die, "hang": hang}
+def with_ticket(ticket):
+    class Ticket(Plain):
+        """Counts only the votes that quote its ticket, which may be any random number."""
+
+        @staticmethod
+        def hello():
+            return {**Plain.hello(), "edition": ticket, "events": True, "real_time": True}
+
+        def ask(self):
+            self.broadcast("RequestVote", ticket=ticket)
+
+        def on_RequestVote(self, src, body):
+            super().on_RequestVote(src, body)
+            for message in self.sent:
+                message["body"]["ticket"] = body["ticket"]
+
+        def on_Vote(self, src, body):
+            if body["ticket"] == ticket:
+                super().on_Vote(src, body)
+
+    return Ticket
+
+
 MODES = {
     "plain": Plain,
     **{name: failing(fail) for name, fail in FAILURES.items()},
@@ -621,6 +644,8 @@ MODES = {
     "recall": Recall,
     "to-itself": ToItself,
     "first-is-nobody": FirstIsNobody,
+    "ticket-7": with_ticket(7),
+    "ticket-8": with_ticket(8),
     "late": Late,
     "late-log": LateLog,
     "log": Log,
@@ -637,6 +662,7 @@ def main():
         request = json.loads(line)
         try:
             if request["type"] == "hello":
+                assert "edition" not in request
                 nodes = request["nodes"]
                 answer = program.hello()
             else:

@@ -50,11 +50,11 @@ TEST_CASE("released: the checkpoints from de478f2 on go on") {
   }
 }
 
-TEST_CASE("released: the checkpoint of a package in Go goes on, and its adapter still holds") {
+TEST_CASE("released: the checkpoint of a package in Go is searched again, and still holds") {
   if (!has_tool("go")) return;
   for (const char* commit : {"0840cc01", "2210e3a5"}) {
     const ReleasedCopy copy(commit);
-    CHECK((goes_on(copy, {"job-go", "check", 1627, " --go correct"}) || !has_released_tables));
+    CHECK_FALSE(goes_on(copy, {"job-go", "check", 1627, " --go correct"}));
     CHECK(parse_json(read_file(copy.path("result"))).at("verdict") == "holds");
   }
 }

@@ -37,7 +37,7 @@ void expect_violation_of(const ReleasedCopy& copy, const std::string& trace,
 
 }  // namespace
 
-TEST_CASE("released: the checkpoints of the starters in Python go on") {
+TEST_CASE("released: the checkpoints of the starters in Python are searched again") {
   if (!has_tool("python3")) return;
   const std::string check = "check --max-term 3 --set max_crashes=1";
   const std::string node = " --node 'python3 node.py'";
@@ -45,7 +45,7 @@ TEST_CASE("released: the checkpoints of the starters in Python go on") {
        {std::pair{"de478f2", StoredJob{"job-node", check, 2114, node}},
         std::pair{"0840cc01", StoredJob{"job-starter", check, 2606, node}}}) {
     const ReleasedCopy copy(commit);
-    CHECK((goes_on(copy, job) || !has_released_tables));
+    CHECK_FALSE(goes_on(copy, job));
     CHECK(parse_json(read_file(copy.path("result"))).at("verdict") == "holds");
   }
 }

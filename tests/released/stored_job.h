@@ -49,6 +49,7 @@ inline bool goes_on(const ReleasedCopy& copy, const StoredJob& job,
   CHECK(one["remarks"] == other["remarks"]);
   const bool has_old_states = std::filesystem::exists(copy.path(job.folder + "/states"));
   CHECK(has(resumed.err, "the stored check is searched again\n") == !has_old_states);
+  if (!job.program.empty()) CHECK(has(resumed.err, "they come from another version of Scrutineer"));
   return has_old_states;
 }
 
