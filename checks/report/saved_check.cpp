@@ -84,6 +84,8 @@ SavedCheck saved_check_of(const std::string& text, const ProtocolFinder& find) {
   if (protocol.may_change_unseen) {
     nlohmann::ordered_json settings = write_record(saved.check.settings);
     settings.update(json.at("settings"));
+    // Python's runtime had this setting up to version 0.17.0, and no search depends on it.
+    if (find_setting(protocol.settings, "tokens") == nullptr) settings.erase("tokens");
     json["settings"] = std::move(settings);
   }
   read_record(json, saved);

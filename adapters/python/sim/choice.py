@@ -18,7 +18,6 @@ import wire
 from wire import Json, WireStep
 
 from .base.places import line_of
-from .compat import editions
 
 Candidate = TypeVar("Candidate")
 EXPLORED, PREEMPTION, FIXED = "explored", "preemption", "fixed"
@@ -95,7 +94,7 @@ def explore(kind: Kind, candidates: Iterable[Candidate]) -> Iterable[Candidate]:
 
 
 def begin_incarnation(host: wire.Host) -> None:
-    Step.host, Step.untried = host, [Kind[name] for name in editions.Selected.untried_choices]
+    Step.host, Step.untried = host, ()
 
 
 def stop_choosing() -> None:
@@ -105,7 +104,7 @@ def stop_choosing() -> None:
 
 def stop_noting_fixed() -> None:
     """Saves the work of noting fixed choices until the next start."""
-    Step.untried = [*FIXED_KINDS, *Step.untried]
+    Step.untried = FIXED_KINDS
 
 
 def is_tried(kind: Kind) -> bool:
@@ -122,7 +121,7 @@ def choose(kind: Kind, count: int, place: str = "") -> int:
         return Step.host.choose(count)
     elif kind is not Kind.END_OF_RANGE:  # Its caller has noted a fixed RANDOM_NUMBER already.
         note_fixed(Kind.START, place)
-        if kind in (Kind.NEXT_THREAD, Kind.WAITER, Kind.START_ORDER) and is_tried(Kind.START_ORDER):
+        if kind in (Kind.NEXT_THREAD, Kind.WAITER, Kind.START_ORDER):
             return Step.host.choose(count)
     return 0
 

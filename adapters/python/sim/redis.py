@@ -12,7 +12,6 @@ from wire import Json, WireStep
 from . import store
 from .clock.interface import Time, tick_ms
 from .clock.readings import wall
-from .compat.editions import Quirks
 from .stores import calls
 from .stores.redis import lua_scripts, polling
 from .stores.redis.connection import connect_clients
@@ -92,8 +91,8 @@ class Store(store.Store):
     def run(self, src: str, body: Json) -> Json:
         commands = tuple((one["type"], *([one["script"]] if "script" in one else []), *one["args"])
                          for one in parts_of(body))
-        picked = next((one["rounds"] for one in parts_of(body) if "rounds" in one), None)
-        rounds, shift_ms = 0 if Quirks.has_exact_store_clock else picked, None
+        rounds = next((one["rounds"] for one in parts_of(body) if "rounds" in one), None)
+        shift_ms = None
         # The shift is less than a tick, and at most enough to change the rounded second.
         if rounds is not None:
             shift_ms = rounds * min(tick_ms() - 1, 500 + (rounds < 0))
@@ -107,8 +106,6 @@ class Store(store.Store):
             Watches(self.data).invalidate(
                 lambda key: touches(before, commands, key, shift_ms, now_s))
         self.data["keys"] = result.keys
-        if Quirks.sorts_hash_fields:
-            self.data["keys"] = tuple(map(with_sorted_fields, result.keys))
         if self.grant() != grant:
             self.data["holder"] = self.grant() and src
         WireStep.notes += result.notes

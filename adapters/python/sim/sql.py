@@ -13,7 +13,6 @@ from wire import Json, WireStep
 from .base import patching
 from .base.failures import refuse
 from .clock.interface import Time, duration_text, tick_ms
-from .compat.editions import Quirks
 from .store import TRIMMED_CACHE_MAX, Unsupported
 from .stores.sql import driver, times
 from .stores.sql.database import Database, Result, Rows
@@ -108,20 +107,14 @@ class Store(driver.Store):
         return times.counts_milliseconds(self.database.with_schema(sql))
 
     def offset_ms(self, sql: str, is_early: bool) -> int:
-        if is_early:
-            return -1
-        return int(not Quirks.has_exact_store_clock and self.counts_milliseconds(sql))
+        return -1 if is_early else int(self.counts_milliseconds(sql))
 
     def execute(self, rows: Rows, sql: str, arguments: Any = (), offset_ms: int = 0) -> Result:
-        moment_s = times.MOMENT_S
-        if Quirks.has_exact_store_clock:
-            moment_s = Time.stride_s - Time.tick_s
-        key = repr((rows, Time.ticks, offset_ms, moment_s, sql, arguments))
+        key = repr((rows, Time.ticks, offset_ms, sql, arguments))
         if key not in self.results:
             if len(self.results) == RESULTS_MAX:
                 self.results.clear()
-            functions = self.database.functions
-            functions.offset_ms, functions.moment_s = offset_ms, moment_s
+            self.database.functions.offset_ms = offset_ms
             self.results[key] = self.database.execute(rows, sql, arguments)
         return self.results[key]
 
@@ -135,11 +128,10 @@ class Store(driver.Store):
         self.keep(result.rows, offset_ms)
         if self.protects in result.written:
             reply["write"] = reply["type"] == "Done" and result.changes > 0
-        if not Quirks.has_short_sql_replies:
-            is_unseen = result.changes > 0 and reply.get("count", -1) < 0
-            more = {"rowid": result.rowid, "error": result.error or None,
-                    "has_changed": is_unseen or None}
-            reply.update({name: one for name, one in more.items() if one is not None})
+        is_unseen = result.changes > 0 and reply.get("count", -1) < 0
+        more = {"rowid": result.rowid, "error": result.error or None,
+                "has_changed": is_unseen or None}
+        reply.update({name: one for name, one in more.items() if one is not None})
         if is_early:
             WireStep.notes.append(ROUNDS_DOWN)
         if result.changes and not WireStep.is_replay:

@@ -42,12 +42,6 @@ class Ids(Case):
         self.assertEqual(len(set(first["view"]["seen"])), 10)
         self.assertNotIn("tokens", first)
 
-    def test_the_first_edition_keeps_its_draws(self):
-        self.node.ask("hello", nodes=["n1", "n2"], edition=1,
-                      settings={"case": "draws_token", "kind": "uuid"})
-        self.node.start("n2"), self.node.input("begin"), self.node.wake()
-        self.assertEqual(self.seen(), ["02010100-0000-4000-8000-000000000000"])
-
     def test_a_duration_is_no_time_stamp(self):
         first = self.node.begin("keeps_durations")
         self.assertEqual(self.node.tick(9)["state"], first["state"])

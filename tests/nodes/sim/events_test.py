@@ -50,11 +50,6 @@ class Peers(Case):
     def test_a_thread_for_which_nobody_waits_runs_at_once(self):
         self.assertEqual(self.deliver("on_no_wait", "a")["inputs"], [])
 
-    def test_a_trace_of_the_first_edition_has_no_such_steps(self):
-        self.node.ask("hello", nodes=["n1", "n2"], settings={"case": "on_join"}, edition=1)
-        self.node.start(), self.node.ask("deliver", src="a", body={})
-        self.assertEqual(self.seen(), ["work a", "done a"])
-
     def test_a_failed_write_ends_only_its_handler(self):
         self.assertIsNone(self.deliver("on_write", "a", fail="write", at=1)["disk"])
         self.assertIn("state", self.node.last)

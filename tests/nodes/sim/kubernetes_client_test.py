@@ -113,12 +113,6 @@ seen.append(kubernetes.client.ApiClient().configuration.retries)"""
         for _ in range(2):
             self.assertEqual(self.seen(code), ["None", "7"])
 
-    def test_a_trace_of_an_earlier_edition_has_no_retries(self):
-        self.node.ask("hello", version=1, nodes=["n1"], edition=2,
-                      settings={"case": PROGRAM.format(port=1, setting="", call=CALLS[0])})
-        self.node.start(), self.node.input("begin"), self.node.reply(None)
-        self.assertEqual(self.node.input("connection_error")["view"]["seen"][0], "'MaxRetryError'")
-
     @unittest.skipUnless(importlib.util.find_spec(LEASE_LOCK), "needs a newer client")
     def test_a_lease_lock_sees_new_times_only_after_a_write(self):
         lock = f"import {LEASE_LOCK} as locks\nlock = locks.LeaseLock('a', 'ns', me)\n"

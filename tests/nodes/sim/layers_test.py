@@ -1,23 +1,20 @@
-"""Tests the structure of the package sim: its layers, its patches and its pinned names."""
+"""Tests the structure of the package sim: its layers and its patches."""
 import ast
 import importlib.util
-import os
-import shutil
 import subprocess
 import sys
 import tempfile
 import types
 import unittest
 from pathlib import Path
-from unittest import mock
 
-from driver import Driver, import_alone
+from driver import import_alone
 
 SIM = Path(importlib.util.find_spec("sim").origin).parent
 # A module may import from its own part, and from the parts in earlier rows.
 LAYERS = [
     ["base", "draft", "scripts"],
-    ["compat", "clock", "versions", "redis_commands"],
+    ["clock", "versions", "redis_commands"],
     ["choice"],
     ["sched"],
     ["state"],
@@ -69,7 +66,7 @@ class Layers(unittest.TestCase):
                        "import sim.standin.threads", "import sim", "from sim import Node",
                        "def late(): from ..server import notes", "from ..clock import real"):
             self.assertRegex(str(violations("sched/new.py", source)), "new.py:1 must not", source)
-        self.assertTrue(violations("clock/new.py", "from ..compat import editions"))
+        self.assertTrue(violations("clock/new.py", "from .. import versions"))
         self.assertEqual(violations("new.py", ""), ["new.py is in no layer"])
 
 
@@ -101,31 +98,6 @@ class Patches(unittest.TestCase):
         done = subprocess.run([sys.executable, "-Bc", code], capture_output=True, text=True,
                               cwd=folder, timeout=120)
         self.assertEqual((done.returncode, done.stdout), (0, "root\n"), done.stderr)
-
-
-class Pins(unittest.TestCase):
-    def states(self):
-        node = Driver("cases.py", "1s")
-        self.addCleanup(node.close)
-        return [node.begin(case)["state"] for case in ("sleeps", "gives_up")]
-
-    def test_moving_the_runtimes_code_changes_no_state(self):
-        folder = Path(self.enterContext(tempfile.TemporaryDirectory()))
-        shutil.copy(SIM.parent / "wire.py", folder)
-        for path in shutil.copytree(SIM, folder / "sim").rglob("*.py"):
-            path.write_text("\n" * 7 + path.read_text())
-        before = self.states()
-        self.assertIn("sleep:23+", str(before))
-        with mock.patch.dict(os.environ, PYTHONPATH=str(folder)):
-            self.assertEqual(self.states(), before)
-
-    def test_each_pin_is_unique_and_each_checksum_has_its_pin(self):
-        pins = [name.value for path in SIM.rglob("*.py")
-                for node in ast.walk(ast.parse(path.read_text()))
-                if isinstance(node, ast.Call) and getattr(node.func, "id", "") == "pinned"
-                for name in node.args]
-        self.assertCountEqual(pins, set(pins))
-        self.assertLessEqual(import_alone("compat.checksums").CHECKSUMS.keys(), set(pins))
 
 
 if __name__ == "__main__":

@@ -54,8 +54,6 @@ class Peers(Case):
     def test_a_node_has_both_functions_or_none(self):
         self.assertIn("only one of put and get", self.start("only_put")["unsupported"])
         self.assertNotIn("clients", self.start("none"))
-        self.assertEqual(sorted(self.node.last["state"]["node"]),
-                         ["leads", "on_message", "run", "view"])
 
     def test_a_failure_names_its_exception_and_leaves_the_state_alone(self):
         for case, ask, error in (

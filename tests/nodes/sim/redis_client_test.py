@@ -210,13 +210,9 @@ class Alone(stores_test.Case):
                             f"Retry(redis.backoff.ConstantBackoff({seconds}), 1)).ping()")
             self.assertEqual(self.node.reply(None).get("fixed"), fixed)
 
-    def test_a_trace_of_an_earlier_edition_has_no_retries(self):
-        code = "redis.Redis(socket_timeout=1, retry_on_timeout=True).ping()"
-        for edition in 2, 3:
-            self.node.ask("hello", version=1, nodes=["n1"], edition=edition,
-                          settings={"case": code})
-            self.node.start(), self.node.input("begin")
-            self.assertEqual("panic" in self.node.wake(), edition == 2)
+    def test_a_timeout_is_retried_on_request(self):
+        self.node.begin("redis.Redis(socket_timeout=1, retry_on_timeout=True).ping()")
+        self.assertNotIn("panic", self.node.wake())
 
     def test_a_retry_with_a_long_connect_gets_a_remark(self):
         for seconds in 1, 5:

@@ -172,12 +172,6 @@ class Threads(Case):
         self.node.start(), self.node.input("begin", choice=4)
         self.assertEqual(self.seen(), ["b", "a"])
 
-    def test_an_older_edition_keeps_the_numbers_of_its_choices(self):
-        self.node.ask("hello", nodes=["n1", "n2"], settings={"case": "races"}, edition=2)
-        self.node.start()
-        self.assertEqual(self.node.input("begin", choice=1)["choices"], 1)
-        self.assertEqual(self.seen(), ["b", "a"])
-
     def test_asyncio(self):
         def begin():
             return self.node.begin("runs_asyncio") and self.node.finish_work()

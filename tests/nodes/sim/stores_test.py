@@ -390,13 +390,6 @@ class Sql(Case):
             answer = self.node.begin(f"{self.client}db.execute({'select ' + text!r}, {values})")
             self.assertEqual(bool(answer["send"]), text in fine, text)
 
-    def test_the_first_edition_does_not_round(self):
-        self.node.ask("hello", version=1, nodes=["n1"], edition=1,
-                      settings={"case": self.client + "db.execute('select unixepoch()')"})
-        self.node.start()
-        self.assertEqual(self.node.input("begin")["send"][0]["body"], {
-            "type": "SELECT", "table": None, "sql": "select unixepoch()", "args": [], "grant": 0})
-
     def test_renewals(self):
         self.assertIs(self.store.last["renews"], False)
         take = "db.execute('update lease set holder = ?, until = now() + 2', [me])"

@@ -1,1 +1,1 @@
-"""Tools that every layer uses: source locations, failures, patches and pinned names."""
+"""Tools that every layer uses: source locations, failures and patches."""

@@ -5,16 +5,14 @@ import os
 import sys
 import traceback
 from collections.abc import Iterable, Iterator
-from types import FrameType, ModuleType
+from types import CodeType, FrameType, ModuleType
 from typing import Any, Literal
 
 import wire
 
-from .pins import ROOT
-
 Owner = Literal["runtime", "library", "user"]
 PACKAGE = __name__.partition(".")[0]  # It is not "sim" if the user has a module of that name.
-RUNTIME = (ROOT, wire.__file__, "<")
+RUNTIME = (os.path.dirname(os.path.dirname(__file__)) + os.sep, wire.__file__, "<")
 STANDARD_LIBRARY = os.path.dirname(os.__file__) + os.sep
 # The runtime adapts these packages. Loggers run only for traces, so nothing may depend on them.
 SERVICES = {"logging", "loguru", "structlog", "redis", "fakeredis", "kubernetes", "urllib3",
@@ -35,6 +33,13 @@ def owner_of(file: str) -> Owner:
 def is_users_class(kind: type) -> bool:
     module = sys.modules.get(kind.__module__) if type(kind.__module__) is str else None
     return owner_of(getattr(module, "__dict__", {}).get("__file__") or "<") == "user"
+
+
+def codes_in(code: CodeType) -> Iterator[CodeType]:
+    for one in code.co_consts:
+        if isinstance(one, CodeType):
+            yield one
+            yield from codes_in(one)
 
 
 def outward(frame: FrameType | None) -> Iterator[FrameType]:

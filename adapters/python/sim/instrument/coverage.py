@@ -25,18 +25,13 @@ from typing import Any
 from wire import Json
 
 from ..base import patching
-from ..base.pins import codes_in
-from ..base.places import adapter_frame, owner_of
-from ..state.registry import UNWATCHED
+from ..base.places import adapter_frame, codes_in, owner_of
 from . import handlers, set_order, totals
 from .outline import Outline
 
 MARKS = "__sim_ran__"
 ROUNDS = "__sim_rounds__"  # The body of a `while` gives its mark to standin/busy_loops.py.
 RAN: dict[int, None] = {}  # The blocks with these marks have run in this step.
-# Up to here, files get their marks in the order of their import, as released states have them.
-# Further files get marks from their paths, so that the order does not matter.
-COUNTED_MARKS_MAX = 5000
 CACHED_LENGTH_MIN = 4000
 CACHE = os.path.join(os.path.dirname(__file__), "__pycache__")
 VERSION = [sys.version, *(os.stat(one).st_mtime_ns for one in (
@@ -54,7 +49,6 @@ class MarkedTree:
         self.tree = tree = ast.parse(source, path)
         self.statements: list[list[ast.stmt]] = []
         self.blocks: list[Json] = []
-        self.watched: dict[Any, str] = {}  # The first mark in each body goes to this name.
         self.add_block(list(top_level(tree.body)) or [ast.parse("pass").body[0]], "<module>", 0)
         for statement in tree.body:
             self.find_functions(statement, "")
@@ -81,24 +75,24 @@ class MarkedTree:
             for child in ast.iter_child_nodes(node):
                 self.find_functions(child, scope)
 
-    def marked(self, body: list[ast.stmt], function: str, entry: int) -> list[ast.stmt]:
+    def marked(self, body: list[ast.stmt], function: str, entry: int,
+               name: str = MARKS) -> list[ast.stmt]:
+        """The body's first mark goes to `name`."""
         result: list[ast.stmt] = []
         while body:
             count = next((at + 1 for at, one in enumerate(body) if isinstance(one, BRANCHES)),
                          len(body))
             run, body = body[:count], body[count:]
-            result += [mark_of(self.first_mark + len(self.blocks), run[0]), *run]
+            result += [mark_of(self.first_mark + len(self.blocks), run[0], name), *run]
+            name = MARKS
             self.add_block(run, function, entry)
             for statement in run:
                 if not isinstance(statement, BRANCHES):
                     self.find_functions(statement, function + ".")
                     continue
-                if isinstance(statement, ast.While):
-                    self.watched[statement] = ROUNDS
-                for one in filter(handlers.catches_all, getattr(statement, "handlers", ())):
-                    self.watched[one] = handlers.CAUGHT
                 for owner, member in branches_of(statement):
-                    setattr(owner, member, self.marked(getattr(owner, member), function, entry))
+                    setattr(owner, member, self.marked(getattr(owner, member), function, entry,
+                                                       watcher_of(owner, member)))
         return result
 
 
@@ -112,9 +106,6 @@ def instrumented(path: str, source: str, first_mark: int) -> Any:
             return marshal.loads(data[len(key):])
     marked = MarkedTree(path, source, first_mark)
     set_order.watch(marked.tree)
-    # This adds no instruction, so released states keep their places.
-    for owner, name in marked.watched.items():
-        owner.body[0].targets[0].value.id = name
     result = compile(marked.tree, path, "exec", dont_inherit=True), marked.blocks
     if len(source) >= CACHED_LENGTH_MIN:
         loader.set_data(cache, key + marshal.dumps(result))
@@ -127,8 +118,6 @@ class File:
     def __init__(self, path: str, source: str, first_mark: int) -> None:
         self.path, self.source, self.first_mark = os.path.abspath(path), source, first_mark
         self.code, self.blocks = instrumented(path, source, first_mark)
-        if first_mark < COUNTED_MARKS_MAX:
-            UNWATCHED[path] = lambda: self.unwatched
 
     @functools.cached_property
     def marked(self) -> MarkedTree:
@@ -137,11 +126,6 @@ class File:
     @functools.cached_property
     def outline(self) -> Outline:
         return Outline(ast.parse(self.source))
-
-    @functools.cached_property
-    def unwatched(self) -> dict[int, CodeType]:
-        code = compile(self.marked.tree, self.code.co_filename, "exec", dont_inherit=True)
-        return dict(zip(map(object.__hash__, codes_in(self.code)), codes_in(code)))
 
     @functools.cached_property
     def tries_locks(self) -> bool:
@@ -153,6 +137,13 @@ def branches_of(statement: ast.stmt) -> list[tuple[ast.AST, str]]:
     places = [(statement, "body"), *((part, "body") for part in parts), (statement, "orelse"),
               (statement, "finalbody")]
     return [(owner, member) for owner, member in places if getattr(owner, member, None)]
+
+
+def watcher_of(owner: ast.AST, member: str) -> str:
+    """Returns the name that gets the first mark of a branch."""
+    if isinstance(owner, ast.ExceptHandler) and handlers.catches_all(owner):
+        return handlers.CAUGHT
+    return ROUNDS if isinstance(owner, ast.While) and member == "body" else MARKS
 
 
 def top_level(body: list[ast.stmt]) -> Iterable[ast.stmt]:
@@ -175,7 +166,7 @@ def count_rounds(tree: ast.AST, path: str) -> None:
             one.body.insert(0, mark_of(file_at(path).first_mark, one, ROUNDS))
 
 
-def mark_of(mark: int, place: ast.stmt, name: str = MARKS) -> ast.stmt:
+def mark_of(mark: int, place: ast.stmt, name: str) -> ast.stmt:
     at: Any = {"lineno": place.lineno, "end_lineno": place.lineno, "col_offset": place.col_offset,
                "end_col_offset": place.col_offset}
     target = ast.Subscript(ast.Name(name, ast.Load(), **at), ast.Constant(mark, **at), ast.Store(),
@@ -186,7 +177,6 @@ def mark_of(mark: int, place: ast.stmt, name: str = MARKS) -> ast.stmt:
 class Coverage:
     files: dict[str, File] = {}  # The keys are paths.
     adapter = ""
-    marks = 0
     early: list[File] = []  # The adapter's import has loaded these files.
     counted: dict[str, File] = {}  # Coverage reports these files, under these names.
     imported: frozenset[int] = frozenset()  # These blocks have run during the imports.
@@ -195,11 +185,10 @@ class Coverage:
 
 def file_at(path: str) -> File:
     if path not in Coverage.files:
-        is_counted = Coverage.marks < COUNTED_MARKS_MAX
-        first = Coverage.marks if is_counted else zlib.crc32(os.fsencode(name_of(path))) + 1 << 20
+        # The marks come from the path, since processes may import the files in different orders.
+        first = zlib.crc32(os.fsencode(name_of(path))) << 20
         with tokenize.open(path) as source:
             file = Coverage.files[path] = File(path, source.read(), first)
-        Coverage.marks += len(file.blocks)
         if Coverage.early and len(file.blocks) > 1:
             Coverage.counted[name_of(path)] = file
     return Coverage.files[path]
@@ -287,7 +276,7 @@ def end_imports() -> None:
     files = {path: one for path, one in Coverage.files.items() if len(one.blocks) > 1}
     if files.keys() != {Coverage.adapter}:
         files.pop(Coverage.adapter, None)
-    Coverage.early, Coverage.marks = list(Coverage.files.values()), COUNTED_MARKS_MAX
+    Coverage.early = list(Coverage.files.values())
     Coverage.counted = {name_of(one.path): one for one in files.values()}
     Coverage.imported = frozenset([*RAN, *(one.first_mark for one in files.values())])
 

@@ -33,7 +33,7 @@ def walks_as_set(value: Any) -> Any:
 
 
 def watched(node: ast.expr, hook: str = "__sim_walks__") -> ast.expr:
-    """Wraps an expression in a probe. state/frames.py recognises the probe by its column 0."""
+    """Wraps an expression in a probe."""
     if isinstance(node, (ast.Starred, ast.Constant)) or hook == "__sim_walks__" and isinstance(
             node, (ast.Tuple, ast.List, ast.ListComp, ast.GeneratorExp, ast.Lambda)):
         return node
@@ -41,6 +41,7 @@ def watched(node: ast.expr, hook: str = "__sim_walks__") -> ast.expr:
 
 
 def probed(node: ast.expr, hook: str) -> ast.expr:
+    """The probe stands in column 0, since base/code_keys.py finds each callee by its column."""
     at: Any = dict(lineno=node.lineno, end_lineno=node.lineno, col_offset=0, end_col_offset=0)
     return ast.Call(ast.Name(hook, ast.Load(), **at), [node], [], **at)
 

@@ -12,7 +12,6 @@ import wire
 
 from ..base.failures import panic
 from ..base.places import place_of_error
-from ..compat.editions import Quirks
 
 Error = TypeVar("Error", bound=BaseException)
 ADVICE = "if this exit is meant, give sim.main may_exit=True"
@@ -38,7 +37,7 @@ class IncarnationGlobals:
         self.is_constructing = self.start_has_failure = False
 
     def note_call(self, has_failed: bool) -> None:
-        if has_failed and self.is_constructing and not Quirks.ignores_failure_in_start:
+        if has_failed and self.is_constructing:
             self.start_has_failure = True
 
     def state(self) -> wire.Json:
@@ -83,8 +82,6 @@ def is_injected(error: BaseException | None, depth: int = 0) -> bool:
 
 
 def is_intended(status: object, text: str) -> bool:
-    if Quirks.never_exits:
-        return False
     if (status in (0, None) or Incarnation.has_signal or Incarnation.has_failure
             or Incarnation.start_has_failure):
         return True

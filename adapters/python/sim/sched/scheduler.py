@@ -20,7 +20,6 @@ import wire
 from .. import choice
 from ..base.code_keys import name_of
 from ..base.failures import Failure, Stop, refuse
-from ..base.pins import pinned
 from ..base.places import line_of, line_of_function, place_of
 from ..choice import Kind
 from ..clock.interface import Alarm, LongWait, Time
@@ -41,7 +40,7 @@ def lowest_free(taken: Iterable[int]) -> int:
 
 
 class Strand:
-    """The scheduler's record of a thread. States have these attributes, so keep their names."""
+    """The scheduler's record of a thread."""
 
     ordinal = 0  # A simulation tells the threads of one function apart by this.
 
@@ -268,20 +267,13 @@ def hold(strand: Strand, value: Any) -> None:
     Scheduler.has_held = True
 
 
-def note_preemption() -> None:
-    """`preempt` cannot do this itself, since it must keep its number of instructions."""
-    Scheduler.policy.note_preemption(Scheduler.current)
-
-
-@pinned("preempt:220")
 def preempt(pending: object = True, alarms: Sequence[Alarm] = ()) -> None:
     """Holds the running strand until a later step resumes it."""
-    note_preemption()
+    Scheduler.policy.note_preemption(Scheduler.current)
     Scheduler.current.preempted = pending
     block(alarms, is_held=True)
 
 
-@pinned("give_way:227")
 def give_way() -> None:
     """Lets the ready strands run first, within this step."""
     if Scheduler.ready and not Scheduler.interrupted:
@@ -374,13 +366,11 @@ def drop_all() -> None:
     Scheduler.takes_clients_in_threads, LongWait.in_loops = False, []
 
 
-@pinned("wait_for:219")
 def wait_for(name: str) -> None:
     """Waits until Scrutineer chooses the input of this name, which may be never."""
     block(inputs=[name])
 
 
-@pinned("pick:224")
 def pick(*names: str) -> str:
     """Returns one of the names, before time goes on. Scrutineer tries each, as an input."""
     name: str = block(inputs=names, is_due=True)

@@ -6,7 +6,6 @@ before it begins, and before it wakes its client. Each time the step ends, and t
 resumes it. With a store that input is due, so only a pause of the node lets time pass meanwhile.
 """
 from .. import choice
-from ..base.pins import pinned
 from . import scheduler
 from .exits import Incarnation
 from .scheduler import Scheduler, Strand
@@ -29,7 +28,6 @@ def hand_over() -> None:
                 worker.must_be_held = not Incarnation.is_first_step
 
 
-@pinned("hand_back:30")
 def hand_back(client: Strand | None) -> None:
     """Call this before waking a thread. If that is the caller's client, the step may end."""
     worker = Scheduler.current

@@ -1,13 +1,11 @@
 """Resets os.environ, since the previous node may have stored its id there."""
 import os
 
-from ..compat.editions import Quirks
-
 ENVIRONMENT: dict[bytes, bytes] = getattr(os.environ, "_data")
 INHERITED = dict(ENVIRONMENT)
 
 
 def set_environment(variables: dict[bytes, bytes]) -> None:
-    if not Quirks.shares_environment and ENVIRONMENT != variables:
+    if ENVIRONMENT != variables:
         ENVIRONMENT.clear()
         ENVIRONMENT.update(variables)

@@ -30,8 +30,6 @@ from ..base.places import adapter_frame, place_of_error, user_modules
 from ..base.stream import Stream
 from ..clock import timestamps
 from ..clock.interface import Time
-from ..compat import editions
-from ..compat.editions import Quirks
 from ..instrument import coverage
 from ..network.sockets import EarlySockets
 from ..sched.exits import Incarnation
@@ -120,7 +118,7 @@ class Import:
 
     def state(self, dumper: Dumper) -> wire.Json:
         """The state omits unchanged globals, but lists their tokens, which are still in use."""
-        changed = (() if Quirks.shares_environment or ENVIRONMENT == self.environment else
+        changed = (() if ENVIRONMENT == self.environment else
                    ENVIRONMENT.items() ^ self.environment.items())
         assert self.globals
         dumper.names, found = self.late.names(), self.globals.state()
@@ -166,7 +164,7 @@ class Imports:
         self.code = frame and frame.f_code
         self.again: dict[tuple[Any, ...], list[Import]] = {}
         self.token_count = 0  # No import has drawn more tokens than this.
-        self.can_repeat_libraries = bool(self.first.libraries) and not is_shared
+        self.repeats_libraries = bool(self.first.libraries) and not is_shared
         patching.wrap(importlib.machinery.SourceFileLoader, "exec_module", self.watching)
 
     def watching(self, real: Callable[..., None]) -> Callable[..., None]:
@@ -188,9 +186,6 @@ class Imports:
         for one in late.all_globals() if self.is_large or late.done else ():
             one.watch_named_globals()
 
-    def repeats_libraries(self) -> bool:
-        return self.can_repeat_libraries and not Quirks.shares_library_imports
-
     def begin_incarnation(self) -> Import:
         self.has_node = True
         hashes.begin_incarnation()
@@ -208,17 +203,16 @@ class Imports:
         files.abandon_files()
         chosen.restore()
         for package, place in ImportDraws.by_libraries.items():
-            if not (self.repeats_libraries() and package in chosen.libraries):
+            if not (self.repeats_libraries and package in chosen.libraries):
                 choice.note_fixed(choice.Kind.SHARED_ID, place)
         return chosen
 
     def for_node(self) -> Import:
         if self.is_shared and self.first.fits():
             return self.first
-        has_drawn = ImportDraws.by_user and not Quirks.shares_user_imports
-        is_own = has_drawn or self.repeats_libraries()
+        is_own = ImportDraws.by_user or self.repeats_libraries
         is_simulated = not Draws.source.repeats
-        if is_simulated and (not self.is_large or Quirks.repeats_large_imports) and (
+        if is_simulated and not self.is_large and (
                 is_own or self.first.has_read_clock and not Calls.store):
             return self.repeat(is_used_once=True)
         if not is_own and self.first.fits():
@@ -238,8 +232,7 @@ class Imports:
 
     def key(self, is_random: bool) -> tuple[Any, ...]:
         draws = tuple(Tokens.free()[:self.token_count]) if Draws.source.repeats else Disk.starts
-        return (editions.Selected.quirks, Tokens.node, len(Scheduler.host.nodes),
-                draws if is_random else None)
+        return Tokens.node, len(Scheduler.host.nodes), draws if is_random else None
 
     def keep(self, made: Import) -> None:
         if made.globals:
@@ -254,7 +247,7 @@ class Imports:
             wire.wire_native_base.cache_clear()
 
     def repeat(self, is_used_once: bool = False) -> Import:
-        libraries = import_draws.libraries() if self.repeats_libraries() else {}
+        libraries = import_draws.libraries() if self.repeats_libraries else {}
         for name in self.current.modules | libraries:
             del sys.modules[name]
         main = sys.modules["__main__"] = types.ModuleType("__main__")
@@ -295,7 +288,7 @@ class Imports:
             coverage.RAN.update(ran)
             sys.modules.update(self.current.modules | libraries)
         if libraries:
-            self.can_repeat_libraries, self.again, choice.Step.fixed = False, {}, []
+            self.repeats_libraries, self.again, choice.Step.fixed = False, {}, []
             Draws.source.rewind()
             Disk.mount(image)
             return self.for_node()

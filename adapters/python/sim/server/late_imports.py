@@ -20,7 +20,6 @@ from ..base import patching
 from ..base.failures import refuse
 from ..base.places import owner_of
 from ..clock.interface import Time
-from ..compat.plain_tokens import PlainTokens
 from ..instrument import coverage
 from ..network.calls import Network
 from ..sched.exits import Incarnation, Writes
@@ -71,10 +70,10 @@ def untraced() -> Iterator[None]:
 
 
 def import_library(execute: Callable[[], None]) -> None:
-    with (setting(Scheduler, current=Scheduler.outside), setting(Tokens, node=0),
+    with (setting(Scheduler, current=Scheduler.outside), setting(Tokens, node=0, plain_count=0),
           setting(Draws, is_importing=True, source=SearchSource(), open_draws=[], count=0),
-          setting(Time, readings=0), setting(PlainTokens, drawn_in_step=0, position=0),
-          setting(EarlyThreads, waiting=[]), setting(ImportDraws, by_libraries={}, by_user=False),
+          setting(Time, readings=0), setting(EarlyThreads, waiting=[]),
+          setting(ImportDraws, by_libraries={}, by_user=False),
           isolation.open_for_imports(), untraced()):
         execute()
         drawn = import_draws.libraries()

@@ -12,10 +12,8 @@ from collections.abc import Callable
 from typing import Any
 
 from ..base.failures import Stop
-from ..base.pins import pinned
 from ..base.places import owner_of
 from ..clock.interface import Alarm
-from ..compat.editions import Quirks
 from ..network import traffic
 from ..sched import exits
 from ..sched.exits import Incarnation
@@ -38,14 +36,12 @@ def run(function: Callable[[], Any] | None, needs_loop: bool, has_just_won: Test
     return ""
 
 
-@pinned("serve:34")
 def serve(loop: Any) -> str:
     """Runs the tasks and the handlers that outlive `run`."""
     loop.run_forever()
     return "the event loop stops" if Incarnation.has_signal else ""
 
 
-@pinned("run_task:40")
 def run_task(loop: Any, work: Any, has_just_won: Test) -> str:
     task = loop.create_task(work)
     task.add_done_callback(stop_loop)
@@ -78,7 +74,7 @@ def returning(code: Any) -> str:
 
 
 def is_end(task: Task | None, has_just_won: Test) -> bool:
-    if Quirks.never_exits or Scheduler.is_dropping:
+    if Scheduler.is_dropping:
         return False
     if Incarnation.has_signal:
         return True

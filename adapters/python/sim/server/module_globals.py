@@ -12,8 +12,7 @@ from typing import Any
 import wire
 
 from ..base import remarks
-from ..base.pins import codes_in
-from ..compat.editions import Quirks
+from ..base.places import codes_in
 from ..instrument import coverage
 from ..standin.chance.lazy_ids import LazyIds
 from ..state import unrecorded
@@ -117,12 +116,8 @@ class ModuleGlobals:
 
     def undo(self) -> bool:
         """Returns whether all changes could be undone."""
-        kept = [(one, one.read()) for one in self.changes.find()
-                if one.is_in_function] if Quirks.shares_lazy_ids else []
         self.changes.undo()
         self.unrecorded.undo()
-        for snapshot, contents in kept:
-            snapshot.write(contents)
         return not any(getattr(one, "is_spoiled", False) for one in self.changes.suspects)
 
     def copy_natives(self) -> None:

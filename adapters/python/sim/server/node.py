@@ -1,4 +1,5 @@
 """Defines what the adapter's `start` gets and returns."""
+import contextlib
 import dataclasses
 from collections.abc import Callable
 from typing import Any
@@ -7,8 +8,8 @@ import wire
 from wire import Json
 
 from ..base.failures import refuse
-from ..base.pins import pinned
 from ..clock import timestamps
+from ..clock.interface import Time
 from ..network import addresses
 from ..sched import exits
 from ..sched.ballots import Ballots
@@ -27,12 +28,6 @@ class Node:
     # A client writes or reads the register of docs/clients.md. Both fail by raising an exception.
     put: Callable[[str], Any] | None = None
     get: Callable[[], Any] | None = None  # This returns None for the empty register.
-
-    def __post_init__(self) -> None:
-        """Released states have neither member, so the class alone holds their defaults."""
-        for name in ("put", "get"):
-            if getattr(self, name) is None:
-                delattr(self, name)
 
 
 class Host(disk.Host):
@@ -55,7 +50,6 @@ class Host(disk.Host):
     def peer_addresses(self) -> list[str]:
         return [one for number, one in enumerate(self.addresses) if number != self.number]
 
-    @pinned("send:41")
     def send(self, dest: str, body: Json) -> None:
         if dest not in self.nodes:
             refuse(f"a message goes to {dest!r}", f"the nodes are {', '.join(self.nodes)}")
@@ -63,9 +57,10 @@ class Host(disk.Host):
         if not wire.WireStep.is_replay:
             super().send(dest, timestamps.to_wire(body, False, "a message"))
 
-    @disk.marks_times
-    @pinned("store:47")
     def store(self, value: Any) -> None:
+        if not Time.clock.has_shared_epoch:
+            with contextlib.suppress(RecursionError):  # `to_wire` will report the cycle.
+                value = disk.with_marks(value)
         value = timestamps.to_wire(value, False, "the disk")
         exits.begin_write()
         super().store(value)

@@ -8,11 +8,8 @@ import wire
 from wire import Json
 
 from ..base.failures import refuse
-from ..base.pins import pinned
 from ..clock import timestamps
 from ..clock.interface import Alarm, Time
-from ..compat.editions import Quirks
-from ..compat.plain_tokens import PlainTokens
 from ..network import calls, servers, traffic
 from ..network.calls import Network
 from ..sched import scheduler, workers
@@ -60,7 +57,7 @@ class NodeParty:
         Incarnation.is_constructing = True
         node = self.node = checked_node(self.imported.start(Host(self.host)))
         Incarnation.is_constructing = Incarnation.start_has_failure = False
-        Workers.may_be_held = not Quirks.never_holds_workers
+        Workers.may_be_held = True
         Scheduler.takes_messages = self.takes_messages()
         are_async = list(map(inspect.iscoroutinefunction, clients.functions_of(node)))
         Scheduler.takes_clients_in_threads = not all(are_async)
@@ -78,7 +75,6 @@ class NodeParty:
     def has_just_won(self) -> bool:
         return not self.has_led and self.is_leader()
 
-    @pinned("handle:86", "<lambda>:112")
     def handle(self, request: Json) -> None:
         shown, self.shown = self.shown, None  # A view with a long log is most of a step's cost.
         if request["type"] == "tick":
@@ -210,14 +206,13 @@ class NodeParty:
     def state(self, dumper: Dumper) -> Any:
         if self.imported is None:
             return {}
-        # Released states have no `app`. The port that serves an application has it.
+        # The state has the application at the port that serves it.
         node = self.node and {name: one for name, one in vars(self.node).items() if name != "app"}
         parts = {"node": node, "network": traffic.state(), **self.imported.state(dumper),
                  **Incarnation.state(), "calls": Calls.open, "grant": Calls.heard,
-                 "client": Calls.kept, "token": PlainTokens.position, "has_begun": True,
-                 "signals": Signals.handlers, "overtakers": Scheduler.overtakers,
-                 "unread": Unread.remaining(), "ids": lazy_ids.state(), "files": crashes.state(),
-                 "shown": Ballots.shown}
+                 "client": Calls.kept, "signals": Signals.handlers, "shown": Ballots.shown,
+                 "overtakers": Scheduler.overtakers, "unread": Unread.remaining(),
+                 "ids": lazy_ids.state(), "files": crashes.state()}
         dumper.seen[object.__hash__(self)] = -1, self
         state = dumper.members({name: one for name, one in parts.items() if one})
         for number, strand in sorted(Scheduler.strands.items()):
@@ -243,13 +238,11 @@ def may_overtake(strand: scheduler.Strand, value: Any) -> bool:
     return isinstance(value, Alarm) or value is not None and not strand.are_inputs_due
 
 
-@pinned("handle_in_loop:202")
 async def handle_in_loop(handler: Callable[[str, Json], Any], src: str, body: Json) -> None:
     if inspect.isawaitable(work := handler(src, body)):
         await work
 
 
-@pinned("handle_in_thread:207")
 def handle_in_thread(handler: Callable[[str, Json], Any], src: str, body: Json) -> None:
     if inspect.isawaitable(handler(src, body)):
         refuse("on_message returns a coroutine, but no event loop runs", "make it an async def")

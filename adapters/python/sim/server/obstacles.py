@@ -12,8 +12,7 @@ from collections.abc import Iterator
 from types import CodeType, FunctionType, ModuleType
 from typing import Any
 
-from ..base.pins import codes_in
-from ..base.places import is_users_class, owner_of
+from ..base.places import codes_in, is_users_class, owner_of
 from ..base.replacing import offer_for
 from ..base.unsupported import refused_by
 from ..standin import isolation

@@ -29,7 +29,6 @@ from .imports import Import, Repeated
 from .node import Host, Node
 from .server import Adapter, Server
 
-TOKENS: dict[str, dict[str, object]] = {"tokens": {"default": 1, "min": 1, "max": 16}}
 WRITES_OF_FILES = (r"""open\(.*["'](?:[wax][bt+]*|r[bt]?\+b?)["']""", r"\.write_(?:text|bytes)\(",
                    r"os\.(?:open|replace|fsync)\(", r"\.touch\(", r"(?:shelve|dbm)\.open\(")
 
@@ -103,7 +102,7 @@ def main(name: str, start: Callable[[Host], Node], *, store: Store | None = None
     own = {key: one if isinstance(one, dict) else {"default": one}
            for key, one in (settings or {}).items()}
     clock.configure(seconds_of(tick or "1s") if store else None, round_up)
-    ours = {**TOKENS, **Time.clock.settings, **(store.settings if store else {}), **choice.SETTINGS,
+    ours = {**Time.clock.settings, **(store.settings if store else {}), **choice.SETTINGS,
             **versions.SETTINGS}
     if store and store.hosted:
         # Scrutineer needs the number, since the store has the same memory as the nodes.

@@ -24,8 +24,6 @@ from ..base.failures import Failure, Stop, panic
 from ..clock import timestamps
 from ..clock.interface import Time, duration_text
 from ..clock.timestamps import without_past
-from ..compat import editions
-from ..compat.plain_tokens import PlainTokens
 from ..instrument import coverage
 from ..network.calls import Network
 from ..sched import scheduler
@@ -116,11 +114,9 @@ class Server(wire.WireServer):
         self.summaries, self.tried = {}, set()
         defaults = {name: one["default"] for name, one in self.hello["settings"].items()}
         self.settings = {**defaults, **request.get("settings", {})}
-        PlainTokens.cycle_length = self.settings["tokens"]
-        editions.select(request)
-        answer: Json = {"version": 1, **self.hello, "events": True, "edition": editions.CURRENT,
-                        "waits": True, "coverage": "lcov", "simulation": True,
-                        "clients": True, "assumes": [*self.hello["assumes"], *ASSUMES]}
+        answer: Json = {"version": 1, **self.hello, "events": True, "waits": True,
+                        "coverage": "lcov", "simulation": True, "clients": True,
+                        "assumes": [*self.hello["assumes"], *ASSUMES]}
         if warns := versions.warnings(self.settings):
             answer["warns"] = warns
         if self.relies_on:
@@ -318,7 +314,7 @@ class Server(wire.WireServer):
             gc.collect(0)  # One long run leaves as much garbage as many short replays.
         timestamps.Moved.restore()
         clock.restart()
-        Draws.source, PlainTokens.position, self.real_time = SearchSource(), 0, None
+        Draws.source, self.real_time = SearchSource(), None
         Incarnation.begin()
         Network.begin()
         Calls.open, Calls.heard, Calls.kept = {}, 0, {}
@@ -491,7 +487,7 @@ def begin_step(request: Json, is_replay: bool) -> None:
     Network.begin_step(request)
     coverage.RAN.clear()
     Failure.answer, Scheduler.ran, Scheduler.created, Scheduler.served = None, [], [], None
-    Time.readings = Scheduler.switches = PlainTokens.drawn_in_step = Writes.count = 0
+    Time.readings = Scheduler.switches = Writes.count = 0
     Scheduler.abandons = Scheduler.has_resumed = False
     Scheduler.replies, Calls.failed_sql = [], {}
     choice.Step.is_start, choice.Step.fixed = request.get("type") == "start", []

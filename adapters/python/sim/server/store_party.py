@@ -5,7 +5,6 @@ import wire
 from wire import Json
 
 from ..clock import timestamps
-from ..compat.editions import Quirks
 from ..state.dump import Dumper
 from ..store import Store, Unsupported
 from ..stores.calls import REFUSED
@@ -49,15 +48,14 @@ class StoreParty:
         fencing.follow(store.grant(), None)
         counters = store.counters() if fencing.may_have_tokens() else {}
         reply = dict(store.serve(src, body))
-        has_won = fencing.follow(store.grant(), src) and not Quirks.fences_by_last_reply
+        has_won = fencing.follow(store.grant(), src)
         if has_won:
             fencing.note_tokens(counters, store.counters(), src)
         if reply.get("write"):
             fencing.write_term = (fencing.term if has_won else
                                   fencing.term_of_write(src, heard, store.values_in(body)))
         # The reply to a write, or to a call about other data, says nothing of the lease.
-        shows_lease = "write" not in reply and (
-            Quirks.fences_by_last_reply or store.is_about_lease(body))
+        shows_lease = "write" not in reply and store.is_about_lease(body)
         if has_won or shows_lease and src == fencing.holder:
             reply["grant"] = fencing.term
         return reply

@@ -1,7 +1,7 @@
 """Picks the globals that the state has as a whole, whether a node has changed them or not.
 
 In a small program that costs little, and it saves states: a new empty set then equals the one from
-the import. Released checkpoints have these globals too.
+the import.
 """
 import copy
 import functools

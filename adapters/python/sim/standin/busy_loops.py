@@ -14,7 +14,6 @@ from types import FrameType
 from ..base.failures import panic_here, refuse
 from ..base.places import outward
 from ..clock.interface import Time
-from ..compat.editions import Quirks
 from ..instrument import loops
 from ..instrument.coverage import RAN, ROUNDS, Coverage
 from ..sched.scheduler import Scheduler, Strand, races, wake
@@ -98,7 +97,7 @@ class RoundCounter:
         is_simulated = Time.clock.has_shared_epoch
         least = (SEARCH_ROUNDS if not is_simulated else
                  LATER_ROUNDS * self.pauses_at_once(mark) if mark in self.busy else FIRST_ROUNDS)
-        if count < least or count % least > 1 or Quirks.never_pauses_loops:
+        if count < least or count % least > 1:
             return
         loop, is_passive = loop_at(frame.f_code.co_filename, frame.f_lineno)
         # A loop that counts or empties something is at work, and pauses would make it far too slow.

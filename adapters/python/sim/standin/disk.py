@@ -10,13 +10,11 @@ becomes one fixed time, long before any start.
 A simulation needs neither, because its clocks run on across restarts.
 """
 import contextlib
-import functools
 import json
 import operator
 import re
 import sys
-from collections.abc import Callable
-from typing import Any, NoReturn, TypeVar, cast
+from typing import Any, NoReturn
 
 import wire
 
@@ -25,12 +23,9 @@ from ..base import patching
 from ..base.places import package_of
 from ..base.replacing import refuse_call
 from ..clock import timestamps
-from ..clock.interface import Time
 from ..clock.readings import WALL_EPOCH, Datetime, RealDatetime
-from ..compat.editions import Quirks
-from ..state.registry import PARTS, hide_wrapper
+from ..state.registry import PARTS
 
-Method = TypeVar("Method", bound=Callable[..., None])
 MARKS = {float: "(a time)", int: "(a whole time)", str: "(a time as a text)"}
 KINDS = {mark: kind for kind, mark in MARKS.items()}
 DATE = re.compile(r"\d{4}-\d\d-\d\d[ T]\d\d:\d\d[\d:.+Z-]*")
@@ -137,21 +132,11 @@ def with_marks(value: Any) -> Any:
         return [with_marks(part) for part in value]
     if is_time(value):
         return MARKS[type(value)]
-    if type(value) is str and not Quirks.stores_texts_verbatim:
+    if type(value) is str:
         if (moved := IN_TEXT.sub(long_ago, value)) != value:
             choice.note_fixed(choice.Kind.STORED_TEXT)
         return moved
     return value
-
-
-def marks_times(real: Method) -> Method:
-    @functools.wraps(real)
-    def store(self: Any, value: Any) -> None:
-        if not Time.clock.has_shared_epoch:
-            with contextlib.suppress(RecursionError):  # `real` will report the cycle.
-                value = with_marks(value)
-        real(self, value)
-    return cast(Method, hide_wrapper(store))
 
 
 def stored_in(disk: Any) -> Any:

@@ -15,11 +15,9 @@ from ..base import patching
 from ..base.code_keys import name_of
 from ..base.failures import Stop, panic
 from ..base.patching import Patch
-from ..base.pins import pinned
 from ..choice import Kind, choose
 from ..clock.interface import Alarm, Time, alarms_after
 from ..clock.readings import monotonic
-from ..compat.editions import Quirks
 from ..sched.exits import describe_expected, describe_or_panic
 from ..sched.scheduler import (Scheduler, Strand, block, count_switch, is_preempted, lowest_free,
                                preempt, races, spawn, wake)
@@ -57,7 +55,6 @@ class Task(PythonTask):  # type: ignore[misc]
     number: int
     ordinal = 0  # A simulation tells the tasks of one function apart by this.
 
-    @pinned("__init__:49")
     def __init__(self, coroutine: Any, loop: "Loop", name: str | None, **options: Any) -> None:
         self.number = lowest_free(task.number for task in loop.tasks)
         # The default name has a counter, which would make the states infinite.
@@ -99,7 +96,6 @@ class Loop(BaseLoop):  # type: ignore[misc]
     def create_future(self) -> Any:
         return Future(loop=self)
 
-    @pinned("create_task:87")
     def create_task(self, coroutine: Any, *, name: str | None = None, **options: Any) -> Task:
         self._check_closed()
         task = Task(coroutine, self, name, **options)
@@ -107,7 +103,6 @@ class Loop(BaseLoop):  # type: ignore[misc]
         Scheduler.created.append(task)
         return task
 
-    @pinned("call_at:94")
     def call_at(self, when: float, callback: Callable[..., object], *args: Any,
                 context: contextvars.Context | None = None) -> asyncio.TimerHandle:
         loop: Any = self
@@ -121,7 +116,6 @@ class Loop(BaseLoop):  # type: ignore[misc]
     def _timer_handle_cancelled(self, handle: asyncio.TimerHandle) -> None:
         self.alarms[:] = [alarm for alarm in self.alarms if alarm.handle is not handle]
 
-    @pinned("_call_soon:103")
     def _call_soon(self, *args: Any) -> Any:
         if Scheduler.current.client:
             hand_back(Scheduler.strands.get(self._thread_id or 0))
@@ -129,7 +123,6 @@ class Loop(BaseLoop):  # type: ignore[misc]
         return super()._call_soon(*args)
 
     if sys.version_info >= (3, 14):  # The real method no longer calls _call_soon.
-        @pinned("call_soon_threadsafe:115")
         def call_soon_threadsafe(self, callback: Callable[..., object], *args: Any,
                                  context: contextvars.Context | None = None) -> Any:
             return self.call_soon(callback, *args, context=context)
@@ -138,7 +131,6 @@ class Loop(BaseLoop):  # type: ignore[misc]
         if self.idle:
             wake(self.idle)
 
-    @pinned("run_forever:113")
     def run_forever(self) -> None:
         if Scheduler.is_dropping:
             raise Stop
@@ -156,7 +148,6 @@ class Loop(BaseLoop):  # type: ignore[misc]
             self._stopping, self._thread_id = False, None
             asyncio._set_running_loop(None)
 
-    @pinned("run_round:130")
     def run_round(self) -> None:
         if not self._ready and not self._stopping:
             self.forget_ended_tasks()
@@ -181,7 +172,6 @@ class Loop(BaseLoop):  # type: ignore[misc]
             self.alarms.remove(alarm)
             self._ready.append(alarm.handle)
 
-    @pinned("let_events_in:164")
     def let_events_in(self) -> None:
         """A real loop looks for messages, replies and timers before each round."""
         may_come = self.alarms or Scheduler.has_open_call() or Scheduler.takes_messages or races()
@@ -191,18 +181,16 @@ class Loop(BaseLoop):  # type: ignore[misc]
     def forget_ended_tasks(self) -> None:
         for task in self.tasks:
             if task.done() and task._log_traceback and not describe_expected(task._exception):
-                if Quirks.panics_at_task_error or task in handler_tasks:
+                if task in handler_tasks:
                     panic(task._exception)
                 Unread.tasks.append(task)
         self.tasks = [task for task in self.tasks if not task.done()]
 
-    @pinned("call_exception_handler:178")
     def call_exception_handler(self, context: dict[str, Any]) -> None:
         # Errors without a handle come from finalizers.
         if "handle" in context and not Scheduler.is_dropping:
             describe_or_panic(context["exception"])
 
-    @pinned("run_in_executor:182", "run:167")
     def run_in_executor(self, executor: object, func: Callable[..., object], *args: Any) -> Any:
         if executor is not None or self._default_executor is not None:
             return super().run_in_executor(executor, func, *args)
@@ -228,7 +216,6 @@ class Loop(BaseLoop):  # type: ignore[misc]
         signals.set_handler(sig, functools.partial(self.take_signal, callback, args))
         self.signals = sorted({*self.signals, sig})
 
-    @pinned("take_signal:207")
     def take_signal(self, callback: Callable[..., object], args: Any, *_: object) -> None:
         self.call_soon_threadsafe(callback, *args)
 
@@ -239,13 +226,11 @@ class Loop(BaseLoop):  # type: ignore[misc]
         signals.set_handler(sig, signals.default_of(signal.Signals(sig).name))
         return True
 
-    @pinned("close:217")
     def close(self) -> None:
         super().close()
         for number in list(self.signals):
             self.remove_signal_handler(number)
 
-    @pinned("cancel_tasks:202")
     def cancel_tasks(self) -> None:
         """Does what asyncio.run does at its end."""
         if tasks := [task for task in self.tasks if task.cancel()]:

@@ -8,7 +8,6 @@ import dis
 import traceback
 
 from ..base.places import PACKAGE, is_service, owner_of, package_of
-from ..compat.editions import Quirks
 from ..sched import exits
 from ..sched.exits import Incarnation
 from ..store import CallFailed
@@ -50,7 +49,7 @@ def comes_from_store(error: BaseException | None, depth: int = 0) -> bool:
 def describe_expected(error: BaseException) -> str:
     """Describes an error of the main thread if it counts as an exit, and otherwise returns ""."""
     gives_up = Incarnation.start_has_failure and is_raised_on_purpose(error)
-    if Quirks.panics_at_store_error or not (gives_up or comes_from_store(error)):
+    if not (gives_up or comes_from_store(error)):
         return ""
     text = exits.text_of(error)
     return text if Incarnation.is_constructing or exits.may_exit(f"{text} {error}") else ""

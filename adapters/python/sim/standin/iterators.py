@@ -13,7 +13,6 @@ from collections.abc import Iterable, Iterator
 from typing import Any
 
 from ..base.patching import Patch
-from ..base.pins import pinned
 
 
 class Cycle:
@@ -28,7 +27,6 @@ class Cycle:
     def __iter__(self) -> "Cycle":
         return self
 
-    @pinned("__next__:28")
     def __next__(self) -> Any:
         try:
             value = next(self.source)

@@ -14,18 +14,17 @@ import math
 import operator
 import sys
 from collections.abc import Callable
-from typing import Any, NoReturn, TypeVar
+from typing import Any, TypeVar
 
 from .. import choice
 from ..base import remarks
 from ..base.failures import refuse
 from ..base.patching import Patch
-from ..base.pins import pinned
 from ..base.places import here
 from ..clock import timestamps
 from ..clock.interface import Time, duration_text
 from ..sched.scheduler import Scheduler, pick
-from ..state.registry import PARTS, SIMPLIFIERS, omit_frames
+from ..state.registry import PARTS, SIMPLIFIERS
 
 FEW = 8  # Scrutineer tries each value of a range that has at most this many.
 TICKS_MAX = 32
@@ -84,30 +83,24 @@ class Drawn(timestamps.TrackedNumber):
     def __abs__(self) -> Any:
         return self if self.ends()[0] >= 0 else abs(self.plain())
 
-    @pinned("__round__:81")
     def __round__(self, digits: Any = None, /) -> Any:
         return self if digits and digits > 0 else whole(self, round)
 
-    @pinned("__floor__:84")
     def __floor__(self) -> Any:
         return whole(self, math.floor)
 
-    @pinned("__ceil__:87")
     def __ceil__(self) -> Any:
         return whole(self, math.ceil)
 
-    @pinned("__trunc__:90")
     def __trunc__(self) -> Any:
         return whole(self, math.trunc)
 
-    @pinned("__int__:93")
     def __int__(self) -> int:
         # Only traces write a log, so logging must not fix the number.
         if sys._getframe(1).f_globals.get("__name__") == "logging":
             return int(self.plain())
         return operator.index(plain(whole(self, math.trunc)))
 
-    @pinned("__float__:98")
     def __float__(self) -> float:
         low, high = self.ends()
         is_duration = (self.scale, self.offset) != (1, 0) and isinstance(self, float) and (
@@ -150,7 +143,6 @@ def can_pick() -> bool:
     return Scheduler.current is not Scheduler.outside
 
 
-@pinned("one_of:134")
 def one_of(values: range) -> int:
     return int(pick(*(f"draw_{one}".replace("-", "minus_") for one in values))
                .removeprefix("draw_").replace("minus_", "-"))
@@ -161,31 +153,16 @@ def refuse_search(what: str, advice: str) -> None:
         refuse(what, advice, search_only=True)
 
 
-class Misfit(Exception):
-    """Tells a simulation that the ticks of a range cannot be offered as inputs."""
-
-
-def misfit(what: str, advice: str) -> NoReturn:
-    refuse_search(what, advice)
-    raise Misfit
+def nearest_tick(value: Drawn, per_second: float) -> Any:
+    """Fixes a duration in a simulation, if the ticks of its range cannot be offered as inputs."""
+    (low, high), tick = value.ends(), Time.tick_s * per_second
+    nearest = round(value.plain() / tick) * tick
+    value.narrow(*[nearest if low <= nearest <= high else value.plain()] * 2)
+    return value.plain()
 
 
 def in_ticks(value: Drawn, per_second: float, is_wait: bool = False) -> Any:
     """Fixes a duration, at a whole tick if its range has one."""
-    try:
-        return pick_tick(value, per_second, is_wait)
-    except Misfit:
-        (low, high), tick = value.ends(), Time.tick_s * per_second
-        nearest = round(value.plain() / tick) * tick
-        value.narrow(*[nearest if low <= nearest <= high else value.plain()] * 2)
-        return value.plain()
-
-
-omit_frames(in_ticks)
-
-
-@pinned("in_ticks:139")
-def pick_tick(value: Drawn, per_second: float, is_wait: bool) -> Any:
     if not value.explore() or not can_pick():
         return value.plain()
     low, high = (one / per_second for one in value.ends())
@@ -196,10 +173,14 @@ def pick_tick(value: Drawn, per_second: float, is_wait: bool) -> Any:
     what = f"a random time from {duration_text(round(low, 3))} to {duration_text(round(high, 3))}"
     tick = duration_text(Time.tick_s)
     if first > last:
-        misfit(f"{what} has no whole tick of {tick}", "give sim.main a tick that divides its ends" +
-               (", or round_up=True if waits may be longer" if is_wait else ""))
+        refuse_search(f"{what} has no whole tick of {tick}",
+                      "give sim.main a tick that divides its ends" +
+                      (", or round_up=True if waits may be longer" if is_wait else ""))
+        return nearest_tick(value, per_second)
     if last - first > TICKS_MAX:
-        misfit(f"{what} has more than {TICKS_MAX} ticks of {tick}", "give sim.main a longer tick")
+        refuse_search(f"{what} has more than {TICKS_MAX} ticks of {tick}",
+                      "give sim.main a longer tick")
+        return nearest_tick(value, per_second)
     if max(abs(first * Time.tick_s - low), abs(last * Time.tick_s - high)) > 1.5e-3:
         remarks.omit_runs(f"{what}{here()} " + ("is rounded up to whole ticks" if rounds_up else
                                                 "takes only the whole ticks") + f" of {tick}")
@@ -219,14 +200,12 @@ def ticks_of(name: str, first: int) -> int:
     return next(one for one in range(first, first + TICKS_MAX + 1) if name_of(one) == name)
 
 
-@pinned("waited:174")
 def waited(seconds: Timeout) -> Timeout:
     """Returns a timeout as a plain number. This may end the step, so call it before all else."""
     fixed: Timeout = in_ticks(seconds, 1, is_wait=True) if isinstance(seconds, Drawn) else seconds
     return fixed
 
 
-@pinned("whole:180")
 def whole(value: Drawn, rounding: Callable[[float], int]) -> Any:
     if value.is_ms:
         return rounding(in_ticks(value, 1000))
@@ -243,7 +222,6 @@ def whole(value: Drawn, rounding: Callable[[float], int]) -> Any:
     return result
 
 
-@pinned("combine:196")
 def combine(operation: Callable[[Any, Any], Any], left: Any, right: Any) -> Any:
     """Adds, subtracts, multiplies or divides."""
     drawn, other = (left, right) if isinstance(left, Drawn) and left.is_open() else (right, left)
@@ -276,7 +254,6 @@ def combine(operation: Callable[[Any, Any], Any], left: Any, right: Any) -> Any:
     return number(drawn.draw, is_int, operation(0, drawn.scale), operation(other, drawn.offset))
 
 
-@pinned("compare:228")
 def compare(operation: Callable[[Any, Any], Any], drawn: Any, other: Any) -> Any:
     """Tries both answers if the other number is a duration, as in min(wait, 5)."""
     other = plain(other)
@@ -296,7 +273,6 @@ def compare(operation: Callable[[Any, Any], Any], drawn: Any, other: Any) -> Any
     return operation(drawn.plain(), other)
 
 
-@pinned("define_operators:252", "<lambda>:263", "<lambda>:264", "<lambda>:267")
 def define_operators() -> None:
     def define(name: str, method: Callable[..., Any]) -> None:
         setattr(Drawn, f"__{name}__", method)
@@ -345,7 +321,6 @@ class Timedelta(RealTimedelta, metaclass=AnyTimedelta):
     PER_SECOND = {"days": 1 / 86400, "seconds": 1, "microseconds": 1e6, "milliseconds": 1e3,
                   "minutes": 1 / 60, "hours": 1 / 3600, "weeks": 1 / 604800}
 
-    @pinned("__new__:293")
     def __new__(cls, *args: Any, **parts: Any) -> Any:
         parts = dict(**dict(zip(cls.PER_SECOND, args)), **parts)
         for name in sorted(parts):

@@ -10,7 +10,6 @@ import sys
 from typing import Any
 
 from ..base import patching
-from ..base.pins import pinned
 from ..sched.scheduler import Scheduler
 from ..state.registry import make_opaque
 from .chance.sources import Draws
@@ -28,7 +27,6 @@ def nothing(*_: object, **__: object) -> None:
     pass
 
 
-@pinned("tame_logging:31", "add_handler:34")
 def patch_logging() -> None:
     real_add, real_handle = logging.Logger.addHandler, logging.Handler.handle
 

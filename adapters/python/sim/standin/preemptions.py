@@ -20,7 +20,6 @@ from wire import WireStep
 
 from .. import choice
 from ..base import patching
-from ..base.pins import pinned
 from ..base.places import here, is_in_service, outward, owner_of
 from ..choice import Kind
 from ..instrument import coverage
@@ -171,7 +170,6 @@ def offer(caller: FrameType, pending: object, side: int = 0) -> None:
     TimeSlice.last = side == AFTER and (frame.f_code, frame.f_lineno)
 
 
-@pinned("may_give_way:152")
 def may_give_way() -> None:
     """Offers a preemption that ends within the start.
 

@@ -9,7 +9,6 @@ from typing import Any
 
 from ..base.failures import Failure, Stop, refuse
 from ..base.patching import Patch
-from ..base.pins import pinned
 from ..base.places import here, owner_of, place_of
 from ..sched import exits, scheduler
 from ..sched.exits import Incarnation
@@ -37,7 +36,6 @@ def awaited() -> list[Strand]:
     return [one for one in Scheduler.strands.values() if not (one.is_daemon or one.is_main)]
 
 
-@pinned("end:35")
 def end(how: str) -> None:
     Incarnation.is_ending = True
     with giving_up_at_errors():  # A signal handler may raise an error here.
@@ -52,7 +50,6 @@ def end(how: str) -> None:
 
 
 @contextlib.contextmanager
-@pinned("giving_up_at_errors:48")
 def giving_up_at_errors() -> Any:
     try:
         yield
@@ -64,7 +61,6 @@ def giving_up_at_errors() -> Any:
         exits.describe_or_panic(error)
 
 
-@pinned("exit_at_once:60")
 def exit_at_once(status: int) -> None:
     if Scheduler.current is Scheduler.outside:
         refuse("os._exit is called outside a node's threads", "imports and views must not exit")
@@ -76,7 +72,6 @@ def exit_at_once(status: int) -> None:
     scheduler.block()
 
 
-@pinned("register:71")
 def register(function: Callable[..., object], /, *args: Any, **kwargs: Any) -> Any:
     """Ignores what a library registers during its import, since that is only cleanup."""
     caller = owner_of(sys._getframe(1).f_code.co_filename)
@@ -85,7 +80,6 @@ def register(function: Callable[..., object], /, *args: Any, **kwargs: Any) -> A
     return function
 
 
-@pinned("unregister:79")
 def unregister(function: object) -> None:
     Incarnation.at_exit = [one for one in Incarnation.at_exit if getattr(one, "func") != function]
 

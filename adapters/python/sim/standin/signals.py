@@ -11,10 +11,8 @@ from typing import Any
 from ..base import patching
 from ..base.failures import Stop, refuse
 from ..base.patching import Patch
-from ..base.pins import pinned
 from ..base.places import owner_of
 from ..base.unsupported import refusal
-from ..compat.editions import Quirks
 from ..sched import scheduler
 from ..sched.exits import Incarnation
 from ..sched.scheduler import Scheduler, Strand
@@ -63,7 +61,6 @@ def set_handler(signalnum: int, handler: Any) -> Any:
     return old
 
 
-@pinned("pause:57")
 def pause() -> None:
     if not Scheduler.current.is_main:
         refuse("a thread waits for a signal", "wait for an Event that the handler sets")
@@ -89,7 +86,7 @@ def catches_interrupt() -> bool:
 
 def listened_for() -> list[str]:
     main = Scheduler.main_strand
-    if Quirks.has_no_signals or Scheduler.interrupted or main and main.preempted:
+    if Scheduler.interrupted or main and main.preempted:
         return []
     if not Signals.handlers:
         return ["SIGINT"] if catches_interrupt() else []
@@ -105,7 +102,6 @@ def is_listening(name: str, handler: Any) -> bool:
     return catches_interrupt() if is_stock and name == "SIGINT" else callable(handler)
 
 
-@pinned("deliver:93", "handle:100", "run:103")
 def deliver(name: str) -> None:
     if name not in listened_for():
         return
@@ -129,7 +125,6 @@ def deliver(name: str) -> None:
         strand.locals, strand.loop = main.locals, main.loop
 
 
-@pinned("interrupt:116")
 def interrupt(main: Strand, handler: Callable[[], object]) -> None:
     try:
         handler()

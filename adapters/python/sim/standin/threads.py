@@ -16,7 +16,6 @@ from typing import Any
 from .. import choice
 from ..base.failures import refuse
 from ..base.patching import Patch
-from ..base.pins import pinned
 from ..base.places import here, importer, owner_of, package_of
 from ..base.remarks import rely_on
 from ..base.unsupported import refusal, stands_in_for
@@ -29,7 +28,6 @@ from . import jitter
 ADVICE = "do without it, or replace the function that uses it"
 
 
-@pinned("sleep:23")
 def sleep(seconds: float) -> None:
     seconds = jitter.waited(seconds)
     if seconds < 0:
@@ -37,7 +35,6 @@ def sleep(seconds: float) -> None:
     block(alarms_after(seconds))
 
 
-@pinned("wait_in:30")
 def wait_in(waiters: list[Strand], timeout: float | None) -> bool:
     """Waits until somebody takes this strand off the list. Returns False after the timeout."""
     waiters.append(Scheduler.current)
@@ -65,7 +62,6 @@ class Lock:
         self.waiters: list[Strand] = []
         EarlyThreads.note_lock(self)
 
-    @pinned("acquire:48")
     def acquire(self, blocking: bool = True, timeout: float = -1) -> bool:
         if Scheduler.is_viewing:  # The view cannot wait, so it ignores locks.
             return True
@@ -78,7 +74,6 @@ class Lock:
             return False
         return wait_in(self.waiters, None if timeout < 0 else timeout)
 
-    @pinned("release:60")
     def release(self) -> None:
         if Scheduler.is_viewing:
             return
@@ -97,11 +92,9 @@ class Lock:
 
     acquire_lock, release_lock, locked_lock = acquire, release, locked
 
-    @pinned("__enter__:77")
     def __enter__(self) -> bool:
         return self.acquire()
 
-    @pinned("__exit__:80")
     def __exit__(self, *_: object) -> None:
         self.release()
 
@@ -118,11 +111,9 @@ class RLock(PythonRLock):  # type: ignore[misc]  # the stubs lack this private c
         super().__init__()
         EarlyThreads.note_lock(self)
 
-    @pinned("acquire:92")
     def acquire(self, blocking: bool = True, timeout: float = -1) -> bool:
         return Scheduler.is_viewing or bool(super().acquire(blocking, timeout))
 
-    @pinned("release:95")
     def release(self) -> None:
         if not Scheduler.is_viewing:
             super().release()
@@ -165,7 +156,6 @@ class Thread:
             inherited = contextvars.copy_context() if sys.flags.thread_inherit_context else None
             strand.green.gr_context = vars(self).get("_given_context", inherited)
 
-    @pinned("_live:131")
     def _live(self) -> None:
         try:
             self.run()
@@ -175,7 +165,6 @@ class Thread:
                                           or is_pooled(Scheduler.current)):
             Incarnation.has_loose_thread = Incarnation.may_return
 
-    @pinned("_wake_joiners:140")
     def _wake_joiners(self) -> None:
         if self._joiners:
             hand_back(self._joiners[0])
@@ -183,12 +172,10 @@ class Thread:
         while self._joiners:
             wake(self._joiners.pop(0))
 
-    @pinned("run:147")
     def run(self) -> None:
         if self._target:
             self._target(*self._args, **self._kwargs)
 
-    @pinned("join:151")
     def join(self, timeout: float | None = None) -> None:
         if self.ident is None:
             raise RuntimeError("cannot join thread before it is started")
@@ -230,7 +217,6 @@ class MainThread(Thread):
     def __deepcopy__(self, _: object) -> "MainThread":
         return self
 
-    @pinned("is_alive:215")
     def is_alive(self) -> bool:
         return not Incarnation.is_ending
 
@@ -247,11 +233,9 @@ class Timer(Thread):
         self.args, self.kwargs = args or (), kwargs or {}
         self.finished = threading.Event()
 
-    @pinned("cancel:208")
     def cancel(self) -> None:
         self.finished.set()
 
-    @pinned("run:211")
     def run(self) -> None:
         if not self.finished.wait(self.interval):
             self.function(*self.args, **self.kwargs)
@@ -272,7 +256,6 @@ class Local:
     def __deepcopy__(self, _: object) -> "Local":
         return self
 
-    @pinned("__getattribute__:254")
     def __getattribute__(self, name: str) -> Any:
         if name == "__dict__" and Scheduler.current is not Scheduler.outside:
             return values_of(self)
@@ -281,7 +264,6 @@ class Local:
         values = values_of(self)
         return values[name] if name in values else object.__getattribute__(self, name)
 
-    @pinned("__setattr__:262")
     def __setattr__(self, name: str, value: Any) -> None:
         values_of(self)
         if hasattr(getattr(type(self), name, None), "__set__"):  # A subclass has a property.
@@ -294,7 +276,6 @@ class Local:
         del values_of(self)[name]
 
 
-@pinned("values_of:271")
 def values_of(local: Local) -> dict[str, Any]:
     for owner, values in Scheduler.current.locals:
         if owner is local:

@@ -15,18 +15,16 @@ import wire
 
 from ..base.code_keys import CODES_MAX
 from ..base.failures import refuse
-from ..base.pins import pinned_names
 from ..base.places import is_users_class
 from ..clock import timestamps
 from ..clock.interface import Time, duration_text
 from ..clock.readings import WALL_EPOCH, RealDatetime
 from ..clock.timestamps import digits_of
-from ..compat import checksums
 from ..sched.scheduler import Strand
 from .frames import read_frame
-from .registry import (ATTRIBUTES, OPAQUE, PARTS, SIMPLIFIERS, UNWATCHED, VALUE, ClientFrames,
-                       key_of_address, omitted_codes, readers_of_generators, shape_of,
-                       taken_addresses, wrapper_codes)
+from .registry import (ATTRIBUTES, OPAQUE, PARTS, SIMPLIFIERS, VALUE, ClientFrames, key_of_address,
+                       omitted_codes, readers_of_generators, shape_of, taken_addresses,
+                       wrapper_codes)
 
 DATE = r"\d{4}-\d\d-\d\d[ T]\d\d:\d\d:\d\d(?:\.\d+)?"
 LABEL = re.compile(DATE + r"|\(made-up \w+ \d+\)")
@@ -282,9 +280,7 @@ def function_name(code: CodeType) -> str:
     if (address := hash_of(code)) not in function_names:
         if len(function_names) == CODES_MAX:
             function_names.clear()
-        unwatched = UNWATCHED.get(code.co_filename, dict)()
-        function_names[address] = (checksums.released_name(pinned_names.get(address))
-                                   or wire.wire_code_name(unwatched.get(address, code))), code
+        function_names[address] = wire.wire_code_name(code), code
     return function_names[address][0]
 
 

@@ -13,8 +13,6 @@ import sysconfig
 from types import CodeType, FrameType
 from typing import Any
 
-from ..base.pins import frame_name
-
 # These are byte offsets in CPython's PyFrameObject and _PyInterpreterFrame.
 INTERPRETER_FRAME_AT = 24
 SLOTS_AT = 72 if sys.version_info < (3, 14) else 80
@@ -71,12 +69,6 @@ def first_slot(frame: FrameType) -> int:
 def slots_of(frame: FrameType, count: int) -> Any:
     first = first_slot(frame) // 8 - 1
     return MEMORY[first:first + count]
-
-
-def watches_sets(one: dis.Instruction) -> bool:
-    """Recognises an instruction from set_order.py. Released states do not count these."""
-    return one.opname in ("LOAD_GLOBAL", "PRECALL", "CALL") and bool(
-        one.positions and one.positions.end_col_offset == 0)
 
 
 def effect_of(one: dis.Instruction, jumps: bool) -> int:
@@ -170,9 +162,8 @@ class Flow:
             if READS_ALL_VARIABLES.intersection(code.co_names):
                 live.update(self.names)
             base = len(self.names)
-            number = index - sum(map(watches_sets, self.steps[:index]))
             self.layouts[offset] = (
-                f"{frame_name(code)}+{number}",
+                f"{code.co_name}:{code.co_firstlineno}+{index}",
                 [(name, slot) for slot, name in enumerate(self.names) if name in live],
                 range(base, base + self.settled_depth(index)))
         return self.layouts[offset]

@@ -27,9 +27,6 @@ opaque_classes: list[type] = [wire.Host, logging.Handler, types.TracebackType]
 omitted_codes: set[int] = set()
 wrapper_codes: set[int] = set()
 readers_of_generators: set[CodeType] = set()  # These keep all that they take in their frames.
-# For each of the user's files, this maps the address of a code object to its version without the
-# probes of set_order.py. States have the checksum of that version.
-UNWATCHED: dict[str, Callable[[], dict[int, CodeType]]] = {}
 # Classes whose full names begin like this are opaque too. Their objects are metrics, or describe a
 # schema, a template or a route, and only their caches change.
 OPAQUE_NAMES = (

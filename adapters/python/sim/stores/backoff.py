@@ -10,7 +10,6 @@ from collections.abc import Callable
 from types import ModuleType
 
 from .. import choice
-from ..base.pins import pinned
 from ..clock.interface import Time
 from ..sched.scheduler import pick
 from ..standin import jitter
@@ -29,7 +28,6 @@ class End:
         return ends[self.side]
 
 
-@pinned("waits_at:30")
 def waits_at(side: int, module: ModuleType, waits: Callable[[], list[float]]) -> list[float]:
     # Only some versions of urllib3 have this member, so each connection.py checks for it.
     setattr(module, "random", End(side))
@@ -45,7 +43,6 @@ def ticks_in(waits: list[float]) -> int:
     return math.floor(sum(waits) / Time.tick_s + jitter.SLACK)
 
 
-@pinned("ticks_of_last:44", "<genexpr>:46")
 def ticks_of_last(module: ModuleType, waits: Callable[[], list[float]]) -> range:
     """Returns the ticks that the latest wait may take.
 
@@ -58,7 +55,6 @@ def ticks_of_last(module: ModuleType, waits: Callable[[], list[float]]) -> range
     return range(min(ends), max(ends) + 1)
 
 
-@pinned("pick_seconds:53")
 def pick_seconds(ticks: range) -> float:
     """Scrutineer tries each number of ticks, so this may end the step."""
     if len(ticks) == 1:

@@ -6,11 +6,9 @@ from typing import Any, NoReturn
 from wire import Json, WireStep
 
 from ..base.failures import refuse
-from ..base.pins import pinned
 from ..base.replacing import refuse_call
 from ..clock import timestamps
 from ..clock.interface import alarms_after
-from ..compat.editions import Quirks
 from ..sched.exits import Incarnation
 from ..sched.scheduler import Scheduler, Strand, block, lowest_free, pick, wake
 from ..standin import fatal_errors, jitter
@@ -45,7 +43,6 @@ def need_thread() -> None:
                "it; import such a module inside the adapter's start")
 
 
-@pinned("pick_before_call:105")
 def pick_before_call(*names: str) -> str:
     """A store has no choices of its own, so its client picks for it and sends the pick along."""
     need_thread()
@@ -58,7 +55,6 @@ def assumption_on_errors(settings: Json, errors: str) -> str:
     return f"a failed call never gets {errors} (store_errors)"
 
 
-@pinned("pick_failure:122")
 def pick_failure(usual: Sequence[str], errors: Sequence[str]) -> str:
     """Says how a call has failed. The server's own `errors` need the setting store_errors."""
     names = [*usual, *(errors if Scheduler.host.settings["store_errors"] else ())]
@@ -92,14 +88,13 @@ def end_call(name: str, body: Json | None, age_ticks: int) -> None:
                                           Scheduler.host.settings["memory"])
     reply = timestamps.from_wire(body, age_ticks)
     if reply and "grant" in reply:  # A reply with a later grant may have come first.
-        Calls.heard = max(reply.pop("grant"), 0 if Quirks.fences_by_last_reply else Calls.heard)
+        Calls.heard = max(reply.pop("grant"), Calls.heard)
     if isinstance(waiter, Strand):
         wake(waiter, reply)
     elif not waiter.done():
         waiter.set_result(reply)
 
 
-@pinned("call:142")
 def call(body: Json, timeout: float | None = None) -> Json:
     """Calls the store and waits for its reply. Raises CallFailed, or TimeoutError."""
     timeout = jitter.waited(timeout)
@@ -114,7 +109,6 @@ def call(body: Json, timeout: float | None = None) -> Json:
     return checked(reply)
 
 
-@pinned("acall:155")
 async def acall(body: Json, timeout: float | None = None) -> Json:
     """Works like `call`, for asyncio. A cancelled task ignores the reply."""
     timeout = jitter.waited(timeout)

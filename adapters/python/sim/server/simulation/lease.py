@@ -3,7 +3,6 @@ from wire import Json
 
 from ... import clock
 from ...clock.interface import Time
-from ...compat.editions import Quirks
 from ...stores.calls import Calls
 from ..node_party import NodeParty
 from ..store_party import StoreParty
@@ -15,9 +14,9 @@ FRACTION_S = 2**-13
 
 def take_clusters_time(request: Json) -> None:
     """A timestamp then means the same to all parties, so it may lie inside a stored value."""
-    if "ticks" in request and not Quirks.restarts_lease_clock:
+    if "ticks" in request:
         Time.ticks, Time.clock.has_shared_epoch = request["ticks"], True
-        if Calls.store and Calls.store.needs_decimals and not Quirks.ignores_decimals:
+        if Calls.store and Calls.store.needs_decimals:
             Time.clock.fraction_s = FRACTION_S
 
 

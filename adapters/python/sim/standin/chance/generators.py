@@ -7,12 +7,10 @@ import os
 import random
 import secrets
 import sys
-from collections.abc import Sequence
 from typing import Any
 
 from ...base import patching
 from ...base.patching import Patch
-from ...base.pins import pinned
 from ...clock import timestamps
 from ...clock.interface import Time
 from ...clock.readings import WALL_EPOCH
@@ -29,7 +27,6 @@ real_choices: Any = random.Random.choices
 real_sample: Any = random.Random.sample
 
 
-@pinned("set_seed:55")
 def set_seed(generator: Any, a: object = None, version: int = 2) -> None:
     vars(generator).pop("_fixed", None)
     Draws.source.reseed(generator)
@@ -45,35 +42,22 @@ def can_try_all(generator: object, count: int) -> bool:
             and Scheduler.current is not Scheduler.outside)
 
 
-@pinned("fraction:102")
 def fraction(generator: object) -> Any:
     return Draws.source.fraction(generator)
 
 
-@pinned("below:112")
 def below(generator: object, bound: int) -> int:
     return 0 if bound < 2 else Draws.source.below(generator, bound)
 
 
-def wide_number(generator: object, start: int, width: int) -> int:
-    return Draws.source.wide_number(generator, start, width)
-
-
-def letter(generator: object, letters: Sequence[str]) -> str:
-    return Draws.source.letter(generator, letters)
-
-
-@pinned("token_bytes:193")
 def token_bytes(count: int) -> bytes:
     return Draws.source.system_bytes(count)
 
 
-@pinned("randbytes:201")
 def randbytes(generator: object, n: int) -> bytes:
     return Draws.source.generator_bytes(generator, n)
 
 
-@pinned("randrange:121")
 def randrange(generator: object, start: Any, stop: Any = None, step: Any = 1) -> Any:
     start, stop = (0, start) if stop is None and step == 1 else (start, stop)
     start, stop = jitter.plain(start), jitter.plain(stop)
@@ -81,7 +65,7 @@ def randrange(generator: object, start: Any, stop: Any = None, step: Any = 1) ->
         return real_randrange(generator, start, stop, step)
     count = -((start - stop) // step)
     if count >= tokens.WIDE and step == 1:
-        return wide_number(generator, start, count)
+        return Draws.source.wide_number(generator, start, count)
     if can_try_all(generator, count):
         return jitter.one_of(range(start, stop, step))
     value = real_randrange(generator, start, stop, step)
@@ -95,30 +79,27 @@ def are_letters(population: Any) -> bool:
             and all(isinstance(one, str) and len(one) == 1 for one in population))
 
 
-@pinned("choice:151")
 def choice(generator: object, seq: Any) -> Any:
     if not is_plain():
         if are_letters(seq):
-            return letter(generator, seq)
+            return Draws.source.letter(generator, seq)
         if can_try_all(generator, len(seq)):
             return seq[jitter.one_of(range(len(seq)))]
     return real_choice(generator, seq)
 
 
-@pinned("choices:160")
 def choices(generator: object, population: Any, weights: Any = None, *, cum_weights: Any = None,
             k: int = 1) -> Any:
     if not is_plain() and weights is None and cum_weights is None and are_letters(population):
-        return [letter(generator, population) for _ in range(k)]
+        return [Draws.source.letter(generator, population) for _ in range(k)]
     return real_choices(generator, population, weights, cum_weights=cum_weights, k=k)
 
 
-@pinned("sample:180")
 def sample(generator: object, population: Any, k: int, *, counts: Any = None) -> Any:
     if is_plain() or counts or not are_letters(population) or not 0 <= k <= len(population):
         return real_sample(generator, population, k, counts=counts)
     left = list(population)
-    return [left.pop(left.index(letter(generator, left))) for _ in range(k)]
+    return [left.pop(left.index(Draws.source.letter(generator, left))) for _ in range(k)]
 
 
 def bits(generator: object, k: int) -> int:
@@ -127,7 +108,6 @@ def bits(generator: object, k: int) -> int:
     return below(generator, 1 << k)
 
 
-@pinned("stand_ins:294", "<lambda>:301")
 def stand_ins() -> list[Patch]:
     def set_state(generator: Any, state: Any) -> None:
         vars(generator).update(_fixed=state)

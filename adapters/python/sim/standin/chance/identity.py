@@ -9,7 +9,6 @@ from collections.abc import Callable
 from typing import Any
 
 from ...base.patching import Patch
-from ...base.pins import pinned
 from ...base.places import is_service, owner_of, package_of
 from ...base.replacing import refuse_call
 from ...sched.scheduler import Scheduler
@@ -60,7 +59,6 @@ def by_node(real: Callable[..., Any], own: Callable[..., Any]) -> Callable[..., 
     return lambda *args: real(*args) if is_plain() else own(*args)
 
 
-@pinned("machine_stand_ins:258", "pid:274")
 def machine_stand_ins() -> list[Patch]:
     real_uname, real_pid, real_platform = os.uname, os.getpid, platform.uname
     inherited = os.environb.get(b"HOSTNAME")

@@ -13,7 +13,6 @@ from collections.abc import Iterator
 from typing import Any
 
 from ...base.places import is_in_service, is_service, outward, owner_of
-from ...compat.editions import Quirks
 from ...sched.scheduler import Scheduler
 from ...state.registry import CACHE
 
@@ -91,7 +90,7 @@ def holders_in_module(module: dict[str, Any],
 
 
 def note_draw() -> None:
-    if Scheduler.current is Scheduler.outside or Quirks.shares_lazy_ids:
+    if Scheduler.current is Scheduler.outside:
         return
     frames = [one for one in outward(sys._getframe(2))
               if owner_of(one.f_globals.get("__file__") or "<") != "runtime"]

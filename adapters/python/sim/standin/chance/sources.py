@@ -20,8 +20,6 @@ from ...choice import Kind, choose, may_withdraw, note_fixed
 from ...clock import timestamps
 from ...clock.interface import Time
 from ...clock.timestamps import digits_of
-from ...compat import plain_tokens
-from ...compat.editions import Quirks
 from ...sched.scheduler import Scheduler
 from .. import jitter
 from . import import_draws, lazy_ids, tokens
@@ -139,7 +137,7 @@ class SearchSource(Source):
 
     def system_bytes(self, count: int) -> bytes:
         if is_plain():
-            return plain_tokens.next_bytes(Tokens.node, Scheduler.current.number, count)
+            return hashlib.shake_128(b"%d" % tokens.next_plain()).digest(count)
         return tokens.new_bytes(count)
 
     def generator_bytes(self, generator: object, count: int) -> bytes:
@@ -152,8 +150,8 @@ class SearchSource(Source):
         return hashlib.shake_128(repr(next_seeded(generator)).encode()).digest(count)
 
     def new_uuid(self, version: int) -> uuid.UUID:
-        if is_plain():
-            return plain_tokens.next_uuid(Tokens.node, Scheduler.current.number, version)
+        if is_plain():  # The number stands in the first digits, which often serve as a short id.
+            return uuid.UUID(int=tokens.next_plain() << 104, version=version)
         return uuid.UUID(bytes=tokens.new_bytes(16, version))
 
 
@@ -222,12 +220,11 @@ def is_plain() -> bool:
         lazy_ids.note_draw()
     elif Tokens.node == 0:
         import_draws.note(sys._getframe(1))
-    return Quirks.draws_plainly or Tokens.node == 0
+    return Tokens.node == 0
 
 
 def has_own_ids(generator: object) -> bool:
-    fixed = getattr(generator, "_fixed", None)
-    return not fixed or fixed[0] is None and Quirks.has_unique_time_seeds
+    return not getattr(generator, "_fixed", None)
 
 
 def seed_of(generator: object) -> int | None:

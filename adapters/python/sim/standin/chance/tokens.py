@@ -30,9 +30,11 @@ class TokenGlobals:
     letters: list[str] = []  # All random letters of a step form one token.
     number_of_letters = 0
     seeded_letters = 0  # Generators with a fixed seed have drawn this many letters in this step.
+    plain_count = 0
 
     def begin_step(self, taken: Sequence[int]) -> None:
         self.taken, self.drawn, self.letters, self.seeded_letters = taken, [], [], 0
+        self.plain_count = 0
 
     def free(self) -> list[int]:
         used = {*self.taken, *(number for number, _ in self.drawn)}
@@ -54,6 +56,12 @@ def next_number() -> int:
         return free[0]
     wire.bound(f"a node has only {NUMBERS} different tokens (uuid, urandom) at a time")
     return len(Tokens.drawn) % NUMBERS
+
+
+def next_plain() -> int:
+    """Numbers the ids of the store and the first import, which are unique only within a step."""
+    Tokens.plain_count += 1
+    return Tokens.plain_count
 
 
 def stable_hash(*parts: object) -> int:

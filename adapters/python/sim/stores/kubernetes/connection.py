@@ -25,7 +25,6 @@ from ...base.failures import refuse
 from ...base.places import outward
 from ...base.replacing import refuse_call
 from ...clock.interface import tick_ms
-from ...compat.editions import Quirks
 from ...sched.scheduler import Scheduler
 from ...state.registry import PARTS, ClientFrames, make_opaque
 from .. import backoff, calls
@@ -137,8 +136,6 @@ class Pool(urllib3.HTTPConnectionPool):  # type: ignore[misc]  # No version's an
             body = Calls.kept[OPEN_REQUEST] = (
                 Patch(url, body, headers["Content-Type"], is_lock) if method == "PATCH" else
                 Request(method, url, body, is_lock))
-        if Quirks.never_retries:
-            retries = urllib3.Retry(0, read=False)
         left = urllib3.Retry.from_int(retries, default=self.retries)
         body.limits = (read_timeout(self._get_timeout(options.get("timeout"))), left.total,
                        left.connect, left.read, left.status, len(left.history))

@@ -8,7 +8,6 @@ from typing import Any
 from kubernetes import client, config
 
 from ...base import patching
-from ...base.pins import pinned
 from ...base.replacing import refuse_call
 from ...base.unsupported import MissingMember, refusal
 from ...clock.readings import Datetime
@@ -77,7 +76,6 @@ def refuse_asyncio(package: str) -> None:
                            lambda module: patching.replace(module.ApiClient, "__init__", stand_in))
 
 
-@pinned("guard_parser:74", "parse:79")
 def guard_parser(owner: Any, name: str) -> None:
     """Refuses to parse a placeholder, which the code would take for a malformed date."""
     is_class = isinstance(owner, type)

@@ -16,7 +16,6 @@ from ...base.failures import refuse
 from ...base.replacing import refuse_call
 from ...base.unsupported import refuse_options
 from ...clock.readings import Datetime
-from ...compat.editions import Quirks
 from ...standin.chance.sources import Draws
 from ...state.dump import DATE
 from .. import lease_times
@@ -68,7 +67,7 @@ class MadeUp:
 def time_of(text: Any) -> datetime.datetime:
     try:
         time = Datetime.fromisoformat(text)
-        if time.tzinfo or Quirks.accepts_naive_lease_times:
+        if time.tzinfo:
             return time
     except (TypeError, ValueError):
         pass
@@ -125,8 +124,7 @@ class Request:
         self.limits: Any = None  # The pool notes its timeout here, and the retries that are left.
 
     def check_time(self, text: Any) -> None:
-        if text and not (self.compares_times or Quirks.ignores_decimals
-                         or lease_times.is_accepted(text)):
+        if text and not (self.compares_times or lease_times.is_accepted(text)):
             self.has_bad_time = True
 
     def age_of(self, version: str | None) -> str:

@@ -18,10 +18,8 @@ from wire import Json
 
 from ... import store, versions
 from ...base import patching, remarks
-from ...base.pins import pinned
 from ...base.replacing import refuse_call
 from ...base.unsupported import refusal
-from ...compat.editions import Quirks
 from ...redis_commands import SEE_LIST
 from ...sched.scheduler import Scheduler
 from ...state.registry import PARTS, ClientFrames, make_opaque, omit_frames
@@ -43,12 +41,10 @@ class TickBackoff:
     def reset(self) -> None:
         """`waits` begins anew each time, so nothing is left to forget."""
 
-    @pinned("waits:42", "<listcomp>:44")
     def waits(self, failures: int) -> list[float]:
         self.real.reset()
         return [self.real.compute(number) for number in range(1, failures + 1)]
 
-    @pinned("compute:46")
     def compute(self, failures: int) -> float:
         return backoff.pick_seconds(
             backoff.ticks_of_last(redis.backoff, functools.partial(self.waits, failures)))
@@ -75,25 +71,19 @@ class SimulatedConnection:
         self.simulated_retry = copy.copy(retry)
         patching.wrap(self.simulated_retry, "_backoff", TickBackoff)
 
-    @pinned("pack_commands:72")
     def pack_commands(self, commands: Iterable[Sequence[Any]]) -> list[Json]:
         calls.need_store(self.store_class)
         return bodies_of(self.encoder, list(commands))
 
-    @pinned("pack_command:76")
     def pack_command(self, *arguments: Any) -> list[Json]:
         return self.pack_commands([arguments])
 
-    @pinned("enqueue:79")
     def enqueue(self, bodies: list[Json]) -> None:
         if not all(isinstance(one, dict) for one in bodies):
             refuse_call("bytes are written to a connection of Redis", "use send_command")
-        if Quirks.never_retries:
-            self.retry._retries = 0
         at_restart(self.link.close)
         self.link.bodies += bodies
 
-    @pinned("fail:87")
     def fail(self, body: Json, error: BaseException) -> None:
         """Raises what the real connection raises, or leaves the server's error as the reply."""
         if isinstance(error, store.CallFailed):
@@ -101,8 +91,7 @@ class SimulatedConnection:
                                       [one for one in REJECTIONS if rejection_of(body, one)])
             if kind in REJECTIONS:
                 return self.link.end_call(body, rejection_of(body, kind))
-        if isinstance(error, OSError) or not Quirks.keeps_cancelled_watch:
-            self.link.close()
+        self.link.close()
         if isinstance(error, TimeoutError):
             self.note_slow_connect()
             raise redis.TimeoutError(str(error)) from error
@@ -126,7 +115,6 @@ class SimulatedConnection:
 
 
 class Connection(SimulatedConnection):
-    @pinned("connect:119")
     def connect(self) -> None:
         """A failure to connect looks like a failed call, so connecting needs no step."""
 
@@ -136,14 +124,12 @@ class Connection(SimulatedConnection):
     def can_read(self, timeout: float = 0) -> bool:
         return bool(self.link.replies or self.link.bodies)
 
-    @pinned("send_command:128")
     def send_command(self, *arguments: Any, **_: object) -> None:
         self.enqueue(self.pack_command(*arguments))
 
     def send_packed_command(self, command: list[Json], check_health: bool = True) -> None:
         self.enqueue(command)
 
-    @pinned("read_response:134")
     def read_response(self, disable_decoding: bool = False, **_: object) -> Any:
         if body := self.link.next_call():
             try:
@@ -155,7 +141,6 @@ class Connection(SimulatedConnection):
         return self.next_reply(disable_decoding)
 
 
-@pinned("awaitable:145", "call:146")
 def awaitable(method: Callable[..., Any]) -> Callable[..., Any]:
     async def call(*arguments: Any, **options: Any) -> Any:
         return method(*arguments, **options)
@@ -169,7 +154,6 @@ class AsyncConnection(SimulatedConnection):
     send_command = awaitable(Connection.send_command)
     send_packed_command = awaitable(Connection.send_packed_command)
 
-    @pinned("read_response:158")
     async def read_response(self, disable_decoding: bool = False, **_: object) -> Any:
         if body := self.link.next_call():
             try:
@@ -208,9 +192,6 @@ def connect_pool(kind: Any, ours: type) -> None:
         connection = real(pool)
         connection.link = Link(int(getattr(connection, "protocol", None) or 2))
         connection.pid = getattr(pool, "pid", None)
-        # All quirks are on during the first import, whose connections must keep their default.
-        if Quirks.ignores_default_timeout and Scheduler.current is not Scheduler.outside:
-            connection.socket_timeout = pool.connection_kwargs.get("socket_timeout")
         at_restart(functools.partial(renew, pool))
         return connection
 
@@ -225,9 +206,7 @@ def without_random_id(real: Callable[..., None]) -> Callable[..., None]:
     """A pool draws an id for its metrics, which a report would name as the user's random id."""
     @functools.wraps(real)
     def make_pool(*arguments: Any, **options: Any) -> None:
-        token_hex = secrets.token_hex
-        if not Quirks.draws_pool_id:
-            secrets.token_hex = lambda nbytes=None: "pool"
+        token_hex, secrets.token_hex = secrets.token_hex, lambda nbytes=None: "pool"
         try:
             real(*arguments, **options)
         finally:
@@ -259,7 +238,6 @@ def drop_pipeline(pipeline: Any) -> None:
         pipeline.reset()
 
 
-@pinned("run_script:228")
 def run_script(script: Any, keys: Any = None, args: Any = None, client: Any = None) -> Any:
     """Sends the text, because a server's cache of scripts would multiply the states."""
     client = script.registered_client if client is None else client

@@ -10,10 +10,8 @@ from typing import Any
 
 from wire import Json
 
-from ...base.pins import pinned
 from ...base.replacing import refuse_call
 from ...clock.interface import Time
-from ...compat.editions import Quirks
 from ...redis_commands import ALL_SHAPES, READS_CLOCK, SEE_LIST
 from ...sched.scheduler import Scheduler
 from ...standin import jitter
@@ -28,7 +26,6 @@ ROUNDINGS = {"ttl_is_exact": 0, "ttl_rounds_up": 1, "ttl_rounds_down": -1}
 imported_scripts: dict[str, str] = {}  # Imports have loaded these scripts. The keys are hashes.
 
 
-@pinned("with_whole_ticks:24")
 def with_whole_ticks(arguments: Sequence[Any]) -> list[Any]:
     """A random lifetime takes each whole tick of its range."""
     words = list(arguments)
@@ -40,7 +37,6 @@ def with_whole_ticks(arguments: Sequence[Any]) -> list[Any]:
     return words
 
 
-@pinned("body_of:35")
 def body_of(encoder: Any, arguments: Sequence[Any]) -> Json:
     command, rest = arguments[0], with_whole_ticks(arguments)[1:]
     texts: list[str] = (command.decode() if isinstance(command, bytes) else command).split()
@@ -55,15 +51,10 @@ def body_of(encoder: Any, arguments: Sequence[Any]) -> Json:
     for one in used:
         if one.upper() not in COMMANDS:
             refuse_call(f"the Redis command {one.upper()} is used", SEE_LIST)
-    reads_ttl = body["type"] == "TTL" or re.search("""["']ttl["']""", body.get("script", ""), re.I)
-    if reads_ttl and not Quirks.has_exact_store_clock:
+    if body["type"] == "TTL" or re.search("""["']ttl["']""", body.get("script", ""), re.I):
         body["rounds"] = ROUNDINGS[calls.pick_before_call(*ROUNDINGS)]
-    return with_clock(body)
-
-
-def with_clock(body: Json) -> Json:
-    if used := READS_CLOCK.intersection(body.get("calls", body["type"]).upper().split()):
-        need_simulation(f"{min(used)} reads the clock of Redis")
+    if timed := READS_CLOCK.intersection(map(str.upper, used)):
+        need_simulation(f"{min(timed)} reads the clock of Redis")
         body["reads_clock"] = True
     return body
 
@@ -93,7 +84,6 @@ def answer_locally(body: Json) -> Any:
     return digest
 
 
-@pinned("bodies_of:75", "<listcomp>:77", "<listcomp>:78")
 def bodies_of(encoder: Any, commands: Sequence[Sequence[Any]]) -> list[Json]:
     if len(commands) < 2 or (commands[0][0], commands[-1][0]) != ("MULTI", "EXEC"):
         return [body_of(encoder, one) for one in commands]

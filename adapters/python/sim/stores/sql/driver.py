@@ -14,14 +14,11 @@ from wire import Json
 
 from ... import store
 from ...base import remarks
-from ...base.pins import pinned
 from ...base.places import PACKAGE, here
-# States have checksums of the functions below, which cover the names that these use.
-from ...base.replacing import refuse_call as refuse
+from ...base.replacing import refuse_call
 from ...base.unsupported import stands_in_for
 from ...clock import timestamps
 from ...clock.readings import RealDatetime
-from ...compat.editions import Quirks
 from ...sched.exits import Incarnation
 from ...sched.scheduler import Scheduler
 from .. import calls
@@ -56,9 +53,9 @@ class Store(store.Store):
             # A step also ends for a pick, or between a worker thread and its client.
             goes_on = connection._open_calls or any(
                 one.held or one.inputs and one.are_inputs_due for one in Scheduler.strands.values())
-            if (Incarnation.exit or not goes_on) and not Quirks.tolerates_sqlite_misuse:
-                refuse(f"the write{place} is not committed before its thread waits or ends",
-                       "commit it at once, or connect with isolation_level=None")
+            if Incarnation.exit or not goes_on:
+                refuse_call(f"the write{place} is not committed before its thread waits or ends",
+                            "commit it at once, or connect with isolation_level=None")
 
 
 def each(change: Any, values: Any) -> Any:
@@ -96,26 +93,25 @@ def adapted(value: Any) -> Any:
     if isinstance(value, str):
         return str.__str__(value)
     if not isinstance(value, (int, float)) and value is not None:
-        refuse(f"SQLite cannot take a parameter of the type {type(value).__name__}",
-               "pass a number, a text or bytes")
+        refuse_call(f"SQLite cannot take a parameter of the type {type(value).__name__}",
+                    "pass a number, a text or bytes")
     if type(value) is int and (timestamps.scale_of(value) or (0, ""))[1] == "s":
         remarks.omit_runs(
             "a client sends a time in whole seconds, and its own clock is never rounded")
     return None if isinstance(value, float) and math.isnan(value) else value
 
 
-@pinned("body_of:97")
 def body_of(sql: str, parameters: Any) -> Json:
     database: Store = calls.need_store(Store)
     if TRANSACTION.match(sql):
-        refuse("a transaction is begun, or a row is locked", "the fake commits each statement")
+        refuse_call("a transaction is begun, or a row is locked", "the fake commits each statement")
     words = sql.split() or [""]
     table = re.search(r"\b(?:update|into|from)\s+(\w+)", sql, re.I)
     arguments = each(lambda one: packed(adapted(one)), parameters)
     body = {"type": words[0].upper(), "table": table and table[1], "args": arguments,
             "sql": " ".join(words) if "--" not in sql and "'" not in sql else sql}
     has_now = "now" in (arguments.values() if isinstance(arguments, dict) else arguments)
-    if not Quirks.has_exact_store_clock and database.may_round(sql, has_now):
+    if database.may_round(sql, has_now):
         picked = calls.pick_before_call("second_begins", "second_ends")
         body["is_early"] = picked == "second_ends"
     return body
@@ -186,8 +182,8 @@ class Cursor:
     @property
     def lastrowid(self) -> Any:
         if self._rowid == "unknown":
-            refuse("lastrowid is read, but the statement has not inserted an integer primary key",
-                   "test rowcount first, or use `returning`")
+            refuse_call("lastrowid is read, but the statement has not inserted an integer primary "
+                        "key", "test rowcount first, or use `returning`")
         return self._rowid
 
     def _check(self) -> None:
@@ -195,7 +191,6 @@ class Cursor:
         if self._is_closed:
             raise sqlite3.ProgrammingError("Cannot operate on a closed cursor.")
 
-    @pinned("execute:186")
     def execute(self, sql: str, parameters: Any = ()) -> "Cursor":
         self._check()
         self._rows, self._count, self.rowcount, self.description = [], None, -1, None
@@ -216,11 +211,10 @@ class Cursor:
         self.description = tuple((name, *[None] * 6) for name in reply["columns"]) or None
         return self
 
-    @pinned("executemany:206")
     def executemany(self, sql: str, parameters: Iterable[Any]) -> "Cursor":
         self._check()
         if not OPENS.match(sql):
-            refuse("executemany has a statement that is no plain write", "use execute")
+            refuse_call("executemany has a statement that is no plain write", "use execute")
         self.connection._open_transaction()
         count, rowid = 0, self._rowid
         for one in parameters:
@@ -229,7 +223,6 @@ class Cursor:
         self.rowcount, self._rowid = count, rowid
         return self
 
-    @pinned("executescript:218")
     def executescript(self, script: str) -> "Cursor":
         self._check()
         self.connection.commit()
@@ -242,7 +235,6 @@ class Cursor:
         self._run_alone(statement[:-1])
         return self
 
-    @pinned("_run_alone:230")
     def _run_alone(self, sql: str) -> None:
         if not re.fullmatch(COMMENTS + ";?", sql, re.S):
             Cursor(self.connection)._take(self.connection._call(sql, (), opens=False))
@@ -281,7 +273,6 @@ class Cursor:
         self.connection._check()
         self._rows, self._is_closed = [], True
 
-    @pinned("__enter__:268")
     def __enter__(self) -> "Cursor":
         """Other drivers allow `with cursor`, although sqlite3 does not."""
         return self
@@ -302,7 +293,7 @@ class Connection:
     def __init__(self, *arguments: Any, **options: Any) -> None:
         options.update(zip(OPTIONS, arguments))
         if options.get("detect_types"):
-            refuse("sqlite3.connect gets detect_types", "convert the columns yourself")
+            refuse_call("sqlite3.connect gets detect_types", "convert the columns yourself")
         self._level, self._is_sqlite = options.get("isolation_level", ""), True
         self._thread = options.get("check_same_thread", True) and thread_number()
         self._has_begun = False  # A transaction is open.
@@ -326,13 +317,14 @@ class Connection:
 
     @property
     def total_changes(self) -> int:
-        refuse("total_changes is read, which would count up without end", "use a cursor's rowcount")
+        refuse_call("total_changes is read, which would count up without end",
+                    "use a cursor's rowcount")
 
     def _check(self) -> None:
         is_foreign = self._thread and self._thread != thread_number()
-        if is_foreign and not Scheduler.is_viewing and not Quirks.tolerates_sqlite_misuse:
-            refuse("a connection of SQLite is used in another thread than its own",
-                   "connect in that thread, or with check_same_thread=False")
+        if is_foreign and not Scheduler.is_viewing:
+            refuse_call("a connection of SQLite is used in another thread than its own",
+                        "connect in that thread, or with check_same_thread=False")
         if self._is_closed:
             raise sqlite3.ProgrammingError("Cannot operate on a closed database.")
 
@@ -342,10 +334,9 @@ class Connection:
     def _uncommitted(self) -> str | None:
         return next((place for one, place in Calls.kept.get(UNCOMMITTED, ()) if one is self), None)
 
-    @pinned("_call:328")
     def _call(self, sql: str, parameters: Any, opens: bool = True) -> Json:
         if self._uncommitted() is not None and not READS.match(sql):
-            refuse("a transaction has a second write", "commit the first, or use autocommit")
+            refuse_call("a transaction has a second write", "commit the first, or use autocommit")
         if opens and OPENS.match(sql) or self.autocommit is False:
             self._open_transaction()
         self._open_calls += 1
@@ -373,15 +364,12 @@ class Connection:
             cursor.row_factory = self.row_factory
         return cursor
 
-    @pinned("execute:358")
     def execute(self, sql: str, parameters: Any = ()) -> Cursor:
         return self.cursor().execute(sql, parameters)
 
-    @pinned("executemany:361")
     def executemany(self, sql: str, parameters: Iterable[Any]) -> Cursor:
         return self.cursor().executemany(sql, parameters)
 
-    @pinned("executescript:364")
     def executescript(self, script: str) -> Cursor:
         return self.cursor().executescript(script)
 
@@ -394,12 +382,12 @@ class Connection:
     def rollback(self) -> None:
         self._check()
         if self._uncommitted() is not None:
-            refuse("a write is rolled back", "the fake has committed it already")
+            refuse_call("a write is rolled back", "the fake has committed it already")
         self._has_begun = False
 
     def close(self) -> None:
         if self._uncommitted() is not None:
-            refuse("a connection is closed before its write is committed", "commit it first")
+            refuse_call("a connection is closed before its write is committed", "commit it first")
         self._has_begun, self._is_closed = False, True
 
     def __enter__(self) -> "Connection":
@@ -414,17 +402,15 @@ def thread_number() -> int:
     return -1 if Scheduler.current.is_main else Scheduler.current.number
 
 
-@pinned("connect_to_sqlite:396")
 def connect_to_sqlite(*arguments: Any, **options: Any) -> Any:
     named = {**dict(zip(OPTIONS, arguments)), **options}
     path = os.fsdecode(named.get("database", ""))
     if path in ("", ":memory:") or named.get("uri") and re.search(":memory:|mode=memory", path):
-        refuse(f"sqlite3.connect opens {path!r}, which is private to one connection",
-               "name a file; the fake takes each file for the store")
+        refuse_call(f"sqlite3.connect opens {path!r}, which is private to one connection",
+                    "name a file; the fake takes each file for the store")
     return named.get("factory", Connection)(*arguments, **options)
 
 
-@pinned("connect:405")
 def connect(*_: object, **options: Any) -> Connection:
     """Replaces any driver's `connect`. It ignores all arguments except for autocommit."""
     connection = Connection(check_same_thread=False, autocommit=options.get("autocommit") is True
@@ -438,7 +424,6 @@ class AsyncConnection:
 
     row_factory: Any = None
 
-    @pinned("execute:418")
     async def execute(self, sql: str, parameters: Iterable[Any] = ()) -> Cursor:
         try:
             reply = await calls.acall(body_of(sql, parameters))
@@ -451,4 +436,4 @@ class AsyncConnection:
     def __getattr__(self, name: str) -> Any:
         if name.startswith("_"):
             raise AttributeError(name)
-        refuse(f"AsyncConnection.{name} is used", "it has only execute, which commits at once")
+        refuse_call(f"AsyncConnection.{name} is used", "it has only execute, which commits at once")

@@ -66,12 +66,11 @@ class Functions:
     def __init__(self, database: sqlite3.Connection, plain: sqlite3.Connection) -> None:
         self.plain = plain
         self.offset_ms = 0  # This is added to the tick's time. It is -1 just before a new second.
-        self.moment_s = MOMENT_S
         for name in TIME_FUNCTIONS:
             database.create_function(name, -1, functools.partial(self.evaluate, name))
         for word, name in (("timestamp", "datetime"), ("date", "date"), ("time", "time")):
             database.create_function(f"current_{word}", 0, functools.partial(self.evaluate, name))
-        database.create_function("now", 0, lambda: self.reading_ms() / 1000 + self.moment_s)
+        database.create_function("now", 0, lambda: self.reading_ms() / 1000 + MOMENT_S)
 
     def reading_ms(self) -> int:
         return now_ms() + self.offset_ms
@@ -89,7 +88,7 @@ class Functions:
         moment_s = 0.0
         if str(when).lower() in ("now", "subsec", "subsecond"):
             when = date_of(self.reading_ms()).isoformat(" ", "milliseconds")
-            moment_s = self.moment_s
+            moment_s = MOMENT_S
         day = self.select("julianday", when, *rest)
         if day is None or name == "julianday":
             return day and day + moment_s / DAY_S

@@ -1,1 +1,0 @@
-"""Keeps the traces and checkpoints of earlier releases usable."""
