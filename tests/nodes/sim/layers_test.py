@@ -1,5 +1,6 @@
 """Tests the structure of the package sim: its layers and its patches."""
 import ast
+import graphlib
 import importlib.util
 import subprocess
 import sys
@@ -54,12 +55,36 @@ def violations(path, source):
     return found
 
 
+def circle_in(sources):
+    """Returns the modules of one circle of imports, or []. `sources` maps paths to their text."""
+    names = {path: ".".join(["sim", *Path(path).with_suffix("").parts]).removesuffix(".__init__")
+             for path in sources}
+    # An imported name is either a module or a member of one.
+    graph = {names[path]: {name if name in names.values() else name.rpartition(".")[0]
+                           for _, name in imports_in(path, source)}
+             for path, source in sources.items()}
+    try:
+        graphlib.TopologicalSorter(graph).prepare()
+    except graphlib.CycleError as error:
+        return sorted(set(error.args[1]))
+    return []
+
+
 class Layers(unittest.TestCase):
     def test_no_module_imports_upwards(self):
         paths = [path.relative_to(SIM) for path in SIM.rglob("*.py")]
         self.assertEqual({path.with_suffix("").parts[0] for path in paths}, LEVELS.keys())
         for path in paths:
             self.assertEqual(violations(path, (SIM / path).read_text()), [])
+
+    def test_no_imports_form_a_circle(self):
+        sources = {path.relative_to(SIM): path.read_text() for path in SIM.rglob("*.py")}
+        self.assertEqual(circle_in(sources), [])
+
+    def test_a_circle_through_a_package_and_a_function_is_found(self):
+        sources = {"web/a.py": "def late(): from . import b", "web/d.py": "from . import a",
+                   "web/b/__init__.py": "from . import c", "web/b/c.py": "from ..a import late"}
+        self.assertEqual(circle_in(sources), ["sim.web.a", "sim.web.b", "sim.web.b.c"])
 
     def test_each_form_of_a_wrong_import_is_found(self):
         for source in ("from ..state.dump import Dumper", "from .. import choice, server",

@@ -9,7 +9,13 @@ from ..base import patching
 from ..base.places import owner_of
 from . import clients, loops, selecting, servers, sockets
 
-PATCHES = clients.PATCHES | servers.PATCHES
+
+def patch_grpc(_: Any) -> None:
+    from . import rpc  # It imports the library.
+    rpc.install()
+
+
+PATCHES = clients.PATCHES | servers.PATCHES | {"grpc": patch_grpc}
 
 
 def patch_library(module: Any) -> None:

@@ -243,11 +243,6 @@ def refuse_zeromq(zmq: Any) -> None:
                          refusal("ZeroMQ is used", "reach peers through host.send"))
 
 
-def patch_grpc(_: Any) -> None:
-    from . import rpc  # It imports the library.
-    rpc.install()
-
-
 def patch_protobuf(descriptor: Any) -> None:
     """The dump reads a message by pickling it, which its repeated fields do not allow."""
     for name in "RepeatedScalarContainer", "RepeatedCompositeContainer":
@@ -263,5 +258,5 @@ PATCHES: dict[str, Callable[[Any], None]] = {
     "aiohttp.helpers": lambda module: patching.replace(module, "NO_EXTENSIONS", True),
     **dict.fromkeys(["aiohttp.client_reqrep", "aiohttp.connector", "aiohttp.web_protocol"],
                     redirect_tasks),
-    "zmq": refuse_zeromq, "grpc": patch_grpc, "google.protobuf.descriptor": patch_protobuf,
+    "zmq": refuse_zeromq, "google.protobuf.descriptor": patch_protobuf,
 }
