@@ -5,6 +5,8 @@
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
 
+#include "model/contract.h"
+
 namespace scrutineer::postgres {
 namespace {
 
@@ -50,6 +52,7 @@ bool Contents::knows(const std::string& connection) const {
 }
 
 void Contents::rename(const std::string& connection, const std::string& name) {
+  SCRUTINEER_REQUIRES(!knows(name));
   rename_key(base.sessions, connection, name);
   rename_key(latest.sessions, connection, name);
   rename_key(activities, connection, name);

@@ -88,6 +88,7 @@ struct Contents {
   [[nodiscard]] const Activity* activity_of(const std::string& connection) const;
   [[nodiscard]] bool holds_locks(const std::string& connection) const;
   [[nodiscard]] bool knows(const std::string& connection) const;
+  /// REQUIRES: no connection has the new name.
   void rename(const std::string& connection, const std::string& name);
 };
 

@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "model/contract.h"
 #include "model/kit/condition.h"
 #include "model/user_text.h"
 
@@ -94,7 +95,13 @@ Contents Database::create(const std::vector<Script>& scripts, Milliseconds prese
   return {.base = snapshot, .sequences = schema_->sequence_values(*restorer_), .latest = snapshot};
 }
 
+const Schema& Database::schema(std::uint64_t hash) const {
+  SCRUTINEER_REQUIRES(schemas_.contains(hash));
+  return schemas_.at(hash).schema;
+}
+
 void Database::restore_schema(std::uint64_t hash) {
+  SCRUTINEER_REQUIRES(schemas_.contains(hash));
   if (schema_ != nullptr && schema_->hash == hash) return;
   const KnownSchema& known = schemas_.at(hash);
   if (known.contents) {

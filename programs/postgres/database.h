@@ -31,7 +31,7 @@ class Database {
                              WantsFootprint wants_footprint);
 
   /// REQUIRES: some contents have had this hash.
-  [[nodiscard]] const Schema& schema(std::uint64_t hash) const { return schemas_.at(hash).schema; }
+  [[nodiscard]] const Schema& schema(std::uint64_t hash) const;
 
  private:
   // A schema is restored by repeating whatever has first led to it.

@@ -7,6 +7,8 @@
 #include <fmt/format.h>
 #include <re2/re2.h>
 
+#include "model/contract.h"
+
 namespace scrutineer::postgres {
 namespace {
 
@@ -57,6 +59,7 @@ Observation::Observation(Replay& replay, Connection& restorer, const Contents& c
       restorer_(restorer),
       before_(contents),
       present_(present) {
+  SCRUTINEER_REQUIRES(replay.finished.size() == contents.journal.size());
   const Result all = restorer.run(locks_sql).back();
   for (const auto& [connection, player] : replay.players) {
     for (const std::vector<Text>& row : all.rows) {
@@ -77,6 +80,7 @@ bool Observation::is_last(const std::optional<Replay::Finished>& finished) const
 }
 
 void Observation::read(const Schema& schema) {
+  has_read_ = true;
   Contents& after = outcome.contents;
   outcome.has_rows = !is_table_locked();
   if (outcome.has_rows) {
@@ -165,6 +169,7 @@ bool Observation::is_in_cycle(const std::string& connection) {
 }
 
 void Observation::add_footprint(const Schema& schema) {
+  SCRUTINEER_REQUIRES(has_read_ && !is_table_locked());
   std::vector<Row>& footprint = outcome.footprint;
   for (const Lock& one : locks_) {
     footprint.push_back(
@@ -181,6 +186,7 @@ void Observation::add_footprint(const Schema& schema) {
 }
 
 Outcome Observation::finish(const Schema& schema) && {
+  SCRUTINEER_REQUIRES(has_read_);
   std::map<std::string, Session>& sessions = outcome.contents.latest.sessions;
   for (const auto& [connection, reply] : outcome.replies) {
     if (outcome.contents.activities.contains(connection)) continue;

@@ -40,7 +40,7 @@ class Observation {
   void read(const Schema& schema);
   /// REQUIRES: `read` has run, and no table is locked.
   void add_footprint(const Schema& schema);
-  /// Reads the sessions, which releases their locks.
+  /// Reads the sessions, which releases their locks. REQUIRES: `read` has run.
   [[nodiscard]] Outcome finish(const Schema& schema) &&;
 
   Outcome outcome;
@@ -66,6 +66,7 @@ class Observation {
   const Contents& before_;
   const Milliseconds present_;
   std::set<Lock> locks_;
+  bool has_read_ = false;
 };
 
 }  // namespace scrutineer::postgres

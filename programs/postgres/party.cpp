@@ -6,6 +6,7 @@
 
 #include <fmt/format.h>
 
+#include "model/contract.h"
 #include "programs/postgres/failures.h"
 #include "programs/postgres/migrations.h"
 #include "programs/postgres/store.h"
@@ -253,6 +254,7 @@ std::string Party::answer(std::string_view line) try {
 
 node::Process::Response Party::ask(std::string_view text, AskProcess ask_process,
                                    FunctionRef<void()> heed_limits) {
+  SCRUTINEER_REQUIRES(text.empty() || text.ends_with('\n'));
   std::vector<std::optional<std::string>> answers;
   std::string passed;
   std::size_t count = 0;

@@ -50,7 +50,7 @@ class Party {
 
   using AskProcess = FunctionRef<node::Process::Response(std::string_view, std::size_t)>;
   /// Answers the store's lines of the text, and passes the others on in one piece. `heed_limits`
-  /// may throw.
+  /// may throw. REQUIRES: each line ends in a newline.
   [[nodiscard]] node::Process::Response ask(std::string_view text, AskProcess ask_process,
                                             FunctionRef<void()> heed_limits);
 

@@ -7,6 +7,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "model/contract.h"
 #include "model/kit/condition.h"
 #include "programs/postgres/stalls.h"
 
@@ -71,6 +72,7 @@ Replay::Replay(Server& server, Connection& restorer, ConnectionPool& pool, const
       schema_(schema),
       contents_(contents),
       present_(present) {
+  SCRUTINEER_REQUIRES(schema.hash == contents.base.schema);
   for (const auto& [connection, session] : contents.base.sessions) {
     Player& player = player_of(connection);
     player.unapplied = &session;

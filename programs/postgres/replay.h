@@ -55,7 +55,8 @@ class Replay {
     std::size_t during = 0;  // This entry has let the statement finish.
   };
 
-  /// Takes the sessions' locks. REQUIRES: the server has the rows of `contents.base`.
+  /// Takes the sessions' locks. REQUIRES: the server has the schema and the rows of
+  /// `contents.base`.
   Replay(Server& server, Connection& restorer, ConnectionPool& pool, const Schema& schema,
          const Contents& contents, Milliseconds present);
   Replay(const Replay&) = delete;

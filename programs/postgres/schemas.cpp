@@ -8,6 +8,7 @@
 #include <fmt/ranges.h>
 #include <re2/re2.h>
 
+#include "model/contract.h"
 #include "model/kit/fields.h"
 
 namespace scrutineer::postgres {
@@ -116,6 +117,7 @@ Sequences Schema::sequence_values(Connection& connection) const {
 
 std::string Schema::insert_sql(const std::string& table, const std::vector<Row>& rows,
                                Milliseconds present) const {
+  SCRUTINEER_REQUIRES(!rows.empty());
   std::vector<std::string> tuples;
   for (const Row& row : rows) {
     std::vector<std::string> literals;

@@ -29,7 +29,7 @@ struct Schema {
   [[nodiscard]] Tables rows(Connection& connection, Milliseconds present,
                             std::string_view ending = "") const;
   [[nodiscard]] Sequences sequence_values(Connection& connection) const;
-  /// Returns the SQL that fills an empty table.
+  /// Returns the SQL that fills an empty table. REQUIRES: there is at least one row.
   [[nodiscard]] std::string insert_sql(const std::string& table, const std::vector<Row>& rows,
                                        Milliseconds present) const;
 };

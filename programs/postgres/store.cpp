@@ -5,6 +5,7 @@
 
 #include <fmt/format.h>
 
+#include "model/contract.h"
 #include "programs/postgres/stalls.h"
 #include "programs/postgres/views.h"
 
@@ -34,11 +35,12 @@ bool waits_in(const Contents& contents, const std::string& connection) {
 
 // The last statement of a connection is the one that waits, or that has just finished.
 const Statement& last_statement_of(const Contents& contents, const std::string& connection) {
-  return std::find_if(contents.journal.rbegin(), contents.journal.rend(),
-                      [&](const Entry& one) {
-                        return one.connection == connection && one.kind == Entry::Kind::statement;
-                      })
-      ->statement;
+  const auto found =
+      std::find_if(contents.journal.rbegin(), contents.journal.rend(), [&](const Entry& one) {
+        return one.connection == connection && one.kind == Entry::Kind::statement;
+      });
+  SCRUTINEER_REQUIRES(found != contents.journal.rend());
+  return found->statement;
 }
 
 }  // namespace
@@ -72,6 +74,7 @@ json refusal_for(const Effect& effect, std::string_view subject) {
 }
 
 void StoreStep::take(const json& request) try {
+  SCRUTINEER_REQUIRES(request.at("type") == "deliver" || request.at("type") == "tick");
   const json& body = request.value("body", json());
   if (request.at("type") == "tick") {
     tick();

@@ -40,7 +40,7 @@ class StoreStep {
   StoreStep(Engine& engine, const Timing& timing, StoreState before)
       : state(std::move(before)), engine_(engine), timing_(timing) {}
 
-  /// `request` is a `deliver` or a `tick` of the wire.
+  /// REQUIRES: `request` is a `deliver` or a `tick` of the wire.
   void take(const nlohmann::json& request);
 
   StoreState state;

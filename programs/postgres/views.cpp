@@ -9,15 +9,16 @@
 #include <re2/re2.h>
 #include <nlohmann/json.hpp>
 
+#include "model/contract.h"
 #include "programs/postgres/ties.h"
 #include "programs/wire/wire.h"
 
 namespace scrutineer::postgres {
 namespace {
 
-// REQUIRES: both lists are sorted.
 template <class Element>
 std::vector<Element> only_in(const std::vector<Element>& one, const std::vector<Element>& other) {
+  SCRUTINEER_REQUIRES(std::ranges::is_sorted(one) && std::ranges::is_sorted(other));
   std::vector<Element> rest;
   std::ranges::set_difference(one, other, std::back_inserter(rest));
   return rest;
@@ -133,6 +134,7 @@ std::string mistake_in_view(const std::string& sql, const Reply& reply) {
 }
 
 nlohmann::json view_in(const Reply::Part& reply) {
+  SCRUTINEER_REQUIRES(reply.columns && reply.rows.size() <= 1);
   nlohmann::json view = nlohmann::json::object();
   for (std::size_t k = 0; const auto& [name, type] : reply.columns.value()) {
     const Value value = reply.rows.empty() ? Value() : reply.rows[0][k++];
