@@ -582,6 +582,8 @@ class CommitFalls(Log):
 
 
 FAILURES = {"panic": panic, "exit": leave, "signal": die, "hang": hang}
+
+
 def with_ticket(ticket):
     class Ticket(Plain):
         """Counts only the votes that quote its ticket, which may be any random number."""
