@@ -456,15 +456,6 @@ install(FILES ${shared_dir}/scrutineer.fish
 install(DIRECTORY docs examples DESTINATION ${CMAKE_INSTALL_DOCDIR} USE_SOURCE_PERMISSIONS
         PATTERN __pycache__ EXCLUDE REGEX "examples/nodes/wire$" EXCLUDE)
 install(DIRECTORY adapters DESTINATION ${CMAKE_INSTALL_DOCDIR} PATTERN __pycache__ EXCLUDE)
-# Users have model/adapters on PYTHONPATH. Up to 0.4 it is a folder, which no link can overwrite.
-install(CODE "
-  set(old \"${CMAKE_INSTALL_DOCDIR}/model/adapters\")
-  cmake_path(ABSOLUTE_PATH old BASE_DIRECTORY \"\${CMAKE_INSTALL_PREFIX}\")
-  set(old \"\$ENV{DESTDIR}\${old}\")
-  if(IS_DIRECTORY \"\${old}\" AND NOT IS_SYMLINK \"\${old}\")
-    file(RENAME \"\${old}\" \"\${old}.old\")
-  endif()")
-install(FILES model/adapters DESTINATION ${CMAKE_INSTALL_DOCDIR}/model)
 # In the tree these are links, which would lead nowhere in a user's copy of the examples.
 install(FILES adapters/go/wire.go adapters/python/wire.py adapters/c/wire.h
         DESTINATION ${CMAKE_INSTALL_DOCDIR}/examples/nodes/wire)

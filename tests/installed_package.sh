@@ -118,13 +118,7 @@ GATE
 cached_compiler=$(cached CMAKE_CXX_COMPILER)
 compiler=$(command -v "$cached_compiler") ||
   fail "no compiler in $binary_dir/CMakeCache.txt: '$cached_compiler'"
-# Version 0.4 has a folder where this one has a link.
-old=$prefix/share/doc/scrutineer/model/adapters
-mkdir -p "$old/python"
 must "$cmake" --install "$binary_dir" --prefix "$prefix"
-[ -L "$old" ] || fail "$old is not a link"
-must diff "$source_dir/adapters/python/wire.py" "$old/python/wire.py"
-checked "installs over an older version"
 for file in man/man1/scrutineer.1 bash-completion/completions/scrutineer \
   zsh/vendor-completions/_scrutineer fish/vendor_completions.d/scrutineer.fish; do
   [ -s "$prefix/share/$file" ] || fail "share/$file is not installed"

@@ -47,7 +47,7 @@ is_whole() {
     share/zsh/vendor-completions/_scrutineer share/fish/vendor_completions.d/scrutineer.fish \
     include/scrutineer/scrutineer.h include/scrutineer/explorer/search.h \
     share/doc/scrutineer/docs/tutorial.md share/doc/scrutineer/examples/nodes/wire/wire.go \
-    share/doc/scrutineer/adapters/js/wire.mjs share/doc/scrutineer/model/adapters/js/wire.mjs; do
+    share/doc/scrutineer/adapters/js/wire.mjs; do
     [ -s "$1/$file" ] || fail "no $file in $1"
   done
   exits 0 "$1/bin/scrutineer" --version
@@ -77,18 +77,6 @@ is_whole deb/usr scrutineer.1.gz
 exits 0 lintian --fail-on error made/scrutineer_"$version"_*.deb
 echo "ok: the .deb"
 
-# An upgrade from 0.4 leaves a folder where the link belongs, with whatever Python has put there.
-dpkg-deb --control made/scrutineer_"$version"_*.deb control
-old=deb/usr/share/doc/scrutineer/model/adapters
-[ -L $old ] || fail "$old is not a link"
-rm $old
-mkdir -p $old/python/sim/__pycache__
-touch $old/python/sim/__pycache__/state.pyc $old/python/mine.py
-exits 0 env DPKG_ROOT="$scratch/deb" control/postinst configure 0.4.0
-[ -s $old/python/sim/state/dump.py ] || fail "an upgrade leaves no adapters in $old"
-[ -e $old.old/python/mine.py ] || fail "an upgrade loses the user's file in $old"
-echo "ok: an upgrade of the .deb"
-
 # ---- the tarball
 mkdir 'another place'
 tar -xzf made/scrutineer-"$version"-linux-*.tar.gz -C 'another place' --strip-components 1
@@ -102,7 +90,7 @@ export PATH="$prefix/bin:$PATH" XDG_CACHE_HOME="$scratch/cache"
 cd "$prefix/share/doc/scrutineer"
 exits 1 scrutineer sweep --go examples/go/incident/split-brain
 said '^VIOLATED: election_safety in 2 steps'
-exits 1 env PYTHONPATH=model/adapters/python scrutineer sweep --time-limit 20m \
+exits 1 env PYTHONPATH=adapters/python scrutineer sweep --time-limit 20m \
   --node '/usr/bin/python3 examples/nodes/sql/adapter.py' --set token=false --set lease=1 \
   --set memory=1 --max-term 2 --servers 2 --set max_delay=1 --set max_failures=0 \
   --set max_crashes=0 --set max_orphans=0

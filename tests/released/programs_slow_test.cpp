@@ -157,26 +157,13 @@ TEST_CASE("released: the adapter of redis-py finds its bug again, with either pa
   const ReleasedCopy copy("0840cc01");
   copy.unpack_documents();
   const std::string node = " --node \"${PYTHON:-/usr/bin/python3} -B redis/adapter.py\"";
-  for (const std::string& tree : {test_paths::source(), copy.path(".")}) {
+  for (const std::string& tree : {test_paths::source(), copy.path("model")}) {
     INFO(tree);
-    const std::string program = "PYTHONPATH='" + tree + "/model/adapters/python' scrutineer ";
+    const std::string program = "PYTHONPATH='" + tree + "/adapters/python' scrutineer ";
     const ProgramResult replayed = copy.run(program + "replay redis.json" + node);
     CHECK_MESSAGE(replayed.exit_status == 0, replayed.out << replayed.err);
     expect_violation_of(copy, "redis.json",
                         program + "check --set memory=1 --set max_delay=2" + node);
-  }
-}
-
-TEST_CASE("released: the libraries for adapters are where the documents offer them") {
-  const ReleasedCopy copy("0840cc01");
-  copy.unpack_documents();
-  CHECK(copy.run("find -L examples -type l").out.empty());  // a link that leads nowhere
-  for (const char* path : {"c/wire.h", "go/wire.go", "js/wire.mjs", "python/wire.py",
-                           "python/pyproject.toml", "python/sim/__init__.py"}) {
-    for (const std::string& tree : {test_paths::source(), copy.path(".")}) {
-      const std::string file = tree + "/model/adapters/" + path;
-      CHECK_MESSAGE(std::filesystem::exists(file), file);
-    }
   }
 }
 
