@@ -123,30 +123,17 @@ check_copies() {
 # links_http: the last call of `prints` has linked net/http.
 links_http() { grep -q '^packagefile net/http=' "$work/steps"; }
 
-# add_printing_package NAME IMPORT TYPE: the new package prints its name when it is initialised.
-add_printing_package() {
-  mkdir "$module/$1"
-  printf 'package %s\nimport ("fmt"; "%s")\nvar _ %s\nfunc init() { fmt.Print("%s ") }\n' \
-    "$1" "$2" "$3" "$1" >"$module/$1/$1.go"
-}
-
 check_rpc_without_http() {
   cp -R "$module" "$work/rpc"
   module=$work/rpc
-  add_printing_package api net/rpc '*rpc.Client'
-  add_printing_package store sync sync.Mutex
-  printf 'package main\nimport (%s)\nfunc init() { %s }\n' \
-    '"net/rpc"; _ "a.test/top/api"; _ "a.test/top/store"' \
+  printf 'package main\nimport "net/rpc"\nfunc init() { %s }\n' \
     'rpc.HandleHTTP(); added = rpc.ServerError("rpc").Error()' >"$module/more.go"
-  # Stored states depend on the order of initialisation, so it must be the same without HTTP.
-  order='store api'
-  [ "$(minor_of go)" -ge 21 ] || order='api store'
   # If Go has downloaded the toolchain, net/rpc lies in the module cache.
   library=$(go env GOROOT)/src/net
-  (export GOMODCACHE="$library" && prints "$order new new new rpc")
+  (export GOMODCACHE="$library" && prints "new new new rpc")
   if links_http; then exit 1; fi
   edit more.go 's/rpc.HandleHTTP()/_ = rpc.DefaultServer.ServeHTTP/'
-  prints "$order new new new rpc"
+  prints "new new new rpc"
   links_http
 
   # A dependency that is not rewritten calls the real net/rpc.

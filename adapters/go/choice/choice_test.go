@@ -6,8 +6,6 @@ import (
 	"reflect"
 	"regexp"
 	"testing"
-
-	"scrutineer/compat"
 )
 
 func expect[T any](t *testing.T, got, want T) {
@@ -50,12 +48,9 @@ func variants() (all []string) {
 	return all
 }
 
-func TestNewChoicesKeepTheNumbersOfStoredTraces(t *testing.T) {
-	old := []string{"0 0 0 0 false", "0 0 1 0 false", "0 0 2 0 false", "0 1 0 0 false"}
-	expect(t, variants(), append(old, "1 0 0 0 true", "0 0 1 0 true", "0 0 2 0 true"))
-	compat.Select(2)
-	defer compat.Select(0)
-	expect(t, variants(), old)
+func TestAStepNumbersItsChoicesGroupByGroup(t *testing.T) {
+	expect(t, variants(), []string{"0 0 0 0 false", "0 0 1 0 false", "0 0 2 0 false",
+		"0 1 0 0 false", "1 0 0 0 true", "0 0 1 0 true", "0 0 2 0 true"})
 }
 
 func TestAStepNamesWhatItCannotOffer(t *testing.T) {

@@ -4,21 +4,17 @@
 
 package choice
 
-import "scrutineer/compat"
-
 // A Group is a range of numbers on the wire. A step numbers the preemptions group by group, so a
-// stored trace keeps its meaning when a group is added.
+// step with too many of them drops the later groups.
 type Group int
 
 const (
 	First Group = iota
 	Second
 	Third
-	Last // A step with too many preemptions drops this group first.
+	Last
 	groups
 )
-
-func (g Group) isNumbered() bool { return int(g) < compat.ChoiceGroups(int(groups)) }
 
 // stalling says whether a preemption stalls the node.
 type stalling int
@@ -47,11 +43,11 @@ type Counts [groups]int
 func (c Counts) total() int { return c[First] + c[Second] + c[Third] + c[Last] }
 
 // Offered returns the member `choices` of an answer. Scrutineer adds a remark to its report if the
-// number exceeds numbersMax. Only the first two groups may cause that remark, so that the newer
-// groups cannot make a suite fail that has passed before.
+// number exceeds numbersMax. Only the first two groups may cause that remark. The report names a
+// surplus in the others as a fixed choice.
 func (c Counts) Offered() int {
-	if old := c[First] + c[Second]; old > numbersMax {
-		return old
+	if early := c[First] + c[Second]; early > numbersMax {
+		return early
 	} else if c.total() > numbersMax {
 		return numbersMax
 	}
@@ -90,7 +86,7 @@ func (s *Step) ChooseIn(group Group, kind Kind, n int) int {
 		return 0
 	} else if entry.Treatment == Explored {
 		panic(entry.Name + " needs an input for each candidate")
-	} else if entry.Treatment == Fixed || !entry.group.isNumbered() {
+	} else if entry.Treatment == Fixed {
 		s.name(kind)
 		return 0
 	}
@@ -105,9 +101,6 @@ func (s *Step) ChooseIn(group Group, kind Kind, n int) int {
 }
 
 func (s *Step) count(group Group, n int) int {
-	if !group.isNumbered() {
-		return 0
-	}
 	chosen := s.Variant.Number - s.Counts[group]
 	if s.Counts[group] += n - 1; s.Variant.Number == 0 && s.Counts.total() > numbersMax {
 		s.name(Surplus)

@@ -172,7 +172,7 @@ func Restart() {
 }
 
 // Now returns the node's time.
-func Now() time.Time { return time.Unix(epoch(), int64(now)).UTC() }
+func Now() time.Time { return time.Unix(epoch, int64(now)).UTC() }
 
 // SinceEpoch returns how far the node's clock has moved.
 func SinceEpoch() time.Duration { return now }

@@ -12,7 +12,6 @@ import (
 	"time"
 
 	"scrutineer/choice"
-	"scrutineer/compat"
 	"scrutineer/step"
 )
 
@@ -51,7 +50,7 @@ func mayHaveStoredTimestamp(text string) bool {
 }
 
 func movedTime(t time.Time, move Mover) time.Time {
-	start := time.Unix(epoch(), 0).UTC()
+	start := time.Unix(epoch, 0).UTC()
 	return start.Add(move(t.Sub(start)))
 }
 
@@ -61,7 +60,7 @@ func movedTimestamp(text string, move Mover) string {
 		unit := TimestampUnit(n)
 		return strconv.FormatInt(epochIn(unit)+int64(move(timeOfNumber(n, unit))/unit), 10)
 	}
-	for _, layout := range compat.DateLayouts(dateLayouts) {
+	for _, layout := range dateLayouts {
 		if t, err := time.Parse(layout, text); err == nil && isNearClock(t) {
 			// A trailing zero shows that the fraction has a fixed length, which its parser demands.
 			if _, fraction, _ := strings.Cut(text, "."); strings.HasSuffix(fraction, "0") {

@@ -6,7 +6,6 @@ import (
 	"time"
 	"unsafe"
 
-	"scrutineer/compat"
 	"scrutineer/jsonbuf"
 	"scrutineer/node"
 	"scrutineer/state"
@@ -116,11 +115,9 @@ func (local) Normalise(_ *state.Dumper, text string) (_ string, needsStoredTimes
 	if !mayHaveStoredTimestamp(text) {
 		return text, false
 	}
-	text = compat.MoveTimestamps(text, func(text string) string {
-		return movedInBytes(text, func(time.Duration) time.Duration {
-			needsStoredTimes = true
-			return 0
-		})
+	text = movedInBytes(text, func(time.Duration) time.Duration {
+		needsStoredTimes = true
+		return 0
 	})
 	text, _ = withoutTimestamps(text)
 	return text, needsStoredTimes
@@ -137,9 +134,7 @@ func (local) WriteStoredTimes(d *state.Dumper) {
 	}
 }
 
-func (local) MoveOnDisk(disk string, move Mover) string {
-	return compat.MoveTimestamps(disk, func(disk string) string { return movedInJSON(disk, move) })
-}
+func (local) MoveOnDisk(disk string, move Mover) string { return movedInJSON(disk, move) }
 
 func (local) WriteSentTimes(*state.Dumper, *[]any) {}
 func (local) Survey(uint64) Survey                 { return Survey{} }

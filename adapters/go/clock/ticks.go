@@ -66,9 +66,6 @@ type TickOptions struct {
 	Grid
 	// Memory is the default of the greatest age that the state distinguishes from older ones.
 	Memory time.Duration
-	// ShowsLengths adds each timer's length to the state, although only its remaining time matters.
-	// Stored checkpoints of sim.UseStore need that.
-	ShowsLengths bool
 }
 
 // ticks moves only at the request `tick`, which fires no timer. Instead, each timer that has run
@@ -203,7 +200,7 @@ func (*ticks) areTied(_, _ *Timer) bool             { return false }
 
 // appendTimer does not say how long a timer is overdue, because due timers fire in any order.
 func (c *ticks) appendTimer(text []byte, d *state.Dumper, t *Timer) []byte {
-	if t.purpose == SendsRepeatedly || c.options.ShowsLengths {
+	if t.purpose == SendsRepeatedly {
 		text = t.appendLength(text)
 	}
 	if t.length > LongestTimer {

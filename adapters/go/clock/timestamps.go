@@ -9,26 +9,25 @@ import (
 	"strings"
 	"time"
 
-	"scrutineer/compat"
 	"scrutineer/state"
 )
 
-// epoch returns the Unix time at which the clock starts. It lies in March 2137, at so odd a second
+// epoch is the Unix time at which the clock starts. It lies in March 2137, at so odd a second
 // that no counter or constant looks like a timestamp in any unit.
-func epoch() int64 { return compat.Epoch(5_276_469_617) }
+const epoch int64 = 5_276_469_617
 
-func epochIn(unit time.Duration) int64 { return epoch() * int64(time.Second/unit) }
+func epochIn(unit time.Duration) int64 { return epoch * int64(time.Second/unit) }
 
-func sinceEpoch(t time.Time) time.Duration { return t.Sub(time.Unix(epoch(), 0)) }
+func sinceEpoch(t time.Time) time.Duration { return t.Sub(time.Unix(epoch, 0)) }
 
 // TimestampUnit returns the unit in which a number is a Unix time near the clock, from a second to
 // a nanosecond. It returns 0 for other numbers, and for round ones such as 88 minutes in
 // nanoseconds.
 func TimestampUnit(n int64) time.Duration {
 	const reach = 200 * 24 * 3600
-	first, last := epoch()-reach, epoch()+int64(now/time.Second)+reach
+	first, last := epoch-reach, epoch+int64(now/time.Second)+reach
 	for perSecond := int64(1); perSecond <= 1e9 && n >= first*perSecond; perSecond *= 1000 {
-		if n/perSecond <= last && !compat.ExemptAsRound(n%(1e6*perSecond) == 0) {
+		if n/perSecond <= last && n%(1e6*perSecond) != 0 {
 			return time.Second / time.Duration(perSecond)
 		}
 	}
@@ -62,7 +61,7 @@ func timestampIn(v reflect.Value) (_ time.Duration, isTimestamp bool) {
 // isFixedDate reports whether a time is too far from the clock to come from it, like the zero time.
 func isFixedDate(t time.Time) bool {
 	const year = 365 * 24 * 3600
-	return t.Unix() < epoch()-20*year || t.Unix() > epoch()+295*year // A Duration spans 292 years.
+	return t.Unix() < epoch-20*year || t.Unix() > epoch+295*year // A Duration spans 292 years.
 }
 
 func writeFixedDate(d *state.Dumper, t time.Time) { d.Put(strconv.FormatInt(t.UnixMilli(), 10)) }
@@ -115,7 +114,7 @@ func withoutTimestamps(text string) (_ string, hasAny bool) {
 		if unit == 0 {
 			return found
 		} else if hasAny = true; err == nil {
-			return time.Unix(epoch(), 0).UTC().Format(time.RFC3339)
+			return time.Unix(epoch, 0).UTC().Format(time.RFC3339)
 		}
 		return strconv.FormatInt(epochIn(unit), 10)
 	})

@@ -8,7 +8,6 @@ import (
 	"strconv"
 	"time"
 
-	"scrutineer/compat"
 	"scrutineer/jsonbuf"
 	"scrutineer/sched"
 	"scrutineer/state"
@@ -124,7 +123,7 @@ func (d Decoder) fillFields(v reflect.Value, members map[string]any) {
 		}
 		// For a zero target, it does not matter whether the sender has omitted the field.
 		changesNothing := target.Kind() != reflect.Pointer && target.IsZero()
-		if !d.SkipsZeros || changesNothing || !compat.GobOmits(d.made(target.Type(), tree), isOmitted) {
+		if !d.SkipsZeros || changesNothing || !isOmitted(d.made(target.Type(), tree)) {
 			d.fill(target, tree)
 		}
 	}

@@ -9,7 +9,6 @@ import (
 	"time"
 	"unsafe"
 
-	"scrutineer/compat"
 	"scrutineer/jsonbuf"
 	"scrutineer/lists"
 	"scrutineer/sched"
@@ -130,7 +129,7 @@ func (e encoder) value(text []byte, v reflect.Value) []byte {
 	case kind == reflect.Slice:
 		return e.list(text, v)
 	case kind == reflect.Map && v.IsNil() && !e.withPrivate:
-		return append(text, compat.NilMap("null")...)
+		return append(text, "null"...)
 	case kind == reflect.Map:
 		return e.through(v).entries(text, v)
 	case kind == reflect.Pointer:

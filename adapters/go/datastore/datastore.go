@@ -97,8 +97,7 @@ func Use(name string, chosen Options) {
 	}
 	sched.RefuseIf(chosen.check(client))
 	active, options, grid = client, chosen, clock.Grid{Tick: chosen.Tick, ChosenBy: "sim.Use" + name}
-	clock.UseTicks(clock.TickOptions{Grid: grid, Memory: usualMemory(),
-		ShowsLengths: client.isBuiltIn})
+	clock.UseTicks(clock.TickOptions{Grid: grid, Memory: usualMemory()})
 	random.ExploreJitter(grid)
 	state.LeaveOut(client.LeaveOut...)
 	node.SetStoreErrors(append([]string{network.ErrLost.Error(), context.DeadlineExceeded.Error()},

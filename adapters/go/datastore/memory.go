@@ -7,7 +7,6 @@ import (
 
 	"scrutineer/clock"
 	"scrutineer/program"
-	"scrutineer/state"
 )
 
 // usualMemory returns the default of the setting `memory`. Code mostly compares an age with one of
@@ -34,8 +33,6 @@ type neededMemory struct {
 }
 
 const memoryKey = "memory"
-
-func init() { state.PinType[*neededMemory]("*sim.recall") }
 
 // Remember makes the state distinguish ages up to the length of this lease.
 func Remember(lease time.Duration) {

@@ -44,7 +44,7 @@ var layers = [][]string{
 	{"choice", "node", "trail"},
 	{"program"},
 	{"coverage"},
-	{"advice", "compat", "console", "gap", "jsonbuf", "lists", "loggers", "."},
+	{"advice", "console", "gap", "jsonbuf", "lists", "loggers", "."},
 }
 
 // find returns the row of a folder and the name that covers it, or -1.
@@ -115,20 +115,6 @@ func TestImportsPointDownwards(t *testing.T) {
 		for _, name := range names {
 			if !usedNames[name] {
 				t.Errorf("the table names %s, which has no source files", name)
-			}
-		}
-	}
-}
-
-// Go initialises independent packages in the order of their paths. A later name here would delay
-// package sim, and so reorder the user's packages in stored states; see program.Packages.
-func TestThePackagesBetweenSimAndSchedSortBeforeTheStandIns(t *testing.T) {
-	top, _ := find("sim")
-	bottom, _ := find("sched")
-	for _, names := range layers[top+1 : bottom] {
-		for _, name := range names {
-			if name > "standin/context" {
-				t.Errorf("Go would initialise %s after the stand-ins", name)
 			}
 		}
 	}

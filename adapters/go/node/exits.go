@@ -7,8 +7,6 @@ import (
 	"fmt"
 	"strings"
 	"syscall"
-
-	"scrutineer/compat"
 )
 
 var (
@@ -51,7 +49,7 @@ func SetStoreErrors(texts []string) { storeErrors = texts }
 // QuotesFailure reports whether the user's message contains the error of a simulated failure. After
 // log.Panicf("cannot save: %v", err), only the text is left of that error.
 func QuotesFailure(message string) bool {
-	return containsAny(message, compat.StoreErrors(storeErrors)) || containsAny(message, systemErrors)
+	return containsAny(message, storeErrors) || containsAny(message, systemErrors)
 }
 
 func containsAny(text string, parts []string) bool {

@@ -10,7 +10,6 @@ import (
 	"strings"
 	"time"
 
-	"scrutineer/compat"
 	"scrutineer/coverage"
 	"scrutineer/loggers"
 )
@@ -35,7 +34,6 @@ type Package struct {
 	Globals    []Global       // Only globals that may change are listed.
 	Constants  map[any]string // Each constant of an integer type maps to its name.
 	Types      []any          // An empty slice represents each declared type.
-	IsForIDs   bool           // The package is rewritten only because it makes random ids.
 }
 
 // Facts describe the program as a whole.
@@ -70,11 +68,6 @@ type Global struct {
 
 var (
 	// Packages lists the rewritten packages in the order in which Go has initialised them.
-	//
-	// Stored states and traces depend on this order. Since Go 1.21, the next package is the first by
-	// import path whose imports are done, so the runtime's own imports and names matter too. It must
-	// come in this order: net, all that rewritten code calls, standin/context, sim, the clients, and
-	// the other stand-ins.
 	Packages []Package
 	// Build holds the facts that the rewriter has found.
 	Build Facts
@@ -179,20 +172,12 @@ func Initialise() {
 		reset()
 	}
 	BeforeInit()
-	for i := range Packages {
-		if p := &Packages[i]; p.IsForIDs {
-			compat.RenewIDs(p.restart)
-		} else {
-			p.restart()
+	for _, p := range Packages {
+		for _, reset := range p.Resets {
+			reset()
 		}
+		p.Initialise()
 	}
-}
-
-func (p *Package) restart() {
-	for _, reset := range p.Resets {
-		reset()
-	}
-	p.Initialise()
 }
 
 // Clearer returns a function that sets a global to its zero value.

@@ -6,8 +6,7 @@ import (
 	"strings"
 )
 
-// A Site is a place at which a goroutine may wait or start, or at which a closure is made. States
-// contain its texts, so the sites of the runtime must keep theirs for stored checkpoints.
+// A Site is a place at which a goroutine may wait or start, or at which a closure is made.
 type Site struct {
 	Where   string   // Where is a line such as "node.go:37", or describes a site of the runtime.
 	Order   int      // Order numbers all sites of the program. A site of the runtime has 0.

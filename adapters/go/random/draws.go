@@ -17,7 +17,6 @@ import (
 
 	"scrutineer/program"
 	"scrutineer/sched"
-	"scrutineer/state"
 	"scrutineer/trail"
 )
 
@@ -102,11 +101,7 @@ func currentMode() mode {
 	return chosenMode
 }
 
-func init() {
-	program.AtStart(func() { drawnTokens = nil })
-	state.PinFunction(Draw{}.NormFloat64, "scrutineer/sched.Draw.NormFloat64-fm")
-	state.PinFunction(Draw{}.ExpFloat64, "scrutineer/sched.Draw.ExpFloat64-fm")
-}
+func init() { program.AtStart(func() { drawnTokens = nil }) }
 
 // Below returns a number below n. `real` runs the real function on a source.
 func (d Draw) Below(n uint64, real func(rand.Source64) uint64) uint64 {

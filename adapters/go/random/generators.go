@@ -14,7 +14,6 @@ import (
 	"time"
 
 	"scrutineer/clock"
-	"scrutineer/compat"
 	"scrutineer/sched"
 	"scrutineer/state"
 	"scrutineer/step"
@@ -132,7 +131,7 @@ func (g *Generator) Seed(seed int64) { g.Reseed(seed, Use{}) }
 
 func (g *Generator) showIfGlobal() {
 	const name = "(math/rand)"
-	if compat.Generator(g) == &Global && g.isShown {
+	if g == &Global && g.isShown {
 		state.DropRoot(name)
 		state.AddRoot(name, g)
 	}
@@ -152,11 +151,10 @@ func ShowInState[Rand any]() {
 func init() {
 	ShowInState[rand.Rand]()
 	state.Register((*Generator).write)
-	state.PinType[*Generator]("*sched.Generator")
 }
 
 func (g *Generator) write(d *state.Dumper) {
-	switch g = compat.Generator(g); {
+	switch {
 	case g == nil || g.Own == nil && !g.isShown:
 		d.Put("{}")
 	case g.Own != nil:

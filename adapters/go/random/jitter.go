@@ -12,7 +12,6 @@ import (
 
 	"scrutineer/choice"
 	"scrutineer/clock"
-	"scrutineer/compat"
 	"scrutineer/program"
 	"scrutineer/sched"
 	"scrutineer/step"
@@ -51,7 +50,7 @@ func currentJitter() jitter {
 	if sched.IsOutside() || sched.IsLoading() {
 		return fixedJitter{}
 	}
-	return compat.Jitter[jitter](fixedJitter{}, chosenJitter)
+	return chosenJitter
 }
 
 // Snapped wraps a fraction of a jitter before it is cut to an integer. A third of three seconds

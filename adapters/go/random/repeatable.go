@@ -6,7 +6,6 @@ import (
 	"math/rand"
 
 	"scrutineer/choice"
-	"scrutineer/compat"
 	"scrutineer/node"
 	"scrutineer/sched"
 	"scrutineer/trail"
@@ -19,8 +18,8 @@ type FixedSource int64
 // below 10, 100 or 1,000 is near the middle too.
 const midpoint = 1073742555 << 32
 
-// sharedSource returns the source that is the same at all nodes.
-func sharedSource() FixedSource { return midpoint + FixedSource(compat.SharedBits(node.Index, 1)) }
+// sharedSource is the same at all nodes.
+const sharedSource FixedSource = midpoint + 1
 
 // ownSource returns a source whose lowest bits differ from node to node.
 func ownSource() FixedSource { return midpoint + FixedSource(node.Index+1) }
@@ -35,11 +34,10 @@ func (s FixedSource) Uint64() uint64 { return uint64(s) << 1 }
 func (FixedSource) Seed(int64) {}
 
 // fill uses only the lowest bits, because crypto/rand.Int would reject a large number for ever.
-func (s FixedSource) fill(bytes []byte) []byte {
+func (s FixedSource) fill(bytes []byte) {
 	for i := range bytes {
 		bytes[i] = byte(s)
 	}
-	return bytes
 }
 
 // Shared is a source that is the same at all nodes in a search, and random after Sample.
@@ -54,7 +52,7 @@ func (s Shared) Uint64() uint64 {
 	if s.IsReported {
 		sched.MeetFixed(choice.RandomNumber)
 	}
-	return Entropy(sharedSource().Uint64())
+	return Entropy(sharedSource.Uint64())
 }
 
 // Int63 implements rand.Source.
@@ -68,8 +66,7 @@ type repeatable struct{}
 
 func (repeatable) below(d Draw, n uint64, real func(rand.Source64) uint64) uint64 {
 	d.From.countSkipped(1)
-	return compat.Draw(ownSource(), func(s FixedSource) uint64 { return real(s) },
-		func() uint64 { return d.belowByUse(n, real) })
+	return d.belowByUse(n, real)
 }
 
 func (d Draw) belowByUse(n uint64, real func(rand.Source64) uint64) uint64 {
@@ -88,7 +85,7 @@ func (d Draw) belowByUse(n uint64, real func(rand.Source64) uint64) uint64 {
 	if value, isExplored := currentJitter().below(d, n); isExplored {
 		return value
 	}
-	value := real(sharedSource())
+	value := real(sharedSource)
 	if n > 1 {
 		sched.MeetFixed(choice.RandomNumber)
 	}
@@ -101,13 +98,8 @@ func (d Draw) belowByUse(n uint64, real func(rand.Source64) uint64) uint64 {
 }
 
 func (repeatable) fraction(d Draw, middle float64, real func(rand.Source64) float64) float64 {
-	d.From.countSkipped(1)
-	return compat.Draw(ownSource(), func(s FixedSource) float64 { return real(s) },
-		func() float64 { return d.fractionByUse(middle, real) })
-}
-
-func (d Draw) fractionByUse(middle float64, real func(rand.Source64) float64) float64 {
 	const parts = 1e15 // The text of the fraction then has the digits of its token.
+	d.From.countSkipped(1)
 	switch value, isExplored := currentJitter().fraction(d); {
 	case isExplored:
 		return value
@@ -124,23 +116,17 @@ func (d Draw) fractionByUse(middle float64, real func(rand.Source64) float64) fl
 func (repeatable) fill(d Draw, bytes []byte) {
 	const bytesPerNumber = 7
 	d.From.countSkipped((len(bytes) + bytesPerNumber - 1) / bytesPerNumber)
-	compat.Draw(ownSource(), func(s FixedSource) []byte { return s.fill(bytes) },
-		func() []byte { return d.fillByUse(bytes) })
-}
-
-func (d Draw) fillByUse(bytes []byte) []byte {
 	switch {
 	case d.has(ForTime) && !d.has(ForText):
 		currentJitter().refuse(d, "comes from random bytes")
 		sched.MeetFixed(choice.RandomNumber)
-		sharedSource().fill(bytes)
+		sharedSource.fill(bytes)
 	case d.From.isPredictable():
 		_, _ = rand.New(d.From.real()).Read(bytes) // Read never fails.
 	default:
 		sched.MeetFixed(choice.RandomID)
 		fillToken(bytes)
 	}
-	return bytes
 }
 
 // unbounded returns the mean. The real function rejects some numbers, so it might loop for ever on
@@ -158,12 +144,12 @@ func (repeatable) rawSource(g *Generator) rand.Source64 {
 	g.countSkipped(1)
 	sched.MeetFixed(choice.RandomNumber)
 	currentJitter().noteFixedDraw()
-	if g = compat.Generator(g); g == nil || g.seed == "" {
+	if g == nil || g.seed == "" {
 		return ownSource()
 	}
 	hash := fnv.New32a()
 	_, _ = hash.Write([]byte(g.seed)) // Writing to a hash never fails.
-	return sharedSource() + FixedSource(hash.Sum32()>>8)
+	return sharedSource + FixedSource(hash.Sum32()>>8)
 }
 
 func (repeatable) entropy(fixed uint64) uint64 { return fixed }

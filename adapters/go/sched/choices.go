@@ -41,7 +41,7 @@ func (g *Goroutine) visit(kind choice.Kind) *visit {
 	}
 	site, group := g.site(), kind.Group()
 	for i := range g.visits {
-		// The kinds in each of the first two groups share one count, as stored traces expect.
+		// The kinds in each of the first two groups share one count.
 		if v := &g.visits[i]; v.site == site && v.group == group &&
 			(group < choice.Third || v.kind == kind) {
 			v.count++

@@ -23,9 +23,9 @@ const lostMin = 2
 type Group struct {
 	count   int // This count excludes the shares if the group is stuck or unawaited.
 	mark    state.WaitPoint
-	isStuck bool `state:"omitzero"`
+	isStuck bool
 	// A Done has taken another goroutine's share, so a later Done may find the count at zero.
-	isIrregular bool `state:"omitzero"`
+	isIrregular bool
 
 	isUnawaited bool `state:"-"`
 	all         int  `state:"-"` // A real WaitGroup would have this count.

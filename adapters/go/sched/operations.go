@@ -7,7 +7,6 @@ package sched
 import (
 	"scrutineer/choice"
 	"scrutineer/clock"
-	"scrutineer/compat"
 	"scrutineer/node"
 	"scrutineer/program"
 	"scrutineer/step"
@@ -40,7 +39,7 @@ func Deferring(change int) { me.deferring += change }
 
 // Printing is called with 1 and -1 around the formatting of a line that only a trace shows. That
 // may call the user's methods, and yet the step must have the same choices as in the search.
-func Printing(change int) { me.printing += compat.PrintingDepth(change) }
+func Printing(change int) { me.printing += change }
 
 // An operation is the one that a goroutine is about to begin.
 type operation struct {
@@ -57,26 +56,26 @@ func (o operation) begin() {
 	case live.plan != nil:
 		live.plan.before(o)
 	default:
-		compat.BeforeOperation(o)
+		o.mayPreempt()
 	}
 }
 
-// MayPreempt stops the goroutine if the node is stalled. If the step cannot end here, a new stall
+// mayPreempt stops the goroutine if the node is stalled. If the step cannot end here, a new stall
 // turns into a yield. A wait could end the step anyway, so it needs no consistent view.
-func (o operation) MayPreempt() {
+func (o operation) mayPreempt() {
 	wasStalled := step.Current.Choices.Stalls
 	switch {
-	case !o.OfferStall():
-	case o.IsStateComplete() && (o.wouldWait || o.IsViewConsistent()):
-		o.Stop()
+	case !o.offerStall():
+	case o.isStateComplete() && (o.wouldWait || o.isViewConsistent()):
+		o.stop()
 	case !wasStalled:
 		step.Current.Choices.Stalls = false
 		o.yield()
 	}
 }
 
-// OfferStall offers the preemptions before the operation, and reports whether a stall applies here.
-func (o operation) OfferStall() (isStalled bool) {
+// offerStall offers the preemptions before the operation, and reports whether a stall applies here.
+func (o operation) offerStall() (isStalled bool) {
 	// A stop just after a lock shows nothing that a stop before that lock does not.
 	followsLock := o.g.hasJustLocked
 	if o.g.hasJustLocked = false; followsLock || o.g.Hurries {
@@ -115,9 +114,9 @@ func (o operation) offerInStart(canOthersRun bool) {
 	}
 }
 
-// IsStateComplete reports whether a dump would show all that the goroutine knows. It would miss the
+// isStateComplete reports whether a dump would show all that the goroutine knows. It would miss the
 // variables of a package that is not rewritten, which may also hold a real lock.
-func (o operation) IsStateComplete() bool {
+func (o operation) isStateComplete() bool {
 	if o.g.deferring > 0 || program.IsCalledBack() {
 		MeetFixed(choice.Unstoppable)
 		return false
@@ -125,8 +124,8 @@ func (o operation) IsStateComplete() bool {
 	return true
 }
 
-// IsViewConsistent reports whether the goroutine has finished its changes to the view.
-func (o operation) IsViewConsistent() bool {
+// isViewConsistent reports whether the goroutine has finished its changes to the view.
+func (o operation) isViewConsistent() bool {
 	if o.g.isHalfDone() {
 		return false
 	} else if live.seen.isUnguarded && o.isOwnChoice && !o.wouldWait {
@@ -136,9 +135,9 @@ func (o operation) IsViewConsistent() bool {
 	return true
 }
 
-// Stop preempts the goroutine until a later step resumes it.
-func (o operation) Stop() {
-	o.g.stoppedBefore = compat.PendingOperation(o.what)
+// stop preempts the goroutine until a later step resumes it.
+func (o operation) stop() {
+	o.g.stoppedBefore = o.what
 	o.g.preempt(o.describePreemption())
 	Park(nil)
 	o.g.stoppedBefore = ""

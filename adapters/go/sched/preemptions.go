@@ -52,7 +52,7 @@ func beforeLockOrSend(what string) {
 		isPreempted = g.isLateAtInnerLock()
 	}
 	if isPreempted {
-		operation{g: g, what: what}.Stop()
+		operation{g: g, what: what}.stop()
 	} else {
 		operation{g: g, what: what}.begin()
 	}

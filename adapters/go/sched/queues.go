@@ -13,7 +13,6 @@ package sched
 import (
 	"reflect"
 
-	"scrutineer/compat"
 	"scrutineer/state"
 )
 
@@ -33,8 +32,7 @@ func (g *Goroutine) queueOf(k *Case) (_ queue, hasJoined bool) {
 	if c == nil || c.owner != nil || !k.isSend && c.mayBeSignal && len(g.cases) > 1 {
 		return queue{}, false
 	}
-	point := compat.Queue(&c.point)
-	return queue{point, k.isSend}, point != nil
+	return queue{&c.point, k.isSend}, true
 }
 
 func (g *Goroutine) isIn(q queue) bool {
@@ -49,7 +47,7 @@ func (g *Goroutine) isIn(q queue) bool {
 // AwaitSignal waits at a sync.Cond, for WakeOne or WakeAll.
 func AwaitSignal(on *state.WaitPoint) {
 	g := me
-	g.condQueue = compat.Queue(on)
+	g.condQueue = on
 	await(on, "a sync.Cond")
 	g.condQueue = nil
 }

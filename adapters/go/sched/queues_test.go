@@ -3,7 +3,6 @@ package sched
 import (
 	"testing"
 
-	"scrutineer/compat"
 	"scrutineer/state"
 )
 
@@ -35,13 +34,6 @@ func TestTheStateHasTheQueueOfWorkersThatDiffer(t *testing.T) {
 		expect(t, workers, []int{0, 1, 2, 0, 1, 2})
 		expect(t, count, want)
 	}
-}
-
-func TestAnOldTraceKeepsItsWaiter(t *testing.T) {
-	compat.Select(2)
-	defer compat.Select(0)
-	workers, _ := statesOfPool([3]int{1, 2, 3})
-	expect(t, workers, []int{0, 0, 0, 0, 0, 0})
 }
 
 func TestLoopsThatShareASignalHaveNoOrder(t *testing.T) {

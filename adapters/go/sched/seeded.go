@@ -97,7 +97,7 @@ func (p *Preemption) before(o operation) {
 	if !followsLock && p.stops(o.g.placeHash(), !o.isOwnChoice || o.wouldWait) {
 		// The other waiters of a lock rely on the first one to keep its place, and to wake them.
 		ticket := o.g.ticket
-		o.Stop()
+		o.stop()
 		o.g.ticket = ticket
 	}
 }

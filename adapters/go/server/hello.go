@@ -6,7 +6,6 @@ import (
 
 	"scrutineer/choice"
 	"scrutineer/clock"
-	"scrutineer/compat"
 	"scrutineer/coverage"
 	"scrutineer/datastore"
 	"scrutineer/disk"
@@ -80,7 +79,6 @@ func (s *server) hello(r *request) []byte {
 		explains: r.Explain, sentDigests: map[uint64]bool{}, keptHistories: map[uint64]bool{},
 		choiceCounts: map[uint64]choice.Counts{}}
 	settings.Apply(declared, r.Settings)
-	compat.Select(r.Edition)
 	clock.Configure(s.options.Settings)
 	sched.FollowsClients = r.Explain
 	disk.LosesPower = s.options.PowerLoss
@@ -90,10 +88,8 @@ func (s *server) hello(r *request) []byte {
 	hidden := append(append([]string{"in_reply_to", "service"}, datastore.Hides()...),
 		network.Hidden...)
 	answer := jsonbuf.Object{"version": 1, "name": s.adapter.Name, "sentence": "ordinary Go",
-		"settings": declared, "assumes": s.assumptions(),
-		"hides":   hidden,
-		"edition": compat.Newest, "coverage": "go", "events": true, "waits": true, "digests": true,
-		"simulation": true, "clients": true}
+		"settings": declared, "assumes": s.assumptions(), "hides": hidden, "coverage": "go",
+		"events": true, "waits": true, "digests": true, "simulation": true, "clients": true}
 	if program.Library.ReliesOn != nil {
 		s.tryStart()
 	}

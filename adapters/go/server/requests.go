@@ -21,7 +21,7 @@ type request struct {
 	Value                       string
 	Nodes                       []string
 	Settings, Disk, Body        json.RawMessage
-	Choice, At, Edition, Age    int
+	Choice, At, Age             int
 	Fail                        step.Fault
 	Taken                       []int
 	Replay, Explain, Digest     bool

@@ -6,7 +6,6 @@ import (
 	"testing"
 	"time"
 
-	"scrutineer/clock"
 	"scrutineer/gap"
 	"scrutineer/hook"
 	"scrutineer/lists"
@@ -166,11 +165,4 @@ func TestATraceHidesTheTimeButNoStringThatResemblesIt(t *testing.T) {
 	note := f.ask(start, timeOut)["note"]
 	expectPart(t, note, "leader = nowhere")
 	expect(t, strings.Contains(note, "deadline"), false)
-}
-
-func TestAHelloSelectsTheEdition(t *testing.T) {
-	for edition, epoch := range map[int]int64{1: 5_000_000_000, 2: 5_276_469_617, 0: 5_276_469_617} {
-		newFixture(t, fmt.Sprint(`,"edition":`, edition), (*candidate).run).ask(start)
-		expect(t, clock.Now().Unix(), epoch)
-	}
 }

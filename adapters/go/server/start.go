@@ -5,7 +5,6 @@ import (
 	"syscall"
 
 	"scrutineer/clock"
-	"scrutineer/compat"
 	"scrutineer/crash"
 	"scrutineer/datastore"
 	"scrutineer/network"
@@ -31,7 +30,7 @@ func (s *server) begin(allowPreemptions func()) {
 		network.NoteStarter()
 		program.Initialise()
 		isInitialised = true
-		compat.RenewIDs(random.ShowTokensOfGlobals)
+		random.ShowTokensOfGlobals()
 		l.Node = s.adapter.Start()
 		l.Source, l.starter = l.Disk, nil
 		// The view of a lease changes with time, and raft's goroutines share all that it shows.
@@ -56,7 +55,6 @@ func (s *server) begin(allowPreemptions func()) {
 	}
 }
 
-// addRoots must keep its order, on which the states in stored checkpoints depend.
 func (l *incarnation) addRoots() {
 	state.AddRoot("View", &l.View)
 	state.AddRoot("Disk", &l.Disk)

@@ -48,9 +48,9 @@ type Node struct {
 	Write func(value string)
 	// Put writes the register of docs/clients.md, and returns nil to acknowledge that. Any node may
 	// get the call. It runs in a goroutine of its own, and may wait. Put and Get come as a pair.
-	Put func(value string) error `state:"omitzero"`
+	Put func(value string) error
 	// Get reads the register in the same way. The empty register reads as "".
-	Get func() (string, error) `state:"omitzero"`
+	Get func() (string, error)
 }
 
 // Main answers Scrutineer's requests. `start` makes one node, and runs again after each crash.
@@ -161,7 +161,6 @@ func Setting[T int | bool | string](name string, usual T, sentence string, choic
 	} else if isText {
 		declaration["choices"] = choices
 	}
-	// Stored states know this closure as the second one in Setting.
 	return func() T {
 		if program.AdapterFile == "" { // Before Main, --set would have no effect.
 			sched.Refuse(fmt.Sprintf("the setting %q has no value before sim.Main; read it in the "+

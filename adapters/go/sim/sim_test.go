@@ -13,7 +13,6 @@ import (
 
 	"scrutineer/choice"
 	"scrutineer/program"
-	"scrutineer/random"
 	"scrutineer/sched"
 	"scrutineer/server"
 	"scrutineer/state"
@@ -166,14 +165,4 @@ func TestMisuseIsRefusedWithItsCause(t *testing.T) {
 	} {
 		talk(t, func(*any) { misuse() }, begin, `{"unsupported":`, cause)
 	}
-}
-
-// Stored checkpoints contain hashes of states with these names.
-func TestStatesKeepTheNamesOfTheRuntime(t *testing.T) {
-	talk(t, func(shown *any) {
-		*shown = []any{Host{}, Node{}, store, retries, Address, new(random.Generator),
-			random.Draw{}.NormFloat64}
-	}, begin, `"sim.Host"`, `{"sim.Node":{"View":null,"Disk":null,"Write":null}}`, `"sim.Store"`,
-		`"scrutineer/sim.Setting[...].func2"`, `"scrutineer/sim.Address"`, `"*sched.Generator"`,
-		`"scrutineer/sched.Draw.NormFloat64-fm"`)
 }

@@ -6,7 +6,4 @@
 // or refuses them. A function OfT wraps a real *T in a value with other methods, and the rewriter
 // sends each method call of T through it. A stand-in with an init function is linked whenever its
 // real package is.
-//
-// States contain the names of the types, fields and functions here. Renaming one that the user's
-// code can hold breaks stored checkpoints; see state.PinType.
 package standin

@@ -2,8 +2,7 @@
 // its goroutines reach, private fields included.
 //
 // The search compares these texts. If two states had one text, it could miss a bug. If one state
-// had many texts, it might never end. Stored checkpoints contain hashes of the texts, so the names
-// of types, fields and functions that appear in them must not change; see PinType.
+// had many texts, it might never end.
 //
 // The package knows neither goroutines nor clocks. Higher packages plug in through writers.go.
 package state

@@ -3,9 +3,9 @@
 // A pointer is written as the value that it points to, so &peers[0] and &peers[1] look alike while
 // both elements are equal. The last member of the state therefore says where these pointers lead.
 //
-// Most states have some pointer to a field, and their texts must stay the same for stored
-// checkpoints. So the member lists a pointer only if another element, field or global looks like
-// its destination. If the dump met the destination first, only values between the two count.
+// Most states have some pointer to a field. So the member lists a pointer only if another element,
+// field or global looks like its destination. If the dump met the destination first, only values
+// between the two count.
 
 package state
 

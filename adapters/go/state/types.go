@@ -36,14 +36,12 @@ type typeInfo struct {
 	table *table // The next dump of a map reuses this buffer. It is nil while in use.
 }
 
-// A field of a struct may have one of two tags. `state:"-"` leaves it out. `state:"omitzero"`
-// leaves it out while it is zero, so that a new field does not change stored states.
+// A field is a field of a struct that has no tag `state:"-"`.
 type field struct {
 	*typeInfo
-	offset    uintptr
-	name      string
-	key       label
-	omitsZero bool
+	offset uintptr
+	name   string
+	key    label
 }
 
 // interfaceWords is an interface in memory: its type, and its value or the address of that value.
@@ -86,7 +84,7 @@ func typeOf(t reflect.Type) *typeInfo {
 		return s
 	}
 	s := &typeInfo{t: t, kind: t.Kind(), size: t.Size(), pointer: wordsOf(reflect.PointerTo(t)).data,
-		name: typeName(t), isDuration: t == durationType,
+		name: t.String(), isDuration: t == durationType,
 		isSigned: t.Kind() >= reflect.Int && t.Kind() <= reflect.Int64,
 		isType:   t.Implements(reflect.TypeOf((*reflect.Type)(nil)).Elem())}
 	s.key, s.bit = string(jsonbuf.Key(nil, s.name)), 1<<(len(types.all)%64)
@@ -136,8 +134,7 @@ func (s *typeInfo) addFields() {
 		part := typeOf(f.Type)
 		part.isPart, s.hasWriter = true, s.hasWriter || part.hasWriter
 		s.partBits |= part.partBits
-		s.fields = append(s.fields, field{part, f.Offset, f.Name, keyLabel(f.Name),
-			f.Tag == `state:"omitzero"`})
+		s.fields = append(s.fields, field{part, f.Offset, f.Name, keyLabel(f.Name)})
 	}
 }
 

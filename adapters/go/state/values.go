@@ -7,6 +7,7 @@ import (
 	"bytes"
 	"fmt"
 	"reflect"
+	"runtime"
 	"strconv"
 	"time"
 	"unsafe"
@@ -115,7 +116,7 @@ func (d *Dumper) reference(s *typeInfo, at unsafe.Pointer) {
 		scheduler.WriteChannel(d, s.valueAt(at))
 	case reflect.Func:
 		if frame, ok := live.closures[address]; !ok {
-			d.PutString(functionName(s.valueAt(at)))
+			d.PutString(runtime.FuncForPC(s.valueAt(at).Pointer()).Name())
 		} else if !d.isKnown(address, 0) {
 			d.Frame(frame)
 		}
@@ -274,9 +275,6 @@ func (d *Dumper) fields(s *typeInfo, at unsafe.Pointer) {
 	d.Put("{")
 	for i := range s.fields {
 		f := &s.fields[i]
-		if f.omitsZero && f.valueAt(unsafe.Add(at, f.offset)).IsZero() {
-			continue
-		}
 		d.label(&f.key)
 		d.write(f.typeInfo, unsafe.Add(at, f.offset))
 		d.Put(",")

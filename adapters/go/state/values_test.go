@@ -179,13 +179,11 @@ func TestWhatIsLeftOutDoesNotShow(t *testing.T) {
 	type counters struct {
 		sent, a, kept int
 		hidden        int `state:"-"`
-		added         int `state:"omitzero"`
 		both          both
 	}
 	sched.Restart()
 	state.LeaveOut("sent", "both.a")
-	expect(t, dump(t, counters{1, 2, 3, 4, 0, both{5, 6}}), `{"a":2,"kept":3,"both":{"b":6}}`)
-	expect(t, dump(t, counters{added: 1}), `{"a":0,"kept":0,"added":1,"both":{"b":0}}`)
+	expect(t, dump(t, counters{1, 2, 3, 4, both{5, 6}}), `{"a":2,"kept":3,"both":{"b":6}}`)
 }
 
 func TestAStateThatIsNestedTooDeeplyIsRefused(t *testing.T) {

@@ -4,7 +4,6 @@ package state
 
 import (
 	"reflect"
-	"runtime"
 	"strings"
 	"time"
 	"unsafe"
@@ -12,11 +11,7 @@ import (
 
 type writer func(d *Dumper, at unsafe.Pointer)
 
-var (
-	writers         = map[reflect.Type]writer{}
-	pinnedTypes     = map[reflect.Type]string{}
-	pinnedFunctions = map[string]string{}
-)
+var writers = map[reflect.Type]writer{}
 
 // Register makes `write` the way to dump the struct T.
 func Register[T any](write func(*T, *Dumper)) {
@@ -33,28 +28,6 @@ func writerOf(t reflect.Type) writer {
 		return func(d *Dumper, at unsafe.Pointer) { d.write(of, unsafe.Add(at, pointer.Offset)) }
 	}
 	return writers[t]
-}
-
-// PinType fixes the name that states give to a type inside an interface. A type that is moved or
-// renamed needs this, or stored checkpoints would no longer match.
-func PinType[T any](name string) { pinnedTypes[reflect.TypeOf((*T)(nil)).Elem()] = name }
-
-func typeName(t reflect.Type) string {
-	if name, isPinned := pinnedTypes[t]; isPinned {
-		return name
-	}
-	return t.String()
-}
-
-// PinFunction is like PinType, for a function that the user's code may keep in a variable.
-func PinFunction(f any, name string) { pinnedFunctions[functionName(reflect.ValueOf(f))] = name }
-
-func functionName(f reflect.Value) string {
-	name := runtime.FuncForPC(f.Pointer()).Name()
-	if pinned, isPinned := pinnedFunctions[name]; isPinned {
-		return pinned
-	}
-	return name
 }
 
 // Companion returns the data that a stand-in attaches to a real value, such as an http.Server. The

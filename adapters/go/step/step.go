@@ -6,7 +6,6 @@ import (
 	"sort"
 
 	"scrutineer/choice"
-	"scrutineer/compat"
 	"scrutineer/node"
 	"scrutineer/program"
 	"scrutineer/trail"
@@ -83,7 +82,7 @@ func ChooseIn(group choice.Group, kind choice.Kind, n int) int {
 		if choices.Choose(choice.Start, n); choices.Stalls {
 			return 0
 		}
-		return choices.Choose(choice.StartOrder, compat.StartCandidates(n))
+		return choices.Choose(choice.StartOrder, n)
 	}
 	return choices.ChooseIn(group, kind, n)
 }

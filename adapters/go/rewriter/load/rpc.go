@@ -6,7 +6,6 @@ package load
 
 import (
 	"go/ast"
-	"path/filepath"
 
 	"scrutineer/rewriter/importpath"
 	"scrutineer/rewriter/patch"
@@ -14,11 +13,6 @@ import (
 )
 
 const rpcPath, httpPath = "net/rpc", "net/http"
-
-// keepsOrder is a file for net/rpc. Go initialises net/http after our runtime, because it imports
-// vendored packages that need net and whose paths sort last. Importing one of them keeps net/rpc
-// and its importers equally late. Stored states depend on that order; see program.Packages.
-const keepsOrder = `package rpc; import _ "golang.org/x/net/http/httpproxy"`
 
 func (p *Project) dropUnusedHTTP() {
 	if p.Listed[rpcPath] == nil || p.needsHTTP() {
@@ -31,8 +25,6 @@ func (p *Project) dropUnusedHTTP() {
 			"net/rpc was built without HTTP; import net/http in the adapter")
 		p.Overlays = append(p.Overlays, f)
 	}
-	p.Overlays = append(p.Overlays,
-		patch.File{Origin: filepath.Join(p.Listed[rpcPath].Dir, "order.go"), Text: keepsOrder})
 }
 
 // needsHTTP reports whether any code could notice that net/rpc lacks HTTP.

@@ -118,9 +118,6 @@ func (p *Project) readNeeded(root *ListedPackage, named []string) (all []*Listed
 			delete(p.Listed, importPath)
 		}
 	}
-	if p.Client.Name == "" { // Stored traces depend on this order.
-		return all
-	}
 	// The rewriter numbers the sites of all packages consecutively. If the user's packages come last,
 	// editing them does not change the rewritten library, so Go need not compile it again.
 	isLate := map[*ListedPackage]bool{}

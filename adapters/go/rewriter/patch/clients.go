@@ -36,7 +36,7 @@ type Client struct {
 	// RewritesImporters lists packages whose importers are rewritten, since a lock library that is
 	// built on them has timers.
 	RewritesImporters []string
-	// Patches maps an import path to its patches. Stored traces depend on their order.
+	// Patches maps an import path to its patches.
 	Patches map[string][]Patch
 	// Relocated names the packages whose paths differ between the library's versions. A patch
 	// imports each from where the patched package does.

@@ -17,9 +17,6 @@ import (
 // A Patch is one of our files that joins a package of a client library. Its functions replace the
 // library's functions of the same name, so every caller reaches the simulated store, even a
 // dependency. The library's own function stays callable as real_NAME.
-//
-// If the package is also rewritten, stored states name the lines at which the patch waits. Moving
-// such a line makes old checkpoints search again.
 type Patch struct {
 	// File is relative to the folder of importpath.Clients. It is "" if the patch has only edits.
 	File string

@@ -62,8 +62,8 @@ func (r *rewriter) text(n ast.Node) string {
 		if r.Disabled[n] != "" {
 			return r.disabledGlobals(n)
 		}
-	//	func port(l net.Listener) { use(l.(*net.TCPListener)) }
-	//	=> use(__net.AsTCP[any](l).(*__net.TCPListener))
+	//	func tune(c net.Conn) { use(c.(*net.TCPConn)) }
+	//	=> use(__net.AsTCP[any](c).(*__net.TCPConn))
 	case *ast.TypeAssertExpr:
 		if n.Type != nil && r.hasTCPType(n.Type) {
 			return fmt.Sprintf("%s.AsTCP[any](%s).(%s)", r.file.standIn("net"), r.text(n.X),
@@ -77,7 +77,7 @@ func (r *rewriter) text(n ast.Node) string {
 
 func (r *rewriter) hasTCPType(all ...ast.Expr) bool {
 	for _, one := range all {
-		if query.HasName("*net.TCPListener *net.TCPConn", r.Info.TypeOf(one).String()) {
+		if r.Info.TypeOf(one).String() == "*net.TCPConn" {
 			return true
 		}
 	}

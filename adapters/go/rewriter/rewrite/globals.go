@@ -72,7 +72,7 @@ func (r *rewriter) isMadeOnce(value ast.Expr, mayRepeat func(*types.Func) bool) 
 //	=> Initialise: func() { __value0() }
 //
 //	var own = regexp.QuoteMeta(string(rune(rand.Int())))
-//	=> Initialise: func() { __compat.RenewIDs(__value0) }
+//	=> Initialise: func() { __value0() }
 func (r *rewriter) noteGlobals(group *ast.GenDecl, steps *initialisation) {
 	for i := 0; group.Tok == token.VAR && !r.file.isGenerated && i < len(group.Specs); i++ {
 		spec := group.Specs[i].(*ast.ValueSpec)
@@ -97,9 +97,7 @@ func (r *rewriter) noteGlobals(group *ast.GenDecl, steps *initialisation) {
 			}
 			if (!isKept || isRenewed) && r.Disabled[spec] == "" && !(targets == "_" && r.IsPure(value)) {
 				name := fmt.Sprint("__value", len(steps.values))
-				if steps.values[value] = name + "()"; isKept {
-					steps.values[value] = "__compat.RenewIDs(" + name + ")"
-				}
+				steps.values[value] = name + "()"
 				r.file.extra += fmt.Sprintf("func %s() { %s = %s }\n", name, targets, r.moved(value))
 			}
 		}

@@ -50,15 +50,14 @@ func (f *file) standIn(path string) string {
 
 // runtimePackages lists the packages that generated code calls besides sched, each with one of its
 // names. A file imports package hook as __hook, and so on.
-var runtimePackages = map[string]string{"compat": "Newest", "coverage": "Ran", "hook": "Compared",
-	"program": "Yes", "random": "ForTime", "state": "Dump", "trail": "Did"}
+var runtimePackages = map[string]string{"coverage": "Ran", "hook": "Compared", "program": "Yes",
+	"random": "ForTime", "state": "Dump", "trail": "Did"}
 
 // runtimeImports returns the imports of the runtime and of the file's stand-ins, and adds a use of
-// each runtime package to f.extra. Every file imports all these packages, so that they do not
-// affect the order in which Go initialises the user's packages; see program.Packages.
+// each runtime package to f.extra. Every file imports all these packages, so no rule has to.
 //
 //	var mutex sync.Mutex
-//	=> import __s "scrutineer/sched"; import __compat "scrutineer/compat"; ...
+//	=> import __s "scrutineer/sched"; import __coverage "scrutineer/coverage"; ...
 //	   import __sync "scrutineer/standin/sync"
 //	=> var _ = __s.Me
 func (f *file) runtimeImports() []string {
@@ -198,7 +197,7 @@ func (r *rewriter) typeLists() (typeList, constants []string) {
 //
 //	var term int
 //	func vote() { term = ask() }
-//	=> var _, _ = __s.Me, __compat.Newest
+//	=> var _ = __s.Me
 //	   var __sites = [...]__program.Site{{Where: "node.go:3", ...}, ...}
 //	   func init() { __program.AddPackage(__program.Package{Path: "example", ...,
 //	   Globals: []__program.Global{{"term", &term}},
@@ -211,7 +210,7 @@ func (r *rewriter) packageText(steps *initialisation) string {
 		}
 	}
 	atLoad := ""
-	// Old traces were recorded with the ids from a single initialisation, so that must still run.
+	// An importer that is not rewritten may need this package while Go initialises the program.
 	if r.source.IsRewrittenForIDs {
 		atLoad = strings.Join(steps.functions, "; ")
 	}
@@ -219,19 +218,17 @@ func (r *rewriter) packageText(steps *initialisation) string {
 	list := func(all []string) string { return strings.Join(append(all, ""), ",\n") }
 	return fmt.Sprintf(`package %s
 import __s "scrutineer/sched"
-import __compat "scrutineer/compat"
 import __program "scrutineer/program"
-var _, _ = __s.Me, __compat.Newest
+var _ = __s.Me
 var __sites = [...]__program.Site{%s}
 func init() {
-__program.AddPackage(__program.Package{Path: %q, Folder: %q, ShortFolder: %q, IsForIDs: %s,
+__program.AddPackage(__program.Package{Path: %q, Folder: %q, ShortFolder: %q,
 Resets: []func(){%s}, Initialise: func() { %s }, Globals: []__program.Global{%s},
 Constants: map[interface{}]__program.Name{%s}, Types: []interface{}{%s}})
 %s}
 `, r.packageName(), list(r.sites), r.source.Path, r.source.Dir, r.source.ShortFolder,
-		boolText(r.source.IsRewrittenForIDs), list(steps.resets),
-		strings.Join(append(calls, steps.functions...), "; "), list(steps.globals),
-		list(constants), list(typeList), atLoad)
+		list(steps.resets), strings.Join(append(calls, steps.functions...), "; "),
+		list(steps.globals), list(constants), list(typeList), atLoad)
 }
 
 // writeMain writes the program's main function, and returns the import path of its package. If the

@@ -19,11 +19,9 @@ type address string
 func (address) Network() string  { return "tcp" }
 func (a address) String() string { return string(a) }
 
-type listener struct{ port *network.Port }
-
 func Listen(protocol, address string) (net.Listener, error) {
 	if !strings.HasPrefix(protocol, "tcp") { // A Unix socket can only be meant for net/rpc.
-		return listener{network.ListenFrom(60000)}, nil
+		return &TCPListener{network.ListenFrom(60000)}, nil
 	}
 	_, _, err := net.SplitHostPort(address)
 	var port *network.Port
@@ -33,15 +31,15 @@ func Listen(protocol, address string) (net.Listener, error) {
 	if err != nil {
 		return nil, &net.OpError{Op: "listen", Net: protocol, Err: err}
 	}
-	return listener{port}, nil
+	return &TCPListener{port}, nil
 }
 
-func (l listener) Addr() net.Addr {
+func (l *TCPListener) Addr() net.Addr {
 	return &net.TCPAddr{IP: network.TCPAddress(node.Index).IP, Port: l.port.Number}
 }
 
 // Accept gets no connection for a call, which goes straight to its handler.
-func (l listener) Accept() (net.Conn, error) { return asConn((&TCPListener{l}).AcceptTCP()) }
+func (l *TCPListener) Accept() (net.Conn, error) { return asConn(l.AcceptTCP()) }
 
 // asConn keeps a nil pointer from becoming an interface that is not nil.
 func asConn[Conn net.Conn](c Conn, err error) (net.Conn, error) {
@@ -51,7 +49,7 @@ func asConn[Conn net.Conn](c Conn, err error) (net.Conn, error) {
 	return c, nil
 }
 
-func (l listener) Close() error {
+func (l *TCPListener) Close() error {
 	if !l.port.IsOpen() {
 		return &net.OpError{Op: "close", Net: "tcp", Addr: l.Addr(), Err: net.ErrClosed}
 	}

@@ -12,14 +12,11 @@ import (
 	contexts "scrutineer/standin/context"
 )
 
-type TCPListener struct{ listener }
+type TCPListener struct{ port *network.Port }
 
-// AsTCP wraps a value that the code tests for *net.TCPListener or *net.TCPConn. Listen and Dial
-// cannot always return these types, because stored states have the names of the other ones.
+// AsTCP wraps a value that the code tests for *net.TCPConn, which only a simulation has.
 func AsTCP[Interface any](value Interface) Interface {
-	if l, isOurs := any(value).(listener); isOurs {
-		return any(&TCPListener{l}).(Interface)
-	} else if _, isProbe := any(value).(connection); isProbe && program.Build.HasSockets {
+	if _, isProbe := any(value).(connection); isProbe && program.Build.HasSockets {
 		network.RequireSimulation()
 	}
 	return value
@@ -30,7 +27,7 @@ func ListenTCP(protocol string, at *net.TCPAddr) (*TCPListener, error) {
 		at = &net.TCPAddr{}
 	}
 	l, err := Listen(protocol, at.String())
-	tcp, _ := AsTCP(l).(*TCPListener)
+	tcp, _ := l.(*TCPListener)
 	return tcp, err
 }
 

@@ -8,7 +8,6 @@ import (
 	"strings"
 
 	"scrutineer/choice"
-	"scrutineer/compat"
 	"scrutineer/sched"
 	"scrutineer/state"
 	"scrutineer/step"
@@ -43,7 +42,7 @@ func (s *slot) keep(value any) {
 
 func (p *Pool) Put(value any) {
 	s := &p.slot
-	if value = compat.Pooled(value); value == nil || sched.IsOutside() {
+	if value == nil || sched.IsOutside() {
 		return
 	} else if !s.isUsed() || appearance(value) != s.fresh {
 		s.keep(value)
@@ -52,7 +51,7 @@ func (p *Pool) Put(value any) {
 
 func (p *Pool) Get() any {
 	s := &p.slot
-	if value := compat.Pooled(s.value); value != nil && !sched.IsOutside() {
+	if value := s.value; value != nil && !sched.IsOutside() {
 		if step.Current.Options.IsReported && s.isUsed() {
 			sched.MeetFixed(choice.PoolValue)
 		}

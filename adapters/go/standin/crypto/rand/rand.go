@@ -7,8 +7,6 @@ import (
 	"math/big"
 	"math/rand"
 
-	"scrutineer/compat"
-	"scrutineer/node"
 	"scrutineer/random"
 	"scrutineer/sched"
 )
@@ -32,9 +30,7 @@ func (d draw) Read(bytes []byte) (int, error) {
 	return d.Fill(bytes)
 }
 
-func Text() string { return compat.RandomText(node.Index, drawText) }
-
-func drawText() string {
+func Text() string {
 	const alphabet = "ABCDEFGHIJKLMNOPQRSTUVWXYZ234567"
 	text, d := make([]byte, 26), For(random.Use{Purpose: random.ForLetter})
 	for i := range text {

@@ -16,8 +16,8 @@ import (
 type Client struct {
 	peer     int
 	isClosed bool
-	isJSON   bool            `state:"omitzero"`
-	codec    rpc.ClientCodec `state:"omitzero"` // Only NewClientWithCodec sets a codec.
+	isJSON   bool
+	codec    rpc.ClientCodec // Only NewClientWithCodec sets a codec.
 }
 
 func Dial(protocol, address string) (*Client, error) {

@@ -6,7 +6,6 @@ import (
 	"reflect"
 
 	"scrutineer/codec"
-	"scrutineer/compat"
 	"scrutineer/network"
 	"scrutineer/sched"
 )
@@ -28,7 +27,7 @@ func callWith(pass encoding, peer int, method string, args, reply any) error {
 	call := func(args, reply any, d codec.Decoder) error {
 		return network.Call(context.Background(), peer, method, args, reply, d)
 	}
-	if pass = compat.RPCEncoding(pass); pass == nil {
+	if pass == nil {
 		return call(args, reply, codec.Decoder{SkipsZeros: true})
 	}
 	mustPass := func(from, into any) {

@@ -47,7 +47,7 @@ func NewForConfigAndClient(_ *rest.Config, h *http.Client) (*CoordinationV1Clien
 	return NewForConfig(&rest.Config{Timeout: h.Timeout})
 }
 
-// playedLeases sends calls to the simulated store. Stored states contain the name of this type.
+// playedLeases sends calls to the simulated store.
 type playedLeases struct {
 	LeaseInterface `state:"-"`
 	store          store.Leases

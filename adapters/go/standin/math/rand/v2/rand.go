@@ -13,7 +13,6 @@ import (
 	first "math/rand"
 	"math/rand/v2"
 
-	"scrutineer/compat"
 	"scrutineer/node"
 	"scrutineer/random"
 	"scrutineer/state"
@@ -119,11 +118,7 @@ func NFor[T random.Integer](use random.Use, n T) T {
 func N[T random.Integer](n T) T { return NFor(plain.Use, n) }
 
 func (d draw) Float64() float64 {
-	value := d.Fraction(0.5, func(s first.Source64) float64 { return rand.New(s).Float64() })
-	if d.From == nil {
-		return compat.GlobalFraction(value)
-	}
-	return value
+	return d.Fraction(0.5, func(s first.Source64) float64 { return rand.New(s).Float64() })
 }
 
 func (d draw) Float32() float32 { return float32(d.Float64()) }
