@@ -86,10 +86,7 @@ CheckedProgram::CheckedProgram(std::shared_ptr<ProcessPool> pool, std::string gr
   for (const char* format : {"go", "lcov"}) {
     if (hello.value("coverage", json()) == format) dialect_.coverage = format;
   }
-  // Traces of release de478f2 may have any value under this name.
-  if (is_live() || hello.value("hides", json()).is_array()) {
-    for (std::string& name : texts_in(hello, "hides")) dialect_.hidden.insert(std::move(name));
-  }
+  for (std::string& name : texts_in(hello, "hides")) dialect_.hidden.insert(std::move(name));
   std::set<std::string> all = keys;
   try {
     read_settings(hello);
@@ -147,7 +144,7 @@ void CheckedProgram::read_settings(const json& hello) {
 void CheckedProgram::add_settings(const std::set<std::string>& keys) {
   std::vector<Setting>& settings = described_.settings;
   settings.push_back(bound_setting("max_entries", "the length of a log, at most"));
-  // An older program may already use one of the following names, and then its own setting wins.
+  // A stored trace may have one of the following names as its program's own setting, which wins.
   const auto add = [&](Setting setting) {
     if (find_setting(settings, setting.stored_key()) != nullptr) return;
     if (find_setting(settings, setting.key) != nullptr)

@@ -5,8 +5,8 @@
 // the *announced* ballot: the one that the node had when it last sent a message or led.
 //
 // Tracking that ballot multiplies the states. So the rules track it only after some run has lost an
-// unannounced ballot (`Vocabulary::keeps_announced`). Until then every loss is a violation, as in
-// the traces of 0.9.0. A program that loses nothing gets no extra states.
+// unannounced ballot (`Vocabulary::keeps_announced`). Until then every loss is a violation. A
+// program that loses nothing gets no extra states.
 #pragma once
 
 #include <cstdint>

@@ -112,6 +112,16 @@ std::optional<SimulatedRun> simulated_run_in(const json& recording, const json& 
   return run;
 }
 
+// Drops the members to which the release that wrote the recording gave no meaning.
+json hello_in(const json& recording) {
+  json hello = recording.at("hello");
+  if (!recording.at("words").contains("service")) {
+    for (const char* name : {"service", "tick"}) hello.erase(name);
+  }
+  if (!hello.value("hides", json()).is_array()) hello.erase("hides");
+  return hello;
+}
+
 std::vector<json> recordings_in(const json& document, std::string_view property) {
   std::vector<json> all;
   if (document.contains("node")) all.push_back(document["node"]);
@@ -276,13 +286,8 @@ std::shared_ptr<CheckedProgram> recorded_program(const json& document, std::stri
     if (recordings.empty()) throw std::invalid_argument("there is none, so the file has no trace");
     const int servers =
         JsonPlace(document).member("settings").member("servers").integer(1, servers_max);
-    json hello = recordings[0].at("hello");
-    // The release that wrote this trace ignored these members of hello.
-    if (!recordings[0].at("words").contains("service")) {
-      for (const char* name : {"service", "tick"}) hello.erase(name);
-    }
-    auto checked =
-        std::make_shared<CheckedProgram>(nullptr, text_of_json(hello), setting_keys(document));
+    auto checked = std::make_shared<CheckedProgram>(nullptr, text_of_json(hello_in(recordings[0])),
+                                                    setting_keys(document));
     const Environment& environment = checked->environment();
     const auto program = std::make_shared<Program>(nullptr, "", checked->dialect_for(servers));
     for (const json& recording : recordings) {

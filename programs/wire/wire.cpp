@@ -188,10 +188,7 @@ void read_members(const json& all, const Dialect& dialect, Answer& answer) {
         obstacles_text(*text).append(is_of_search ? ending_of_search_obstacle : ""));
   }
   answer.bound = printable(beginning_of(text_in(all, "bound").value_or(""), 400));
-  // A program of release de478f2 may have any value under this name.
-  if (const json& choices = member_of(all, "choices"); choices.is_number_unsigned()) {
-    answer.choices[kit::StepVariant::delay] = count_in(choices, "choices");
-  }
+  answer.choices[kit::StepVariant::delay] = count_in(member_of(all, "choices"), "choices");
   if (dialect.has_events) read_events(all, dialect, answer);
   if (!dialect.coverage.empty()) answer.ran = number_of_json(member_of(all, "ran"));
   read_view(member_of(all, "view"), dialect.servers, dialect.has_hashes, answer);

@@ -232,8 +232,7 @@ struct Dialect {
   std::set<std::string> left_out = {};  // Members with these names are removed from `state`.
   bool has_hashes = false;              // `state` is already a hash, as in a trace file.
   Environment environment = {};
-  // The next three options enable further members of answers. They are opt-in, because an older
-  // program may use those names for something else.
+  // The next three options enable further members of answers. The answer to hello sets them.
   bool has_events = false;
   std::string coverage = {};  // "go", "lcov", or empty if the program reports no coverage.
   bool has_clients = false;

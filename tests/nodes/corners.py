@@ -132,6 +132,10 @@ def many_large_states(s, q):
     return {"inputs": [f"b{k}" for k in range(s["bits"].bit_length(), 13)]}
 
 
+def word_choices(s, q):
+    return {**once(s), "choices": "many"}
+
+
 def stuck_start(s, q):
     time.sleep(600)
 

@@ -91,7 +91,6 @@ class PeerFaults final : PeerDriver {
     constexpr std::uint64_t silent_timers_of_step = 20;
     start_all();
     bool ends_at_wrong_read = false;  // A later write would hide a loss from the last reads.
-    // Other programs draw no number here, so that their seeds keep their runs.
     if (cluster[1].view.has_members || cluster[1].takes_clients) {
       flaps_ = chance.one_of({0, 0, 2, 6});
       ends_at_wrong_read = setup.asks_last_reads && chance.percent(70);
