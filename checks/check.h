@@ -32,7 +32,7 @@ void add_premises(Check& check);
 /// and TellsServersApart only with a checkpoint, which belongs to the search as it was planned.
 [[nodiscard]] CheckOutcome run_searches(Check& check, const CheckOptions& options);
 
-/// The search of a hunt: by novelty, or by the walks of recovery if it asks `recovers`. These go on
+/// The search of a hunt: by novelty, or by a sample if it asks `recovers`. Walks go on
 /// from the tally, if there is one.
 [[nodiscard]] HuntOutcome run_hunt(const Check& check, const SearchOptions& options,
                                    recovery::Tally* tally = nullptr);

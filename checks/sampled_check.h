@@ -5,7 +5,7 @@
 
 namespace scrutineer {
 
-/// Takes a new sample for this question, whose walks test no other property.
+/// Takes a new sample for this question, whose runs test no other property.
 [[nodiscard]] LivenessResult sample_alone(const Check& check, const LivenessQuestion& question,
                                           const SearchOptions& options);
 

@@ -78,7 +78,6 @@ CheckedProgram::CheckedProgram(std::shared_ptr<ProcessPool> pool, std::string gr
   dialect_.environment = Environment::of(hello);
   reports_pauses_ = hello.value("reports_pauses", json()) == true;
   dialect_.has_events = hello.value("events", json()) == true;
-  has_real_time_ = dialect_.has_events && hello.value("real_time", json()) == true;
   reports_waits_ = dialect_.has_events && hello.value("waits", json()) == true;
   has_simulation_ = dialect_.has_events && hello.value("simulation", json()) == true &&
                     dialect_.environment.has_service() == dialect_.environment.has_time();

@@ -75,8 +75,7 @@ class CheckedProgram {
   [[nodiscard]] const std::set<std::string>& hidden() const { return dialect_.hidden; }
   /// Returns whether a step without `pause` is known to need none.
   [[nodiscard]] bool reports_pauses() const { return reports_pauses_; }
-  /// These two say whether the program supports the requests of real time, and the request `waits`.
-  [[nodiscard]] bool has_real_time() const { return has_real_time_; }
+  /// Returns whether the program supports the request `waits`.
   [[nodiscard]] bool reports_waits() const { return reports_waits_; }
   [[nodiscard]] bool has_simulation() const { return has_simulation_; }
   /// Returns nothing unless this program is the recording of a simulated run.
@@ -181,7 +180,6 @@ class CheckedProgram {
   std::string greeting_;
   Dialect dialect_;  // It has no number of servers.
   bool reports_pauses_ = false;
-  bool has_real_time_ = false;
   bool reports_waits_ = false;
   bool has_simulation_ = false;
   std::atomic<bool> has_shown_clients_ = false;

@@ -3,8 +3,6 @@
 #include <algorithm>
 #include <utility>
 
-#include <fmt/format.h>
-
 #include "checks/recovery/fault_free_runs.h"
 
 namespace scrutineer::recovery {
@@ -13,8 +11,6 @@ namespace {
 constexpr int short_rounds = 7;
 constexpr int long_rounds = 40;  // A node that lags behind may catch up by one term per round.
 constexpr int random_runs = 8;
-// Every eighth walk also gets a run with real timers, which finds bugs that rounds cannot show.
-constexpr std::uint64_t walks_of_real_run = 8;
 // Confirming a suspected failure may overrun the time limit by this much. Otherwise a sample with
 // little time would always stop before it can report the failure.
 constexpr std::chrono::seconds time_to_confirm{3};
@@ -109,34 +105,19 @@ bool can_do_without(const Nodes& nodes, const World& situation, ServerSet down) 
   return with_members == 0 || with_all == rules.servers();
 }
 
-void note_what_is_dropped(const Nodes& nodes, Demands& demands) {
-  if (nodes.goes_by_ticks()) return;
-  std::ranges::move(
-      dropped_goals(demands.has_real_time() ? demands.real : demands.fault_free,
-                    nodes.settings.rules->has_own_quorums() ? "the protocol has quorums of its own"
-                                                            : "the leader sends no heartbeats"),
-      std::back_inserter(demands.notes));
-}
-
 }  // namespace
 
 Demands demands_on(const Nodes& nodes, const Deadline& deadline) {
   Demands demands{.fault_free = fault_free_demand(nodes, deadline),
                   .minorities = minorities_of(nodes)};
-  const World first = nodes.with_faults.machine.first_state();
-  if (nodes.has_real_time()) {
-    (void)guarded(nodes, [&] {
-      nodes.measure_real_time(after_faults(nodes, first, {}), demands, deadline);
-      return RunOutcome();
-    });
-  }
-  demands.fault_free.wants_one_leader |= demands.real.wants_one_leader;
-  note_what_is_dropped(nodes, demands);
+  if (nodes.goes_by_ticks()) return demands;
+  demands.notes = dropped_goals(demands.fault_free, nodes.settings.rules->has_own_quorums()
+                                                        ? "the protocol has quorums of its own"
+                                                        : "the leader sends no heartbeats");
   return demands;
 }
 
-bool Examiner::fails_fault_free(const World& situation, const Scenario& scenario) const {
-  if (demands.fault_free.goal == Goal::nothing) return false;
+bool Examiner::seems_stuck(const World& situation, const Scenario& scenario) const {
   const auto fails = [&](int number, int rounds) {
     return !fault_free_run(nodes, situation, scenario, demands.fault_free, {number, rounds},
                            deadline_)
@@ -146,27 +127,15 @@ bool Examiner::fails_fault_free(const World& situation, const Scenario& scenario
   for (int number = 0; number <= servers; ++number) {
     if (!fails(number, short_rounds)) return false;
   }
-  // Long runs are skipped if real timers will decide anyway, since both cost about the same.
-  return demands.has_real_time() || nodes.goes_by_ticks() ||
-         (fails(0, long_rounds) && fails(servers + 1, long_rounds));
-}
-
-bool Examiner::fails_in_real_time(const World& situation, const Scenario& scenario) const {
-  const RunOutcome outcome = guarded(nodes, [&] {
-    return nodes.run_in_real_time(after_faults(nodes, situation, scenario.down), scenario, demands,
-                                  {}, deadline_);
-  });
-  return !outcome.meets(demands.real) && outcome.inconclusive_reason.empty();
+  return nodes.goes_by_ticks() || (fails(0, long_rounds) && fails(servers + 1, long_rounds));
 }
 
 // One inconclusive run makes the whole failure inconclusive. Only a run with `explains` notices
 // that a bound has cut a step. Run 0 comes last, because the report describes it.
-std::optional<Failure> Examiner::decide_fault_free(const World& situation,
-                                                   const Scenario& scenario) const {
+std::optional<Failure> Examiner::decide(const World& situation, const Scenario& scenario) const {
   Failure failure{scenario, {}, nodes.fault_free.servers() + random_runs};
   Goal late = Goal::nothing;
-  std::string inconclusive_reason =
-      nodes.has_real_time() ? "no run with real timers can confirm it" : "";
+  std::string inconclusive_reason;
   for (int number = failure.runs - 1; number >= 0; --number) {
     failure.outcome = fault_free_run(
         nodes, situation, scenario, demands.fault_free,
@@ -181,52 +150,16 @@ std::optional<Failure> Examiner::decide_fault_free(const World& situation,
   return failure;
 }
 
-std::optional<Failure> Examiner::decide_in_real_time(const World& situation,
-                                                     const Scenario& scenario) const {
-  Failure failure{scenario, {}, real_runs, true};
-  Goal late = Goal::nothing;
-  for (int seed = 1; seed <= real_runs && failure.outcome.inconclusive_reason.empty(); ++seed) {
-    failure.outcome = guarded(nodes, [&] {
-      return nodes.run_in_real_time(after_faults(nodes, situation, scenario.down), scenario,
-                                    demands, {at(seed), seed == real_runs}, deadline_);
-    });
-    if (failure.outcome.meets(demands.real)) return std::nullopt;
-    late = std::max(late, failure.outcome.late);
-  }
-  failure.outcome.late = late;
-  return failure;
-}
-
-std::optional<Failure> Examiner::decide(const World& situation, const Scenario& scenario) const {
-  return demands.has_real_time() ? decide_in_real_time(situation, scenario)
-                                 : decide_fault_free(situation, scenario);
-}
-
-std::optional<Failure> Examiner::examine(const World& situation, std::uint64_t walk) const {
-  const std::size_t scenarios = demands.minorities.size() + 1;
-  const bool has_real_run = demands.has_real_time() && (walk % walks_of_real_run == 0 ||
-                                                        demands.fault_free.goal == Goal::nothing);
-  const std::uint64_t bits = scrambled(walk);
+std::optional<Failure> Examiner::examine(const World& situation) const {
+  const Deadline later = deadline_.later_by(time_to_confirm);
   std::optional<Failure> undecided;
-  for (std::size_t k = 0; k < scenarios; ++k) {
-    Scenario scenario;
-    if (k > 0)
-      scenario = {demands.minorities[k - 1], nodes.has_real_time() && (bits >> (32 + k)) % 2 == 0};
+  for (std::size_t k = 0; k <= demands.minorities.size(); ++k) {
+    const Scenario scenario{k == 0 ? ServerSet() : demands.minorities[k - 1]};
     if (k > 0 && !can_do_without(nodes, situation, scenario.down)) continue;
-    const bool is_chosen = has_real_run && (walk == 0 || k == bits % scenarios);
-    if (!is_chosen && !fails_fault_free(situation, scenario)) continue;
-    const Deadline later = is_chosen ? deadline_ : deadline_.later_by(time_to_confirm);
-    const Examiner with_more_time(nodes, demands, later);
-    std::optional<Failure> failure = with_more_time.decide(situation, scenario);
-    if (!failure) continue;
-    if (!failure->outcome.inconclusive_reason.empty()) {
-      if (!undecided) undecided = std::move(failure);
-      continue;
-    }
-    // If the cluster also fails when the down nodes refuse calls, report that more serious bug.
-    std::optional<Failure> worse =
-        scenario.is_silent ? with_more_time.decide(situation, {scenario.down}) : std::nullopt;
-    return worse && worse->outcome.inconclusive_reason.empty() ? worse : failure;
+    if (!seems_stuck(situation, scenario)) continue;
+    std::optional<Failure> failure = Examiner(nodes, demands, later).decide(situation, scenario);
+    if (failure && failure->outcome.inconclusive_reason.empty()) return failure;
+    if (!undecided) undecided = std::move(failure);
   }
   return undecided;
 }

@@ -18,7 +18,6 @@ struct Failure {
   /// Describes the last run. If it has an inconclusive reason, the failure is not a violation.
   RunOutcome outcome;
   int runs = 0;
-  bool is_real = false;  // The runs used real timers.
 };
 
 // All situations below are states of `Nodes::with_faults`. The functions throw kit::Refusal and
@@ -36,24 +35,15 @@ class Examiner {
   const Nodes& nodes;
   const Demands& demands;
 
-  /// Tries each scenario, and returns nothing if the cluster recovers in all of them. The number of
-  /// the walk selects the scenarios that run with real timers even without a suspicion.
-  [[nodiscard]] std::optional<Failure> examine(const World& situation, std::uint64_t walk) const;
+  /// Tries each scenario, and returns nothing if the cluster recovers in all of them.
+  [[nodiscard]] std::optional<Failure> examine(const World& situation) const;
   /// Decides one scenario with the full number of runs. `replay` repeats this decision.
   [[nodiscard]] std::optional<Failure> decide(const World& situation,
                                               const Scenario& scenario) const;
-
-  // ---- cheaper approximations of `decide`, which take only a few runs
-
-  [[nodiscard]] bool fails_fault_free(const World& situation, const Scenario& scenario) const;
-  [[nodiscard]] bool fails_in_real_time(const World& situation, const Scenario& scenario) const;
+  /// Approximates `decide` with only a few runs.
+  [[nodiscard]] bool seems_stuck(const World& situation, const Scenario& scenario) const;
 
  private:
-  [[nodiscard]] std::optional<Failure> decide_fault_free(const World& situation,
-                                                         const Scenario& scenario) const;
-  [[nodiscard]] std::optional<Failure> decide_in_real_time(const World& situation,
-                                                           const Scenario& scenario) const;
-
   const Deadline& deadline_;
 };
 

@@ -151,35 +151,21 @@ void FaultFreeCluster::take_urgent_steps(ServerId i) {
   }
 }
 
-// Fails the open calls from node `i` to these peers. Only runtimes with real timers can select
-// calls by peer; for other nodes, all open calls fail.
-void FaultFreeCluster::refuse(ServerId i, ServerSet peers) {
-  if (!nodes.has_real_time()) {
-    for (const Action& input : inputs(i, Purpose::failure)) (void)take(input);
-    return;
-  }
-  for (ServerId peer = 1; peer <= nodes.fault_free.servers(); ++peer) {
-    if (peer == i || !peers.contains(peer) || inputs(i, Purpose::failure).empty()) continue;
-    const kit::Outcome refused = nodes.refused_by(peer, i, world_.node[at(i)]);
-    World next = world_;
-    next.node[at(i)] = refused.node;
-    next.messages.assign(refused.sent.begin(), refused.sent.end());
-    adopt(std::move(next));
-  }
+void FaultFreeCluster::fail_calls(ServerId i) {
+  for (const Action& input : inputs(i, Purpose::failure)) (void)take(input);
 }
 
 void FaultFreeCluster::break_calls() {
-  const std::uint32_t spared = scenario.is_silent ? scenario.down.mask() : 0;
-  for (const ServerId i : live) refuse(i, ServerSet::from_mask(ServerSet::all().mask() & ~spared));
+  for (const ServerId i : live) fail_calls(i);
   // A down node may have left a call to a store open, and that call would block the next tick.
   for (ServerId i = 1; i <= nodes.fault_free.servers() && nodes.goes_by_ticks(); ++i) {
-    if (scenario.down.contains(i)) refuse(i, ServerSet::all());
+    if (scenario.down.contains(i)) fail_calls(i);
   }
 }
 
 void FaultFreeCluster::end_calls() {
   for (const ServerId i : live) {
-    if (!scenario.is_silent && !scenario.down.is_empty()) refuse(i, scenario.down);
+    if (!scenario.down.is_empty()) fail_calls(i);
     for (const Action& input : inputs(i, Purpose::expiry)) {
       if (!one_in(2)) (void)take(input);
     }

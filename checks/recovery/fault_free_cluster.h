@@ -61,17 +61,17 @@ class FaultFreeCluster {
   /// Restarts node `i` if it has exited, and then takes its replies, preempted threads and due
   /// timers.
   void take_urgent_steps(ServerId i);
-  /// Fails all open calls, except calls to silent nodes. Each run begins with this, because a
-  /// connection that loses a message breaks.
+  /// Fails all open calls. Each run begins with this, because a connection that loses a message
+  /// breaks.
   void break_calls();
-  /// Ends the calls to down nodes. They fail at once, or time out if the peer is silent.
+  /// Fails the open calls if a node is down, and lets their deadlines pass.
   void end_calls();
   /// Returns the outcome. With `explains`, it has one sentence about each live node.
   [[nodiscard]] RunOutcome end(std::string span) &&;
 
  private:
   void adopt(World next);
-  void refuse(ServerId i, ServerSet peers);
+  void fail_calls(ServerId i);
   [[nodiscard]] kit::Value next_message();
   void deliver(kit::Value message);
 

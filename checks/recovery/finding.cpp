@@ -69,21 +69,14 @@ class FailingWalk {
   Failure failure;
   bool is_last_fatal = false;  // The cluster recovers without the last step.
 
-  // Shrinks with the cheap fault-free runs first. Real timers may recover from the resulting walk;
-  // then it shrinks with real timers instead.
   void shrink() {
-    constexpr int fault_free_trials = 1000;
-    constexpr int real_trials = 120;
+    constexpr int trials_max = 1000;
     const Scenario scenario = failure.scenario;
-    const auto fails_fault_free = [&](const Walk& walk) {
-      return examiner_.fails_fault_free(end_of(walk), scenario);
+    const auto fails = [&](const Walk& walk) {
+      return examiner_.seems_stuck(end_of(walk), scenario);
     };
-    const auto fails_in_real_time = [&](const Walk& walk) {
-      return examiner_.fails_in_real_time(end_of(walk), scenario);
-    };
-    const bool is_shrunk = examiner_.fails_fault_free(end_of(steps), scenario) &&
-                           shrinks(fails_fault_free, fault_free_trials);
-    if (!is_shrunk && failure.is_real) (void)shrinks(fails_in_real_time, real_trials);
+    const Steps fewer = WalkShrinker(examiner_.nodes, begin_, steps, fails, trials_max).run();
+    if (fewer != steps) adopt_if_stuck(fewer, scenario);
     while (!steps.empty() && !is_last_fatal) {
       const Steps before(steps.begin(), steps.end() - 1);
       const std::optional<Failure> earlier = examiner_.decide(end_of(before), scenario);
@@ -92,7 +85,7 @@ class FailingWalk {
       steps = before;
       failure = *earlier;
     }
-    if (!scenario.down.is_empty()) (void)adopts(steps, {});
+    if (!scenario.down.is_empty()) adopt_if_stuck(steps, {});
   }
 
  private:
@@ -103,14 +96,9 @@ class FailingWalk {
     return end_of(walk_again(examiner_.nodes, begin_, some));
   }
 
-  bool shrinks(Fails fails, int trials_max) {
-    const Steps fewer = WalkShrinker(examiner_.nodes, begin_, steps, fails, trials_max).run();
-    return fewer == steps || adopts(fewer, failure.scenario);
-  }
-
-  bool adopts(const Steps& other, const Scenario& scenario) {
+  void adopt_if_stuck(const Steps& other, const Scenario& scenario) {
     const std::optional<Failure> decided = examiner_.decide(end_of(other), scenario);
-    if (!decided || !decided->outcome.inconclusive_reason.empty()) return false;
+    if (!decided || !decided->outcome.inconclusive_reason.empty()) return;
     const bool is_other_scenario = scenario != failure.scenario;
     steps = other;
     failure = *decided;
@@ -118,7 +106,6 @@ class FailingWalk {
       is_last_fatal = false;
       is_last_fatal = !examiner_.decide(end_of(Steps(steps.begin(), steps.end() - 1)), scenario);
     }
-    return true;
   }
 
   const Examiner& examiner_;
@@ -129,7 +116,6 @@ class FailingWalk {
 // ---- the explanation
 
 std::string evidence_text(const Nodes& nodes, const Failure& failure) {
-  if (failure.is_real) return failure.outcome.real_evidence_text();
   if (nodes.goes_by_ticks()) {
     return fmt::format("in {}, {} in {} other runs", failure.outcome.span,
                        failure.outcome.has_two_leaders ? "and" : "nor", failure.runs - 1);
@@ -156,7 +142,7 @@ Setback setback_of(const Nodes& nodes, const Path<served::Model>& path, const Fa
   const Failure& failure = shrunk.failure;
   const std::size_t last = path.steps.size();
   Setback setback{
-      failure.scenario.down, failure.scenario.is_silent,
+      failure.scenario.down, false,
       fmt::format("{} {}", failure.outcome.symptom_text(), evidence_text(nodes, failure))};
   setback.has_two_leaders = failure.outcome.has_two_leaders;
   const auto say = [&](std::string text, std::vector<std::size_t> steps = {}) {
@@ -222,8 +208,7 @@ std::optional<std::string> objection_to_setback(const Nodes& nodes, const Path<s
       !inconclusive_reason.empty())
     return inconclusive_reason;
   const World end = situation_after(nodes, path, {.end = state_after(path, path.steps.size())});
-  const auto failure =
-      Examiner(nodes, demands, never).decide(end, {setback.down, setback.is_silent});
+  const auto failure = Examiner(nodes, demands, never).decide(end, {setback.down});
   if (!failure) return "the cluster recovers";
   return failure->outcome.inconclusive_reason.empty()
              ? std::nullopt

@@ -1,7 +1,6 @@
 #include "checks/recovery/nodes.h"
 
 #include <algorithm>
-#include <stdexcept>
 #include <utility>
 
 #include <fmt/format.h>
@@ -119,15 +118,6 @@ std::vector<std::string> Nodes::waits(const World& world, ServerId i) const {
                         refusal.empty() ? "possible" : "not possible, as " + refusal)};
   }
   return {};
-}
-
-kit::Outcome Nodes::refused_by(ServerId, ServerId, kit::Value) const {
-  throw std::logic_error("these nodes make no calls");
-}
-
-RunOutcome Nodes::run_in_real_time(const World&, const Scenario&, const Demands&, const RealPlan&,
-                                   const Deadline&) const {
-  throw std::logic_error("these nodes have no real timers");
 }
 
 std::string obstacle_to_recovery(const served::Settings& settings) {

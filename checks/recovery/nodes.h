@@ -11,8 +11,6 @@
 #include <vector>
 
 #include "checks/recovery/node_status.h"
-#include "checks/recovery/run_outcome.h"
-#include "explorer/deadline.h"
 #include "traces/kit/rulebook.h"
 
 namespace scrutineer::recovery {
@@ -48,11 +46,6 @@ struct Stage {
   [[nodiscard]] bool is_timeout(const Action& input) const {
     return text_of(input).waits_for_silence || name_contains(input, "timeout");
   }
-};
-
-struct RealPlan {
-  std::uint64_t seed = 1;
-  bool explains = false;  // The run fills in the explanation of its RunOutcome.
 };
 
 /// Immutable and thread-safe. The functions pass on exceptions from the rules.
@@ -112,21 +105,6 @@ class Nodes {
 
   /// Describes what a live node of `fault_free` waits for, with source locations if they are known.
   [[nodiscard]] virtual std::vector<std::string> waits(const World& world, ServerId i) const;
-
-  // ---- only for code with real timers
-
-  [[nodiscard]] virtual bool has_real_time() const { return false; }
-  /// Returns the state and the messages of node `me` after its open calls to `peer` have failed.
-  [[nodiscard]] virtual kit::Outcome refused_by(ServerId peer, ServerId me, kit::Value node) const;
-  // Rounds may fire timers in an order that never occurs, and they miss bugs in the lengths of
-  // timers. So the next two functions decide whenever the code has them. `begin` must come from
-  // `after_faults`, and they throw WorkStopped.
-  /// Sets `demands.real` and `demands.election`.
-  virtual void measure_real_time(const World& /*begin*/, Demands& /*demands*/,
-                                 const Deadline& /*deadline*/) const {}
-  [[nodiscard]] virtual RunOutcome run_in_real_time(const World& begin, const Scenario& scenario,
-                                                    const Demands& demands, const RealPlan& plan,
-                                                    const Deadline& deadline) const;
 
  protected:
   Nodes(const served::Settings& its_settings, std::shared_ptr<const kit::Protocol> beyond_bounds);

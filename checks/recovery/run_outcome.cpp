@@ -18,11 +18,6 @@ std::string_view RunOutcome::symptom_text() const {
   return "no leader stays in office";
 }
 
-std::string RunOutcome::real_evidence_text() const {
-  return fmt::format("in {} of {} runs of {} with real timers",
-                     has_two_leaders || has_spin ? "each" : "any", real_runs, span);
-}
-
 std::vector<std::string> dropped_goals(const Demand& demand, std::string_view why_alone) {
   std::vector<std::string> notes;
   const auto note = [&](std::string_view what, std::string_view why) {

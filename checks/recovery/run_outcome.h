@@ -10,9 +10,6 @@
 
 namespace scrutineer::recovery {
 
-/// A violation needs this many failed runs with real timers.
-inline constexpr int real_runs = 5;
-
 struct RunOutcome {
   Goal best = Goal::nothing;  // The run has met no higher goal.
   /// The highest goal in the second half of the run, when stale leaders have stepped down.
@@ -34,8 +31,6 @@ struct RunOutcome {
   }
   /// Returns a text such as "no leader comes".
   [[nodiscard]] std::string_view symptom_text() const;
-  /// Returns a text such as "in any of 5 runs of 16 s with real timers".
-  [[nodiscard]] std::string real_evidence_text() const;
 };
 
 /// Tells the user which goals the demand has dropped. `why_alone` is the reason for `somebody`.

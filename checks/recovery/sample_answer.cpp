@@ -35,8 +35,6 @@ void add_remarks(const Sample& sample, const Tally& tally, LivenessResult& answe
   for (const std::string& note : tally.demands.value_or(Demands()).notes) {
     answer.remarks.push_back(notice(name, note));
   }
-  if (tally.demands && !tally.demands->warning.empty())
-    answer.remarks.emplace_back(notice(name, tally.demands->warning)).kind = Remark::Kind::warning;
   if (tally.undecided == 0) return;
   const std::string text = fmt::format(
       "the cluster may not recover from {}, but that is not confirmed: {}",
@@ -60,6 +58,34 @@ LivenessResult answer_of(const Sample& sample, const Tally& tally, const Livenes
   answer.is_vacuous = tally.is_vacuous();
   if (sample.finding) answer.sequel = sample.finding->sequel;
   add_remarks(sample, tally, answer);
+  return answer;
+}
+
+LivenessResult answer_of(const CheckOutcome& simulated, const LivenessQuestion& question,
+                         const Settings& settings) {
+  const simulation::Tally& runs = *simulated.simulated;
+  const CheckedProperty& found = simulated.properties.back();
+  const std::uint64_t undecided = runs.undecided.count + runs.void_runs.count;
+  Sample sample;
+  if (found.liveness) sample.finding = {{}, found.liveness->sequel};
+  LivenessResult answer =
+      answer_of(sample,
+                {runs.recovered + undecided, undecided,
+                 (runs.undecided.count > 0 ? runs.undecided : runs.void_runs).first_reason},
+                question, settings);
+  answer.simulated = simulated.simulated;
+  answer.trace = found.trace;
+  answer.simulated_model = found.simulated_model;
+  answer.is_vacuous = !runs.obstacle.empty();
+  if (answer.is_vacuous) answer.remarks.push_back({found.name, runs.obstacle});
+  for (const Remark& one : runs.remarks) {
+    if (one.subject == found.name) answer.remarks.push_back(one);
+  }
+  if (answer.trace || answer.is_vacuous) return answer;
+  answer.stop = simulated.stop;
+  if (answer.stop != StopReason::exhausted) return answer;
+  if (answer.open_reason.empty()) answer.open_reason = runs.shortcoming();
+  if (!answer.open_reason.empty()) answer.stop = left_open;
   return answer;
 }
 

@@ -99,9 +99,8 @@ class Sampler {
       tally_.demands = demands_on(nodes_, deadline_);
     trials.resize(batch.take(workers_, [&](std::size_t k) {
       if (!trials[k].is_new || tally_.demands->is_empty()) return false;
-      trials[k].failure =
-          Examiner(nodes_, *tally_.demands, deadline_)
-              .examine(situation_after(nodes_, prefix_, trials[k].walk), walks_ + k);
+      trials[k].failure = Examiner(nodes_, *tally_.demands, deadline_)
+                              .examine(situation_after(nodes_, prefix_, trials[k].walk));
       if (trials[k].failure && !unrealistic_prefix_.empty())
         trials[k].failure->outcome.inconclusive_reason = unrealistic_prefix_;
       return trials[k].ends_sample();

@@ -1,11 +1,10 @@
 // The property `recovers`: cause faults, stop them, and see whether a steady leader comes. Begin
-// here to read this folder.
+// here to read this folder. It serves models, and programs that cannot be simulated.
 //
 //   1. A random walk causes faults (`walks.h`). One of its states, with all messages lost, is a
 //      *situation*.
 //   2. The examiner (`examiner.h`) tries each *scenario* from there: all nodes up, or a minority
-//      down. It looks for a run that elects a leader, in rounds (`fault_free_runs.h`) or with real
-//      timers (`Nodes::run_in_real_time`).
+//      down. It looks for a run that elects a leader, in rounds (`fault_free_runs.h`).
 //   3. If all runs fail, the walk becomes a short trace (`finding.h`).
 //
 // A sample finds bugs, but proves nothing. `checks/liveness/` can prove liveness, but it needs a

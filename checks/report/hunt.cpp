@@ -23,7 +23,7 @@ std::string hunt_details(const Check& check, const HuntOutcome& outcome) {
         one.trace ? fmt::format("{} {}; found {}", is_witness ? "witnessed after" : "violated in",
                                 length_text(one),
                                 outcome.found_at.empty()
-                                    ? "by a walk"
+                                    ? one.simulated_model ? "by a simulated run" : "by a walk"
                                     : fmt::format("at width {}", outcome.found_at[p]))
                   : fmt::format("undecided: no {} was found", is_witness ? "witness" : "violation");
     results.push_back({one.name, result, !one.trace});
@@ -59,6 +59,9 @@ std::string hunt_verdict(const Check& check, const HuntOutcome& outcome) {
           ? fmt::format("INCOMPLETE: the hunt met no violation; {}; nothing is proved", end)
           : fmt::format("VIOLATED: {}; found by a hunt, not proved shortest{}",
                         fmt::join(violated, ", "), is_limit(outcome.stop) ? "; " + end : "");
+  if (outcome.simulated)
+    return fmt::format("{}\n  {}", printable(head),
+                       simulated_bounds_text(*outcome.properties.back().liveness));
   const std::string constraint = check.protocol->constraint;
   return fmt::format("{}\n  within {}{}{}; no reductions\n", printable(head),
                      check.protocol->bounds_text(check.settings), constraint.empty() ? "" : "; ",

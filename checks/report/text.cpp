@@ -238,6 +238,7 @@ std::string reductions_text(const ReductionPlan& plan) {
 
 // The terms of a trace may be higher than max_term, which then is about the distance between them.
 std::string future_bounds(const Check& check, const LivenessResult& future) {
+  if (future.simulated) return simulated_bounds_text(future);
   if (future.question.is_sampled()) {
     return fmt::format("random runs with seed {} within {}\n", future.question.seed,
                        check.protocol->bounds_text(future.settings));
@@ -282,6 +283,12 @@ Story story_with(const Check& check, const One& one, const Trace& trace,
 
 std::string length_text(const One& one) {
   return steps_text(one.length(), one.liveness ? one.liveness->sequel.losses() : 0);
+}
+
+std::string simulated_bounds_text(const LivenessResult& sample) {
+  return fmt::format(
+      "simulated runs of {} with seed {}, with each fault that you have not bounded\n",
+      count_text(at(sample.settings["servers"]), "server", "servers"), sample.question.seed);
 }
 
 std::string recovered_text(std::uint64_t situations) {

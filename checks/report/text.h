@@ -87,6 +87,8 @@ void add_shown_values(Story& story, const TraceFile& trace,
 /// Says in a line what the search of a dry run has tried; empty for a model without tables.
 [[nodiscard]] std::string tried_text(const CheckOutcome& outcome);
 
+/// Returns the line that says what the runs of a simulated sample have tried.
+[[nodiscard]] std::string simulated_bounds_text(const LivenessResult& sample);
 /// "the cluster recovered from 500 situations".
 [[nodiscard]] std::string recovered_text(std::uint64_t situations);
 /// Returns "6 steps", or "6 steps and a loss of messages". REQUIRES: a trace.

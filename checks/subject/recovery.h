@@ -4,7 +4,6 @@
 // tally of the earlier one, so it examines no situation twice.
 #pragma once
 
-#include <chrono>
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -46,17 +45,10 @@ struct Demand {
 /// Recovery demands only what the same nodes achieve without any fault.
 struct Demands {
   Demand fault_free = {};
-  Demand real = {Goal::nothing};  // for runs with real timers; `nothing` if there are none
-  /// How long an election takes with real timers. The length of a run is a multiple of it.
-  std::chrono::microseconds election{};
   std::vector<ServerSet> minorities = {};  // the sets of nodes that may stay down
   std::vector<std::string> notes = {};     // they tell the user which goals were dropped, and why
-  std::string warning = {};                // if set, leaders keep being deposed even without faults
 
-  [[nodiscard]] bool has_real_time() const { return real.goal > Goal::nothing; }
-  [[nodiscard]] bool is_empty() const {
-    return fault_free.goal == Goal::nothing && !has_real_time();
-  }
+  [[nodiscard]] bool is_empty() const { return fault_free.goal == Goal::nothing; }
 };
 
 struct Tally {

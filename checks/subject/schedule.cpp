@@ -63,7 +63,8 @@ std::optional<CheckOutcome> Subject::follow(const Settings& values, const Proper
     if (auto fallen = fall_along(*model(values, one), one, schedule))
       outcome.properties.push_back(*std::move(fallen));
   }
-  if (schedule.sequel && choice.recovery() != nullptr) {
+  // Only a simulation decides whether such code recovers, and it cannot take a search's steps.
+  if (schedule.sequel && choice.recovery() != nullptr && !has_simulator()) {
     if (auto answer = setback_after(model(values), *choice.recovery(), schedule))
       add_answer(outcome, std::move(answer));
   }

@@ -20,8 +20,6 @@ namespace {
 
 // The first sample is limited, so that a sweep which proves all its bounds ends early.
 constexpr std::uint64_t situations_of_first_sample = 4 * usual_situations;
-// After a simulation, one hunt takes the place of both samples.
-constexpr std::uint64_t situations_of_hunt = 2 * situations_of_first_sample;
 constexpr std::uint64_t situations_after_finding = 200;
 constexpr std::uint64_t situations_min = 50;  // A smaller unfinished sample counts as undecided.
 
@@ -98,23 +96,12 @@ class Recovering final : public Strategy {
       go_on(scheduler, table, scheduler.within_share(end, time_budget::recovery_sample),
             situations_of_first_sample);
     };
-    const auto unless_simulated = [first](Scheduler& scheduler, ResultTable& table,
-                                          const Deadline& end) {
-      if (table.plan.simulations.empty()) first(scheduler, table, end);
-    };
-    const auto after_simulation = [this, first](Scheduler& scheduler, ResultTable& table,
-                                                const Deadline& end) {
-      if (table.has_simulated_recovery) return hunt(scheduler, table, end);
-      if (!table.plan.simulations.empty()) first(scheduler, table, end);
-    };
     const auto second = [this](Scheduler& scheduler, ResultTable& table, const Deadline& end) {
       if (table.has_partly_searched_bounds())
         go_on(scheduler, table, scheduler.within_share(end, time_budget::recovery_sample),
               UINT64_MAX);
     };
-    return {{phase_end::first_recovery, unless_simulated},
-            {phase_end::late_recovery, after_simulation},
-            {phase_end::second_recovery, second}};
+    return {{phase_end::first_recovery, first}, {phase_end::second_recovery, second}};
   }
 
   void look_further(Scheduler& scheduler, ResultTable& table, const Deadline& end) override {
@@ -134,23 +121,8 @@ class Recovering final : public Strategy {
 
   void go_on(Scheduler& scheduler, ResultTable& table, const Deadline& end,
              std::uint64_t situations) {
-    if (!table.has_simulated_recovery && is_asked(scheduler))
+    if (table.plan.simulations.empty() && is_asked(scheduler))
       walk(scheduler, table, sample_of(table), end, situations);
-  }
-
-  // Walks reuse each answer of the code, so in a small program they reach more situations than a
-  // simulation does. They get the time that it has left, unless a lease's margins need that. They
-  // only look for a bug: the report and the gate have the simulation. Without terms, recovery is
-  // the main property, so they get a share of their own.
-  void hunt(Scheduler& scheduler, ResultTable& table, const Deadline& end) const {
-    if (!is_asked(scheduler) || table.plan.has_margins) return;
-    Deadline until = scheduler.within_share(end, time_budget::first_simulation);
-    for (const Attempt& one : table.simulations)
-      until = until.later_by(-Seconds(one.outcome.seconds));
-    if (table.plan.lacks_terms) until = scheduler.within_share({}, time_budget::recovery_sample);
-    Sample sample(table.plan.varied, seed_);
-    walk(scheduler, table, sample, until, situations_of_hunt);
-    table.sample.reset();
   }
 
   [[nodiscard]] static bool is_asked(const Scheduler& scheduler) {

@@ -139,9 +139,8 @@ struct ResultTable {
 
   /// These simulations have found nothing. A gate repeats the ones whose verdict is *sampled*.
   std::vector<Attempt> simulations;
-  bool has_simulated_recovery = false;  // The walks of recovery then only look for bugs.
-  std::string simulation_obstacle;      // If set, this says why no run can be simulated.
-  std::string view_error;  // If set, this mistake in the view invalidates all searches.
+  std::string simulation_obstacle;  // If set, this says why no run can be simulated.
+  std::string view_error;           // If set, this mistake in the view invalidates all searches.
   SweepEvidence evidence;
   // The reason says why the evidence is not enough.
   std::string reason = "no proof came to its end in time";

@@ -187,7 +187,7 @@ class Simulating final : public Strategy {
       if (session->has_runs() && !scheduler.has_finding())
         attempt++->outcome.coverage = session->running->simulator->coverage();
     }
-    if (!table.has_simulated_recovery) return;
+    if (all.empty() || !all[0]->has_runs() || !asks_recovery(table)) return;
     const bool is_violated =
         scheduler.has_cause([](const Cause& one) { return one.property == recovers_name; });
     table.sections.insert(std::ranges::find(table.sections, all[0]),
@@ -308,7 +308,6 @@ class Simulating final : public Strategy {
   // Tells the other strategies and the gate what the simulations have done so far.
   void record(ResultTable& table) {
     table.simulations.clear();
-    table.has_simulated_recovery = false;
     for (const auto& session : sessions_of(table)) {
       if (!session->has_runs()) continue;
       const Tally& tally = session->tally();
@@ -320,10 +319,6 @@ class Simulating final : public Strategy {
       attempt.outcome.simulated = std::make_shared<const Tally>(tally);
       if (!session->plan.is_extra && tally.shortcoming().empty())
         attempt.outcome.verdict = Verdict::sampled;
-      if (session->is_first)
-        table.has_simulated_recovery =
-            asks_recovery(table) &&
-            tally.recovered >= tally.undecided.count + tally.void_runs.count;
     }
   }
 

@@ -17,8 +17,6 @@ inline constexpr double first_recovery = 0.2;
 inline constexpr double short_hunts = 0.29;
 /// Code with real timers is simulated, in place of the first sample of recovery.
 inline constexpr double first_simulation = 0.34;
-/// That sample comes now, if the simulation has left time or cannot decide about recovery.
-inline constexpr double late_recovery = 0.38;
 /// Ever longer hunts try the likely bounds.
 inline constexpr double likely_hunts = 0.4;
 /// Proofs get the longest phase, because only they can make the sweep hold.

@@ -91,7 +91,8 @@ class ReplayCommand : public Command {
         simulated ? simulation::departure_from(recorded_run(trace), simulated->script,
                                                live.program(), values)
                   : node::departure_from(recorded_run(trace), *live.program().program_for(values));
-    if (!departure && trace.sequel && trace.sequel->setback)
+    // A simulation cannot go on from the steps of a search.
+    if (!departure && trace.sequel && trace.sequel->setback && (simulated || !live.has_simulator()))
       return ask_for_recovery(live, values, trace, replay);
     replay.sequel.reset();
     if (!departure) return;

@@ -36,7 +36,7 @@ constexpr CommandHelp hunt_help = {
     .summary = "Hunt for deep bugs in a model that is too large to check",
     .notes = R"(
 The hunt keeps a state only if it shows something new, and widens until a limit ends it.
-With --property recovers it takes the random walks of recovery instead.)",
+With --property recovers it takes the random runs of that property instead.)",
     .examples = R"(
   {0} hunt --time-limit 10s --trace found.json)",
     .ending = R"(

@@ -385,13 +385,10 @@ class SuiteReader {
       return find_setting(run.settings.table(), key) == nullptr;
     };
     const bool simulates = run.method == Method::simulate;
-    for (const std::string_view key : {"runs", "keeps", "situations"}) {
-      if (!table.contains(key) || !is_ours(key) || simulates != (key == "situations")) continue;
-      reject_node(
-          path_, *table.get(key),
-          simulates
-              ? "a simulation has no situations; accepted: runs"
-              : fmt::format("{} is about a simulation; accepted: search = \"simulate\"", key));
+    for (const std::string_view key : {"runs", "keeps"}) {
+      if (!table.contains(key) || !is_ours(key) || simulates) continue;
+      reject_node(path_, *table.get(key),
+                  fmt::format("{} is about a simulation; accepted: search = \"simulate\"", key));
     }
     simulation::Request& request = run.simulation;
     for (const Setting& row : run.settings.table()) {
@@ -402,7 +399,8 @@ class SuiteReader {
     }
     if (!simulates || !run.protocol->has_simulator()) return;
     request.seed = sample_number(run, table, "seed", 0).value_or(request.seed);
-    request.runs = sample_number(run, table, "runs", 1).value_or(request.runs);
+    for (const std::string_view key : {"situations", "runs"})
+      request.runs = sample_number(run, table, key, 1).value_or(request.runs);
     if (const toml::node* const node = value(table, "keeps"); node != nullptr && is_ours("keeps"))
       request.keeps = achievements_in(*node);
     Check check = run.check();

@@ -7,8 +7,7 @@
 #include <fmt/ranges.h>
 #include <nlohmann/json.hpp>
 
-#include "programs/simulation/runs/baseline.h"
-#include "programs/simulation/runs/recovery.h"
+#include "programs/simulation/cluster/cluster.h"
 #include "programs/wire/members.h"
 #include "programs/wire/stop_signals.h"
 
@@ -35,11 +34,8 @@ recovery::NodeStatus status_of(const Answer& answer, const Rules& rules) {
 class ProgramNodes final : public recovery::Nodes {
  public:
   ProgramNodes(CheckedProgram& program, const served::Settings& its_settings,
-               std::shared_ptr<const Rules> rules, std::shared_ptr<const Rules> unbounded)
-      : Nodes(its_settings, unbounded),
-        program_(program),
-        rules_(std::move(rules)),
-        unbounded_(std::move(unbounded)) {}
+               std::shared_ptr<const Rules> rules)
+      : Nodes(its_settings, rules->unbounded()), program_(program), rules_(std::move(rules)) {}
 
   [[nodiscard]] bool goes_by_ticks() const override {
     return program_.environment() != Environment{};
@@ -161,66 +157,20 @@ class ProgramNodes final : public recovery::Nodes {
   [[nodiscard]] std::vector<std::string> waits(const kit::World& world, ServerId i) const override {
     const Transition* const history = rules_->history_in(i, world.node[at(i)]);
     if (history == nullptr) return {"it has panicked, or does not start"};
-    if (program_.reports_waits()) return simulation::waits_after(setup_, *history);
+    if (program_.reports_waits())
+      return simulation::waits_after({program_, settings.values, {}}, *history);
     const std::set<std::string>& inputs = history->answer->inputs;
     if (!inputs.empty()) return {fmt::format("it offers {}", fmt::join(inputs, ", "))};
     return {"it offers no input"};
   }
 
-  // ---- real timers
-
-  [[nodiscard]] bool has_real_time() const override {
-    return program_.has_real_time() && !goes_by_ticks();
-  }
-
-  [[nodiscard]] kit::Outcome refused_by(ServerId peer, ServerId me,
-                                        kit::Value node) const override {
-    return unbounded_->after_input(me, node, simulation::refusal_of(peer));
-  }
-
-  void measure_real_time(const kit::World& begin, recovery::Demands& demands,
-                         const Deadline& deadline) const override {
-    const simulation::Baseline baseline = simulation::measure_baseline(
-        setup_, deadline, [&](simulation::Driver& driver) { adopt(driver, begin, {}); });
-    if (!baseline.obstacle.empty())
-      return demands.notes.push_back("runs with real timers confirm nothing, since " +
-                                     baseline.obstacle);
-    demands.real = baseline.demand;
-    demands.election = baseline.election;
-    demands.warning = baseline.tenure_warning(setup_);
-    // A sample has no separate finding for a short tenure, so its runs must fail for that.
-    if (baseline.short_tenure && baseline.has_heartbeats)
-      demands.real.goal = recovery::Goal::steady;
-  }
-
-  [[nodiscard]] recovery::RunOutcome run_in_real_time(const kit::World& begin,
-                                                      const recovery::Scenario& scenario,
-                                                      const recovery::Demands& demands,
-                                                      const recovery::RealPlan& plan,
-                                                      const Deadline& deadline) const override {
-    simulation::Cluster cluster(setup_, deadline);
-    const auto driver = simulation::fault_free_driver(cluster, demands.election, plan.seed);
-    adopt(*driver, begin, scenario);
-    simulation::Recovery outcome =
-        await_recovery(*driver, demands.real, {.is_thorough = plan.explains});
-    return static_cast<recovery::RunOutcome&&>(outcome);
-  }
-
  private:
-  void adopt(simulation::Driver& driver, const kit::World& begin,
-             const recovery::Scenario& scenario) const {
-    for (ServerId i = 1; i <= setup_.servers; ++i)
-      driver.cluster.adopt(i, rules_->history_in(i, begin.node[at(i)]), driver.chance.seed());
-    driver.end_faults({scenario});
-  }
-
   [[nodiscard]] const Meaning& meaning_of(const kit::Action& input) const {
     return rules_->meaning_of(with_faults.machine.kinds().input_of(input.kind));
   }
 
   CheckedProgram& program_;
-  const simulation::Setup setup_{program_, settings.values, {}};
-  std::shared_ptr<const Rules> rules_, unbounded_;
+  std::shared_ptr<const Rules> rules_;
   Shards<recovery::NodeStatus> statuses_;  // The result of `status` is cached for each local state.
 };
 
@@ -228,8 +178,8 @@ class ProgramNodes final : public recovery::Nodes {
 
 std::unique_ptr<const recovery::Nodes> recovery_nodes(CheckedProgram& program,
                                                       const served::Settings& settings) {
-  const std::shared_ptr<const Rules> rules = program.rules_of(settings.rules->extent());
-  return std::make_unique<const ProgramNodes>(program, settings, rules, rules->unbounded());
+  return std::make_unique<const ProgramNodes>(program, settings,
+                                              program.rules_of(settings.rules->extent()));
 }
 
 }  // namespace scrutineer::node

@@ -1,4 +1,4 @@
-// Implements `recovery::Nodes` for a node program, from its views, its inputs and its real timers.
+// Implements `recovery::Nodes` for a node program, from its views and its inputs.
 #pragma once
 
 #include <memory>

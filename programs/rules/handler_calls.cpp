@@ -369,13 +369,6 @@ kit::Outcome Rules::turn(ServerId me, kit::Value node, const kit::Event& event,
   return notes != nullptr ? run() : remembered_->turn(me, node, event, run);
 }
 
-kit::Outcome Rules::after_input(ServerId me, kit::Value node, const std::string& name) const {
-  const Transition& transition = *program_->transition_for(
-      history_in(me, node), {Request::Kind::input, no_server, number_of_json(name)});
-  require_words(transition);
-  return outcome_of(transition, node, pending_in(node));
-}
-
 // Requests only the transitions that the handler calls would request. Plain steps go first, because
 // their answers say which variants exist.
 void Rules::prepare(std::span<const kit::ComingTurn> turns, FunctionRef<void()> poll) const {

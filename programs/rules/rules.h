@@ -111,9 +111,6 @@ class Rules final : public kit::Protocol,
       std::shared_ptr<Program> program, std::map<std::uint64_t, std::string> body_texts) const;
   /// Returns a copy with the same layout of values, but without bounds on terms and entries.
   [[nodiscard]] std::shared_ptr<const Rules> unbounded() const;
-  /// Applies an input to a running node, even if the node does not offer it.
-  [[nodiscard]] kit::Outcome after_input(ServerId me, kit::Value node,
-                                         const std::string& name) const;
   /// Returns the member of nodes with this name in the view, or null if there is none.
   [[nodiscard]] const kit::FieldPlace* member(std::string_view name) const;
   /// Returns a value of the node or the service that has only the answer's view, for a property to

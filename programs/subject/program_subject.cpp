@@ -259,6 +259,12 @@ LivenessResult ProgramSubject::check_liveness(const Values& values,
   return result;
 }
 
+std::string ProgramSubject::obstacle_to_recovery(const Values& values) const {
+  if (program_->has_simulation() && starts_in_trace())
+    return "its simulated runs cannot start in a trace";
+  return KitSubject::obstacle_to_recovery(values);
+}
+
 std::unique_ptr<const recovery::Nodes> ProgramSubject::nodes_in(
     const served::Settings& here) const {
   return recovery_nodes(*program_, here);
@@ -267,6 +273,7 @@ std::unique_ptr<const recovery::Nodes> ProgramSubject::nodes_in(
 CheckOutcome ProgramSubject::sample_recovery(const Values& values, const PropertyChoice& choice,
                                              const SearchOptions& options,
                                              recovery::Tally& tally) const {
+  SCRUTINEER_REQUIRES(!has_simulator());
   require_searchable(values, choice);
   const Deadline deadline = options.deadline();
   CheckOutcome outcome;
@@ -391,6 +398,16 @@ CheckOutcome ProgramSubject::rehearse(Check trial, CheckOptions options,
 void ProgramSubject::check_vacuity(const Check& check, const CheckOptions& options,
                                    CheckOutcome& outcome) const try {
   const auto rules = program_->rules(check.settings);
+  // The bounds and the assumptions of a search say nothing about simulated runs.
+  if (has_simulator() && check.properties.recovery() != nullptr && outcome.properties.size() == 1) {
+    outcome.simulated = outcome.properties[0].liveness->simulated;
+    KitSubject::check_vacuity(check, options, outcome);
+    std::ranges::move(remarks_on_store(rules->program(), check),
+                      std::back_inserter(outcome.remarks));
+    for (const std::string& text : outcome.simulated->relies_on)
+      outcome.remarks.push_back(notice("adapter", "the adapter assumes: " + text));
+    return;
+  }
   SpotCheckCounts tests;
   if (needs_spot_checks(check, outcome)) {
     tests = make_spot_checks(*rules, check, options, outcome);

@@ -49,6 +49,7 @@ class ProgramSubject final : public served::KitSubject {
                                               const LivenessQuestion& question,
                                               const CheckOptions& options,
                                               const ReductionNames& in_force) const override;
+  [[nodiscard]] std::string obstacle_to_recovery(const Values& values) const override;
   [[nodiscard]] CheckOutcome sample_recovery(const Values& values, const PropertyChoice& choice,
                                              const SearchOptions& options,
                                              recovery::Tally& tally) const override;

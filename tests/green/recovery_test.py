@@ -17,13 +17,13 @@ FAULTS = {
 
 # With the words of the finding, and whether only SCRUTINEER_TEST_ALL tries it.
 BUGS = {
-    "denial-resets-timer": (["no leader comes", "with real timers"], False),
+    "denial-resets-timer": (["in (*Node).seeTerm", "with real timers"], False),
     "electing-flag": (["no leader comes", "waits for"], True),
     "electing-flag-cleared": (["stays silent"], True),
     "equal-log-refused": (["no leader comes", "runs of 40 rounds", "The last round"], False),
     "inflight-never-cleared": (["no leader gets all nodes"], False),
-    "campaign-once": (["no leader comes in a loop of"], True),
-    "lease-no-expiry": (["no leader comes in a loop of", "stays down"], False),
+    "campaign-once": (["no leader comes", "with real timers"], True),
+    "lease-no-expiry": (["no leader comes", "stays down"], False),
     "lock-over-call": (["waits for the reply to RequestVote", "node.go:"], False),
     "peer-given-up": (["leader"], True),
     "timer-not-rearmed": (["no leader comes", "stays down"], True),
@@ -66,6 +66,28 @@ class Recovery(unittest.TestCase):
                 expect(found, 1, "VIOLATED: recovers", *words)
                 expect(run("show", trace), 0, *words)
                 expect(run("replay", trace, *program), 0, "so recovers is violated")
+
+    def test_a_situation_of_code_with_a_simulation_is_a_run(self):
+        words = ["check", "--go", INCIDENT / "correct", "--property", "recovers"]
+        result = result_of(*words, "--situations", 40)
+        self.assertEqual((result["verdict"], result["simulation"]["runs"]), ("sampled", 40))
+        self.assertEqual(result["properties"][0]["future"]["situations"], 40)
+        expect(run(*words, "--servers", 1), 3, "elect nobody")
+
+    def test_runs_that_end_in_a_panic_are_no_evidence(self):
+        code = pathlib.Path(shutil.copytree(INCIDENT / "correct", self.folder / "code"))
+        shutil.copy(INCIDENT / "go.mod", code)
+        source, line = code / "node.go", "n.role = Leader"
+        source.write_text(source.read_text().replace(
+            line, line + '; if n.Term > 1 { panic("a later leader") }'))
+        expect(run("check", "--go", code, "--property", "recovers", "--situations", 40), 2,
+               "that is not confirmed: a node panics")
+
+    def test_a_simulation_cannot_start_in_a_trace(self):
+        program, trace = ["--go", INCIDENT / "split-brain"], self.folder / "t.json"
+        expect(run("check", *program, "--trace", trace), 1)
+        expect(run("check", *program, "--start", trace, "--property", "recovers"), 65,
+               "cannot start in a trace")
 
     def test_a_bound_in_any_run_leaves_the_situation_undecided(self):
         words = ["check", "--property", "recovers", "--servers", 2]

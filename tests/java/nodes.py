@@ -58,3 +58,20 @@ def answers(folder, *requests, **settings):
     output = subprocess.run(command_of(folder), input="\n".join(lines) + "\n", text=True,
                             stdout=subprocess.PIPE, check=True).stdout
     return [json.loads(line) for line in output.split("\n")[1:-1]]
+
+
+def simulated_views(folder, timers, **settings):
+    """Returns the views of a simulated node whose earliest timer fires so many times."""
+    with subprocess.Popen(command_of(folder), stdin=subprocess.PIPE, stdout=subprocess.PIPE,
+                          text=True) as process:
+        def ask(request):
+            print(json.dumps(request), file=process.stdin, flush=True)
+            return json.loads(process.stdout.readline())
+
+        ask({**HELLO, "settings": settings})
+        found = [ask({**START, "seed": 1, "now": 0})]
+        for _ in range(timers):
+            last = found[-1]
+            found.append(ask({"type": "timer", "timer": last["timer"], "seed": 1,
+                              "now": last["next"]}))
+    return [one["view"] for one in found if "view" in one]

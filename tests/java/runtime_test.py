@@ -8,7 +8,8 @@ import shutil
 import tempfile
 import unittest
 
-from nodes import ALONE, HERE, START, TIMEOUT, answers, built, compile_plainly, tool
+from nodes import (ALONE, HERE, START, TIMEOUT, answers, built, compile_plainly, simulated_views,
+                   tool)
 from running import ROOT, expect, run, sets
 
 SCRATCH = tempfile.TemporaryDirectory()
@@ -188,8 +189,8 @@ class Endings(unittest.TestCase):
         found = first_timeouts(["librarySpin", "longLibrarySpin"])
         self.assertEqual(found["librarySpin"]["view"]["seen"], "passed")
         self.assertIs(found["longLibrarySpin"]["search_only"], True)
-        answer, = steps("longLibrarySpin", {"type": "real_time", "seed": 1, "now": 1_500_000})
-        self.assertEqual(answer["view"]["seen"], "passed")
+        views = simulated_views(cases(), 10, name="longLibrarySpin")
+        self.assertEqual(views[-1]["seen"], "passed")
 
     def test_a_refused_initialiser_is_refused_alike_for_the_next_node(self):
         first, _, second = steps("libraryThread", TIMEOUT, START, TIMEOUT)

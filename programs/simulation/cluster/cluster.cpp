@@ -33,17 +33,6 @@ std::vector<std::string> lines_in(std::string_view answer, std::string_view name
 
 constexpr std::string_view waits_request = "{\"type\":\"waits\"}\n";
 
-std::string real_time_request(std::uint32_t seed) {
-  return fmt::format("{{\"type\":\"real_time\",\"seed\":{}}}\n", seed);
-}
-
-std::string ask_after(Processes& processes, const node::Transition& history,
-                      std::string_view request) {
-  std::string lines;
-  for (const node::Request& one : node::requests_of(&history)) lines += one.line(true) + '\n';
-  return processes.ask(history.server, lines.append(request), history.length + 1);
-}
-
 // The numbers in a panic differ from run to run, except for its line.
 std::uint64_t hash_of_panic(std::string_view text) {
   std::uint64_t hash = 0;
@@ -95,26 +84,12 @@ std::uint64_t Cluster::delivery_kind(const Message& message) const {
 
 // ---- requests that are not steps
 
-void Cluster::adopt(ServerId i, const node::Transition* history, std::uint32_t seed) {
-  is_adopted_ = true;
-  leave_bounds();
-  if (history == nullptr) return;
-  Step start{Kind::start, i};
-  apply(start, i, Reply::of(ask_after(processes, *history, real_time_request(seed))));
-}
-
-// A start ends the real timers, so the node has to get them again.
-void Cluster::restart_adopted(Step& step) {
-  const ServerId i = step.node;
-  Party& party = parties_[at(i)];
-  party.origin = party.clock = step.time + step.skew;
-  apply(step, i, Reply::of(ask(i, head_of_request(step) + "}\n")));
-  if (party.is_up && !is_over()) apply(step, i, Reply::of(ask(i, real_time_request(step.seed))));
-}
-
 std::vector<std::string> waits_after(const Setup& setup, const node::Transition& history) {
-  Processes processes(setup, Use::run);
-  return lines_in(ask_after(processes, history, waits_request), R"("waits")");
+  std::string lines;
+  for (const node::Request& one : node::requests_of(&history)) lines += one.line(true) + '\n';
+  lines += waits_request;
+  return lines_in(Processes(setup, Use::run).ask(history.server, lines, history.length + 1),
+                  R"("waits")");
 }
 
 void Cluster::stop(ServerId i) {
@@ -135,7 +110,7 @@ std::vector<std::string> Cluster::fire_long_timers(ServerId i) {
   leave_bounds();
   const std::string answer =
       processes.ask(i, fmt::format("{{\"type\":\"long_timers\",\"seed\":1,\"now\":{}}}\n",
-                                   ((*this)[i].clock - (*this)[i].origin).count()));
+                                   (*this)[i].clock.count()));
   Step timer{.kind = Kind::timer, .node = i, .time = now, .skew = (*this)[i].clock - now};
   apply(timer, i, Reply::of(answer));
   return lines_in(answer, R"("fired")");
@@ -163,8 +138,6 @@ bool Cluster::take(Step step) {
     for (Message& one : messages) one.is_lost = true;
   } else if (step.kind == Kind::drop) {
     note_request(step);
-  } else if (step.kind == Kind::start && is_adopted_) {
-    restart_adopted(step);
   } else if (!take_at_party(step)) {
     return false;
   }
@@ -256,15 +229,11 @@ void Cluster::note_request(const Step& step, bool is_held) {
     if (step.kind == Kind::fail) calls().fail(party.pending, slot);
     party.pending.slots[slot] = {};
   } else if (step.kind == Kind::fail) {
-    close_calls(step.node, [&](const Message& one) {
-      return is_adopted_ ? one.to == message.to : &one == &message;
-    });
+    close_calls(step.node, [&](const Message& one) { return &one == &message; });
   } else {
     ++message.deliveries;
-    // An adopted node does not say which messages are calls, so each counts as one until it
-    // arrives.
-    if (!message.reply_to && !is_adopted_) return;
-    const Message& call = messages[message.reply_to.value_or(step.message)];
+    if (!message.reply_to) return;
+    const Message& call = messages[*message.reply_to];
     close_calls(call.from, [&](const Message& one) { return &one == &call; });
   }
 }
@@ -298,7 +267,7 @@ void Cluster::apply(Step& step, ServerId i, const Reply& reply) {
     throw kit::Refusal("the store does not answer a call; accepted: exactly one message");
   for (const std::string_view one : sent) post(step, one);
   if (!reply.exit.empty()) parties_[at(i)].last_exit = first_line(text_in(reply.exit));
-  if (setup.speaks_of_clients && !is_adopted_ && !reply.replies.empty())
+  if (setup.speaks_of_clients && !reply.replies.empty())
     hear_replies(i, reply.replies_before(crash_point), reply.view);
   if (step.kind == Kind::crash || twist.has_crash_point || !reply.exit.empty())
     return go_down(step, disk, !sent.empty());
@@ -315,38 +284,29 @@ void Cluster::apply(Step& step, ServerId i, const Reply& reply) {
   party.spins.read(reply.spins, party.view.status.leads());
 }
 
-// The search reports the panics of an adopted node, so the others go on without it. A process that
-// ends there proves nothing, since a slow machine may be the cause.
+// A panic of the store says nothing about the user's code.
 bool Cluster::ends_run(const Step& step, ServerId i, const Reply& reply) {
-  const bool is_doubtful = i == no_server || (is_adopted_ && processes.has_lost_one());
-  // Older programs leave the disk out of an exit with real timers.
-  const bool cannot_restart = is_adopted_ && (*this)[i].is_up && reply.disk.empty();
   if (void_reason.empty() && !reply.unsupported.empty()) {
     void_reason = printable(node::obstacles_text(text_in(reply.unsupported)));
     is_refused = true;
   }
-  for (const std::string_view why :
-       {reply.bound, is_doubtful ? reply.panic : "", cannot_restart ? reply.exit : ""}) {
+  for (const std::string_view why : {reply.bound, i == no_server ? reply.panic : ""}) {
     if (void_reason.empty() && !why.empty()) void_reason = first_line(text_in(why));
   }
   if (!void_reason.empty() || reply.panic.empty()) return !void_reason.empty();
   parties_[at(i)].panic = first_line(text_in(reply.panic));
-  if (is_adopted_) {
-    stop(i);
-  } else {
-    has_panic = true;
-    show(step, i, "", false);
-  }
+  has_panic = true;
+  show(step, i, "", false);
   return true;
 }
 
 void Cluster::read_outlook(Step& step, Party& party, const Reply& reply) {
   party.next_timer.reset();
-  if (!reply.next.empty()) party.next_timer = party.origin + Time(number_in(reply.next, "next"));
+  if (!reply.next.empty()) party.next_timer = Time(number_in(reply.next, "next"));
   party.timer_key = static_cast<std::uint32_t>(number_in(reply.timer, "timer"));
   longest_timer = std::max(longest_timer, Time(number_in(reply.longest, "longest")));
   party.inputs = texts_in(reply.inputs);
-  party.takes_clients = setup.speaks_of_clients && !is_adopted_ && reply.clients == "true";
+  party.takes_clients = setup.speaks_of_clients && reply.clients == "true";
   party.due = texts_in(reply.due);
   party.signals = texts_in(reply.signals);
   for (std::string& one : party.signals) one = node::input_of_signal(one);
@@ -376,7 +336,7 @@ void Cluster::hear_replies(ServerId i, const std::vector<node::ClientReply>& rep
 void Cluster::post(const Step& step, std::string_view text) {
   const std::vector<std::string_view> members = parts_of(text);
   const auto number = [&](std::string_view name) {
-    return is_adopted_ ? 0 : number_in(member_in(members, name), name);
+    return number_in(member_in(members, name), name);
   };
   const std::string dest = text_in(member_in(members, R"("dest")"));
   Message message{step.node, node::server_named(dest, setup.servers),
@@ -408,7 +368,7 @@ void Cluster::post(const Step& step, std::string_view text) {
     message.nth += one->key == message.key ? 1U : 0U;
   message.call_id = number(R"("id")");
   message.call_name = member_in(members, R"("call")");
-  message.is_open = message.to != no_server && (message.call_id != 0 || is_adopted_);
+  message.is_open = message.to != no_server && message.call_id != 0;
   if (message.is_open) parties_[at(step.node)].open_calls.push_back(messages.size());
   messages.push_back(std::move(message));
   if (messages.back().to == no_server) call_store(messages.size() - 1);
@@ -458,7 +418,6 @@ void Cluster::go_down(const Step& step, std::string_view disk, bool has_sent) {
   calls().crash(party.pending);
   close_calls(i, [](const Message&) { return true; });
   lose_messages_of(i);
-  if (is_adopted_) return note_status(i);
   const std::string answer = ask(i, request_of({.node = i, .time = party.clock}));
   const std::string_view view = Reply::of(answer).view;
   if (records_) events.back().is_preview = true;

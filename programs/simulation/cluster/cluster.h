@@ -44,7 +44,6 @@ struct Party {
   node::Pending pending;  // The body of a call to the store is the index of its message.
   bool takes_clients = false;
   node::WaitingClients waiting;
-  Time origin{};             // An adopted node that restarts counts its time from this reading.
   std::optional<Time> skew;  // The clock has been this far ahead since it began to run.
   std::string panic, last_exit;
   Spins spins;
@@ -87,11 +86,6 @@ class Cluster {
  public:
   /// The setup must outlive the cluster. No party runs yet.
   Cluster(const Setup& its_setup, const Deadline& deadline, Use use = Use::run);
-
-  /// Continues a node from a state of a search, by the wire's request `real_time`. Such a cluster
-  /// knows no single calls or timers, cannot restart a node, and watches no property.
-  void adopt(ServerId i, const node::Transition* history, std::uint32_t seed);
-  [[nodiscard]] bool is_adopted() const { return is_adopted_; }
 
   [[nodiscard]] bool allows(const Step& step) const;
   /// Returns whether the step was possible. `steps` then has it, without the twists that did not
@@ -175,7 +169,6 @@ class Cluster {
   [[nodiscard]] std::string ask(ServerId party, const std::string& request);
   bool take_at_party(Step& step);
   void take_tick(const Step& tick);
-  void restart_adopted(Step& step);
   void note_clock(const Step& step);
   void note_request(const Step& step, bool is_held = false);
   void apply(Step& step, ServerId i, const Reply& reply);
@@ -200,14 +193,11 @@ class Cluster {
   std::uint32_t last_id_ = 0;
   std::uint64_t delivery_ = 0;  // The current step delivers a message of this kind.
   ServerId last_leader_ = no_server;
-  bool is_adopted_ = false;
   bool is_within_bounds_ = true;
 };
 
 /// Returns what a node waits for in a state of a search.
 [[nodiscard]] std::vector<std::string> waits_after(const Setup& setup,
                                                    const node::Transition& history);
-/// Returns the name of the input that fails all open calls to a peer: "(refuse n2)".
-[[nodiscard]] std::string refusal_of(ServerId peer);
 
 }  // namespace scrutineer::simulation

@@ -14,8 +14,6 @@ namespace scrutineer::simulation {
 using Kind = Step::Kind;
 using Phase = node::OpenCall::Phase;
 
-std::string refusal_of(ServerId peer) { return fmt::format("(refuse n{})", peer); }
-
 std::optional<std::size_t> Cluster::slot_of(std::size_t message) const {
   const auto& slots = (*this)[messages[message].from].pending.slots;
   for (std::size_t k = 0; k < slots.size(); ++k) {
@@ -30,13 +28,11 @@ bool Cluster::allows(const Step& step) const {
   if (step.has_message() && messages[step.message].to == no_server) return allows_store_step(step);
   const auto offers = [&](const auto& names) { return std::ranges::count(names, step.input) > 0; };
   switch (step.kind) {
-    case Kind::start:
-      return !party.is_up && (!is_adopted_ || (!party.last_exit.empty() && party.panic.empty()));
+    case Kind::start: return !party.is_up;
     case Kind::crash:
     case Kind::timer: return party.is_up;
     case Kind::input:
-      return party.is_up &&
-             (is_adopted_ || offers(party.inputs) || offers(party.due) || offers(party.signals));
+      return party.is_up && (offers(party.inputs) || offers(party.due) || offers(party.signals));
     case Kind::resume: return party.is_up && party.preempted.contains(step.cause);
     case Kind::deliver: return party.is_up && allows_delivery(step.message);
     case Kind::fail: return party.is_up && messages[step.message].is_open;
@@ -109,7 +105,7 @@ std::string Cluster::head_of_request(const Step& step) const {
     return fmt::format(R"({{"type":"start","node":"{}","disk":{})", environment.name_of(step.node),
                        party.disk);
   }
-  if (step.kind == Kind::timer && !is_adopted_)
+  if (step.kind == Kind::timer)
     return fmt::format(FMT_COMPILE(R"({{"type":"timer","timer":{})"), step.key);
   if (step.kind == Kind::input) return input(step.input);
   if (step.is_of_client()) {
@@ -152,10 +148,7 @@ std::string Cluster::head_of_request(const Step& step) const {
     return deliver(no_server, fails ? "null" : message.store_reply, "age", fails ? 0 : age) +
            R"(,"call":)" + message.call_name;
   }
-  if (step.kind == Kind::fail) {
-    return is_adopted_ ? input(refusal_of(message.to))
-                       : deliver(message.to, "null", "reply_to", message.call_id);
-  }
+  if (step.kind == Kind::fail) return deliver(message.to, "null", "reply_to", message.call_id);
   if (message.reply_to)
     return deliver(message.from, message.body, "reply_to", messages[*message.reply_to].call_id);
   return deliver(message.from, message.body, "id", message.call_id == 0 ? 0 : step.message + 1);
@@ -165,10 +158,9 @@ std::string Cluster::request_of(const Step& step) const {
   std::string text = head_of_request(step);
   const auto out = std::back_inserter(text);
   const Twist& twist = step.twist;
-  if (!is_adopted_) fmt::format_to(out, FMT_COMPILE(R"(,"seed":{})"), step.seed);
+  fmt::format_to(out, FMT_COMPILE(R"(,"seed":{})"), step.seed);
   if (!setup.is_lease)
-    fmt::format_to(out, FMT_COMPILE(R"(,"now":{})"),
-                   (step.time + step.skew - (*this)[step.node].origin).count());
+    fmt::format_to(out, FMT_COMPILE(R"(,"now":{})"), (step.time + step.skew).count());
   if (setup.is_lease && (step.kind == Kind::start || step.kind == Kind::input))
     fmt::format_to(out, FMT_COMPILE(R"(,"ticks":{})"), step.time / tick_time);
   if (twist.preempt != 0)

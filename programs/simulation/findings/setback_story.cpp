@@ -144,7 +144,9 @@ std::optional<Found> explained_setback(const Context& context, const Script& scr
   const std::string_view symptom =
       conditions.is_harsh() ? "no majority hears a leader" : failure.symptom_text();
   Setback setback{conditions.down, conditions.is_silent,
-                  fmt::format("{} {}", symptom, failure.real_evidence_text())};
+                  fmt::format("{} in {} of {} runs of {} with real timers", symptom,
+                              failure.has_two_leaders || failure.has_spin ? "each" : "any",
+                              confirming_runs, failure.span)};
   setback.has_two_leaders = failure.has_two_leaders && !failure.has_spin;
   if (is_last_fatal && last > 0)
     setback.why.push_back(

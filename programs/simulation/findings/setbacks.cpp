@@ -71,7 +71,7 @@ class SetbackShrinker {
     ease_conditions();
     span_ = Patience().span;
     for (int slowdown = 150; slowdown < script.conditions.slowdown; slowdown += 50)
-      try_conditions([&](Conditions& one) { one.slowdown = slowdown; }, recovery::real_runs);
+      try_conditions([&](Conditions& one) { one.slowdown = slowdown; }, confirming_runs);
   } catch (const WorkStopped&) {
     // The time is up, so the script stays as it is.
   }
@@ -124,7 +124,7 @@ class SetbackShrinker {
 
 SetbackResult confirm_setback(const Context& context, const Script& script) {
   const Recovery failure =
-      attempt_recovery(context, script, recovery::real_runs, {.is_thorough = true}).last;
+      attempt_recovery(context, script, confirming_runs, {.is_thorough = true}).last;
   if (!failure.has_failed()) return {.inconclusive_reason = failure.inconclusive_reason};
   Script before = script;
   before.steps.pop_back();
@@ -132,8 +132,7 @@ SetbackResult confirm_setback(const Context& context, const Script& script) {
                                                          : Patience().span};
   const bool is_last_fatal =
       before.steps.size() >= context.setup.parties() &&
-      attempt_recovery(context.unlimited(), before, recovery::real_runs, patience)
-          .last.is_recovered;
+      attempt_recovery(context.unlimited(), before, confirming_runs, patience).last.is_recovered;
   std::optional<Found> found = explained_setback(context, script, failure, is_last_fatal);
   return {found, false, found ? "" : "new processes do not repeat the run", !found};
 }

@@ -132,8 +132,7 @@ bool has_locked_up_leader(Cluster& cluster, Time election) {
 
 class Measurer {
  public:
-  Measurer(const Setup& setup, const Deadline& deadline, const std::function<void(Driver&)>& begin)
-      : setup_(setup), deadline_(deadline), begin_(begin) {}
+  Measurer(const Setup& setup, const Deadline& deadline) : setup_(setup), deadline_(deadline) {}
 
   Baseline run() && {
     measure_election();
@@ -157,7 +156,7 @@ class Measurer {
     Cluster cluster(setup_, deadline_);
     cluster.leave_bounds();
     const auto driver = fault_free_driver(cluster, result_.election, ++seed_);
-    begin_(*driver);
+    driver->start_all();
     work(*driver);
   }
 
@@ -257,7 +256,6 @@ class Measurer {
 
   const Setup& setup_;
   const Deadline& deadline_;
-  const std::function<void(Driver&)>& begin_;
   // Each step of a real server takes milliseconds once its tables grow, so its runs are shorter.
   const bool has_server_ = setup_.program.environment().has_connections;
   // The baseline has its own seeds, so that a replay measures the same one.
@@ -336,9 +334,8 @@ std::string Baseline::tenure_warning(const Setup& setup) const {
       has_heartbeats ? ", in spite of its heartbeats" : "; leaders send no heartbeats");
 }
 
-Baseline measure_baseline(const Setup& setup, const Deadline& deadline,
-                          const std::function<void(Driver&)>& begin) {
-  return Measurer(setup, deadline, begin).run();
+Baseline measure_baseline(const Setup& setup, const Deadline& deadline) {
+  return Measurer(setup, deadline).run();
 }
 
 }  // namespace scrutineer::simulation

@@ -54,10 +54,8 @@ struct Baseline {
 inline constexpr int long_runs = 3;
 inline constexpr int long_span = 50;
 
-/// `begin` brings the nodes of a new cluster up. Throws what a cluster throws.
-[[nodiscard]] Baseline measure_baseline(
-    const Setup& setup, const Deadline& deadline,
-    const std::function<void(Driver&)>& begin = &Driver::start_all);
+/// Throws what a cluster throws.
+[[nodiscard]] Baseline measure_baseline(const Setup& setup, const Deadline& deadline);
 
 /// Waits until all nodes have joined the cluster, or until it is clear that some never will.
 void await_members(Driver& driver);

@@ -30,7 +30,7 @@ void Driver::start_all() {
 void Driver::end_faults(const Conditions& conditions) {
   // The calls that fail here may exceed a lease's bounds.
   if (setup.is_lease) cluster.leave_bounds();
-  if (!cluster.is_adopted()) (void)cluster.take({Kind::lose});
+  (void)cluster.take({Kind::lose});
   impose(conditions);
   for (ServerId i = 1; i <= setup.servers; ++i) {
     if (conditions.down.contains(i)) continue;
@@ -53,7 +53,7 @@ void Driver::impose(const Conditions& conditions) {
 }
 
 void Driver::restart_exited(bool is_grace_over) {
-  for (ServerId i = 1; i <= setup.servers && !cluster.is_adopted(); ++i) {
+  for (ServerId i = 1; i <= setup.servers; ++i) {
     if (!cluster[i].is_up) stopping_.erase(i);
     const bool is_overdue = is_grace_over && stopping_.contains(i);
     if (cluster.statuses[at(i)].role != recovery::Role::exited && !is_overdue) continue;

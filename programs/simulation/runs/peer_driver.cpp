@@ -114,12 +114,6 @@ void PeerDriver::break_calls(ServerId i) {
   const auto hangs = [&](ServerId peer) {
     return conditions().is_silent && conditions().down.contains(peer);
   };
-  // We do not know the calls that a node has made before its adoption.
-  for (ServerId peer = 1; peer <= setup.servers && cluster.is_adopted(); ++peer) {
-    if (peer != i && !hangs(peer))
-      (void)take({.kind = Kind::input, .node = i, .input = refusal_of(peer)});
-  }
-  if (cluster.is_adopted()) return;
   for (const std::size_t call : std::vector(cluster[i].open_calls)) {
     if (!hangs(cluster.messages[call].to)) (void)take({Kind::fail, i, call});
   }

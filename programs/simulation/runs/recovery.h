@@ -8,6 +8,9 @@
 
 namespace scrutineer::simulation {
 
+/// A violation needs this many failed runs.
+inline constexpr int confirming_runs = 5;
+
 /// The spans are multiples of the time that an election takes.
 struct Patience {
   int span = 50;        // The run fails after this long.

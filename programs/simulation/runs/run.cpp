@@ -11,7 +11,7 @@
 namespace scrutineer::simulation {
 namespace {
 
-// Of each 16 runs, one only times a failover, and one has only lasting faults. The latter are cheap
+// Of each 16 runs, one times a failover, and one has only lasting faults. The latter are cheap
 // and have few forms, so every other one of the first runs is such a run.
 constexpr std::uint64_t runs_of_cycle = 16, first_runs = 128;
 constexpr std::uint64_t failover_run = 3;
@@ -47,39 +47,46 @@ class Runner {
         cluster_(setup, deadline) {}
 
   RunRecord run(std::uint64_t number) && {
-    const bool has_outages = setup_.asks_recovery && setup_.is_lease;
-    if (has_outages && number < outage_forms.size()) {
-      recover_from_outage(number);
-    } else if (number % runs_of_cycle == failover_run && !baseline_.replacements.empty()) {
-      const auto driver = new_driver();
-      driver->start_all();
-      result_.failover = measure_failover(*driver, baseline_.resigns() && chance_.percent(50));
-    } else if (has_only_lasting_faults(number) && has_outages) {
-      recover_from_outage(number / 2);
-    } else if (has_only_lasting_faults(number) && setup_.asks_recovery) {
-      const auto driver = new_driver();
-      driver->start_all();
-      await_members(*driver);
-      const Time end =
-          cluster_.now + (chance_.percent(50) ? Time() : chance_.up_to(2 * baseline_.election));
-      while (cluster_.steps.size() < setup_.depth_max && driver->advance(end)) {
-      }
-      const bool has_silent_node = spare_nodes() > 0 && chance_.percent(25);
-      if (may_recover())
-        recover(has_silent_node ? Conditions{{ServerSet::only(victim({})), true}}
-                                : harsh_conditions({}));
-    } else {
-      const ServerSet pair = cause_faults();
-      if (takes_last_reads()) {
-        result_.last_reads = take_last_reads(*new_driver(), Wait::usual).result;
-      } else if (may_recover()) {
-        recover(chance_.percent(30) ? harsh_conditions(pair) : usual_conditions(pair));
-      }
-    }
+    const Conditions conditions = cause_trouble(number);
+    if (result_.steps_with_faults == 0) result_.steps_with_faults = cluster_.steps.size();
+    if (may_recover()) recover(conditions);
     return std::move(*this).finish();
   }
 
  private:
+  // Returns the conditions under which the cluster then has to recover.
+  Conditions cause_trouble(std::uint64_t number) {
+    const bool has_outages = setup_.asks_recovery && setup_.is_lease;
+    if (has_outages && number < outage_forms.size()) return cause_outage(number);
+    if (number % runs_of_cycle == failover_run && !baseline_.replacements.empty()) {
+      const auto driver = new_driver();
+      driver->start_all();
+      result_.failover = measure_failover(*driver, baseline_.resigns() && chance_.percent(50));
+      return {{driver->conditions().down}};
+    }
+    if (has_only_lasting_faults(number) && setup_.asks_recovery)
+      return has_outages ? cause_outage(number / 2) : await_lasting_fault();
+    const ServerSet pair = cause_faults();
+    if (!takes_last_reads())
+      return chance_.percent(30) ? harsh_conditions(pair) : usual_conditions(pair);
+    // A replay of a failure to recover needs none of the reads.
+    result_.steps_with_faults = cluster_.steps.size();
+    result_.last_reads = take_last_reads(*new_driver(), Wait::usual).result;
+    return {};
+  }
+
+  Conditions await_lasting_fault() {
+    const auto driver = new_driver();
+    driver->start_all();
+    await_members(*driver);
+    const Time end =
+        cluster_.now + (chance_.percent(50) ? Time() : chance_.up_to(2 * baseline_.election));
+    while (cluster_.steps.size() < setup_.depth_max && driver->advance(end)) {
+    }
+    const bool has_silent_node = spare_nodes() > 0 && chance_.percent(25);
+    return has_silent_node ? Conditions{{ServerSet::only(victim({})), true}} : harsh_conditions({});
+  }
+
   [[nodiscard]] std::unique_ptr<Driver> new_driver() {
     return fault_free_driver(cluster_, baseline_.election, chance_.seed());
   }
@@ -111,7 +118,7 @@ class Runner {
     return outcome.pair;
   }
 
-  void recover_from_outage(std::uint64_t turn) {
+  Conditions cause_outage(std::uint64_t turn) {
     const OutageForm& form = outage_forms.at(turn % outage_forms.size());
     const ServerId struck =
         cause_lease_outage(cluster_, baseline_.election, chance_.seed(), form.outage);
@@ -119,11 +126,13 @@ class Runner {
     for (ServerId i = 1; i <= setup_.servers && form.is_left_alone; ++i) {
       if (i != struck) conditions.down.insert(i);
     }
-    if (may_recover()) recover(conditions);
+    return conditions;
   }
 
+  // A panic that no property reports leaves the recovery undecided.
   [[nodiscard]] bool may_recover() const {
-    return setup_.asks_recovery && !cluster_.is_over() && !cluster_.is_damaged();
+    return setup_.asks_recovery && cluster_.void_reason.empty() && !cluster_.is_damaged() &&
+           (!cluster_.has_panic || cluster_.violations.empty());
   }
 
   // A node that stays down could have the only copy of a write, so these runs leave none down.
@@ -168,7 +177,6 @@ class Runner {
     const Fault fault = chance_.percent(50) ? Fault::slow_clock : Fault::lasting_cut;
     if (setup_.is_lease || spare_nodes() == 0 || setup_.faults_max[fault] == 0)
       return usual_conditions(spared);
-    ++cluster_.faults[fault];
     Conditions conditions;
     if (fault == Fault::slow_clock) {
       conditions.down = draw_down(spared);
@@ -188,8 +196,10 @@ class Runner {
   }
 
   void recover(const Conditions& conditions) {
+    if (conditions.down.size() > spare_nodes()) return;
+    if (conditions.is_harsh())
+      ++cluster_.faults[conditions.cut_node == no_server ? Fault::slow_clock : Fault::lasting_cut];
     result_.conditions = conditions;
-    result_.steps_with_faults = cluster_.steps.size();
     const auto driver = new_driver();
     driver->end_faults(conditions);
     // Watching a steady leader takes more events than the faults did, so most runs are brief.

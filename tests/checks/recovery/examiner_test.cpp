@@ -14,7 +14,7 @@ std::optional<recovery::Failure> toy_failure(const ToyElection& nodes,
                                              const std::vector<std::string>& actions) {
   const Deadline never;
   const recovery::Demands demands = recovery::demands_on(nodes, never);
-  return recovery::Examiner(nodes, demands, never).examine(nodes.after(actions), 0);
+  return recovery::Examiner(nodes, demands, never).examine(nodes.after(actions));
 }
 
 // Candidates never retry, and a bound stops exactly one of the runs.

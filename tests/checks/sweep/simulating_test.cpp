@@ -115,19 +115,12 @@ TEST_CASE_FIXTURE(SimulatedSweep, "simulating: a long proof that can end keeps i
   CHECK(run().verdict == Verdict::holds);
 }
 
-TEST_CASE_FIXTURE(SimulatedSweep, "simulating: small code also gets the walks of recovery") {
-  has_walks = true;
-  CHECK(run().verdict == Verdict::holds);
-  REQUIRE(fake.samples.size() == 1);
-  CHECK(fake.samples[0].limit == doctest::Approx(14 - 75 * seconds_of_run));
-}
-
-TEST_CASE_FIXTURE(SimulatedSweep, "simulating: large code loses no time to the walks of recovery") {
+TEST_CASE_FIXTURE(SimulatedSweep, "simulating: simulated code gets no walks of recovery") {
   has_walks = true;
   tally.blocks = 1000;
   fake.cost_of_proof = [](const Settings&) { return 1e6; };
   CHECK(run().verdict == Verdict::incomplete);
-  for (const auto& one : fake.samples) CHECK(one.limit < seconds_of_run);
+  CHECK(fake.samples.empty());
   CHECK(static_cast<double>(tally.runs) * seconds_of_run > 50);
 }
 

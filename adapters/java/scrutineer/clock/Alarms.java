@@ -72,7 +72,7 @@ public final class Alarms {
       for (Alarm other : ALL.subList(older + 1, ALL.size())) {
         if (one.length == other.length && one.name.equals(other.name) && one.isLike(other)) {
           ALL.remove(older).drop();
-          Step.abandon("of two equal timers for " + one.name + ", the older never fires");
+          Step.bound("of two equal timers for " + one.name + ", the older never fires");
           break;
         }
       }

@@ -97,7 +97,7 @@ public final class Calls {
           "a message goes to " + peer, "accepted: " + String.join(", ", Cluster.nodes));
     } else if (isOneOf(LOST, typeOf(message))) {
       if (!Clock.isReal) { // A bound would void a simulated run. The report has the assumption.
-        Step.abandon("the adapter loses each " + typeOf(message).getSimpleName());
+        Step.bound("the adapter loses each " + typeOf(message).getSimpleName());
       }
       return null;
     }
@@ -154,7 +154,7 @@ public final class Calls {
     for (Call older : List.copyOf(OPEN)) {
       if (matches.test(older)) {
         OPEN.remove(older);
-        Step.abandon(bound);
+        Step.bound(bound);
         if (older.caller != null) {
           Scheduler.end(older.caller);
         }

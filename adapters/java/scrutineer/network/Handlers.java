@@ -103,7 +103,7 @@ public final class Handlers {
   /** A node may ask itself again and again until some time has come, so that must take time. */
   private static void letTimePass() {
     if (!Clock.isReal) {
-      Step.abandon(
+      Step.bound(
           "after " + OWN_MESSAGES_MAX + " messages of a node to itself, the next awaits a timeout");
     }
     Scheduler.await(Fiber.Status.BLOCKED, LOOPBACK_DELAY);

@@ -34,8 +34,5 @@ final class Answers {
     if (!step.bounds.isEmpty()) {
       answer.put("bound", String.join("; ", step.bounds));
     }
-    if (step.abandons) {
-      answer.put("abandons", true);
-    }
   }
 }

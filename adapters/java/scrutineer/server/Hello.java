@@ -60,8 +60,7 @@ public final class Hello {
             hidden,
             "coverage",
             "lcov");
-    for (String ability :
-        List.of("events", "waits", "digests", "stays", "real_time", "simulation", "clients")) {
+    for (String ability : List.of("events", "waits", "digests", "stays", "simulation", "clients")) {
       answer.put(ability, true);
     }
     Answers.addAny(answer, "relies_on", omissions());

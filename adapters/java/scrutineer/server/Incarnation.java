@@ -128,8 +128,6 @@ final class Incarnation {
       Clients.begin(request);
     } else if (request.input.equals("write")) {
       Clients.beginWrite();
-    } else if (request.input.startsWith("(refuse ")) {
-      Calls.fail(call -> request.input.equals("(refuse " + call.peer + ")"));
     }
     settle();
   }

@@ -10,27 +10,18 @@ import scrutineer.json.Json;
 import scrutineer.step.Ending;
 import scrutineer.step.Step;
 
-/** Has what a simulation and a run in real time share. Their requests count in microseconds. */
+/** Has the timers of a simulation, whose requests count in microseconds since the first start. */
 final class RealTimers {
   private static final long MICROSECOND = 1000;
 
-  /** The requests count from this moment. */
-  private final long origin;
+  private RealTimers() {}
 
-  RealTimers(long origin) {
-    this.origin = origin;
+  static long momentOf(Request request) {
+    return Clock.START + request.count("now") * MICROSECOND;
   }
 
-  long momentOf(Request request) {
-    return origin + request.count("now") * MICROSECOND;
-  }
-
-  long toWire(long moment) {
-    return Math.ceilDiv(moment - origin, MICROSECOND);
-  }
-
-  static Alarm next() {
-    return Alarms.earliest(one -> one.length <= Clock.JUMP);
+  static long toWire(long moment) {
+    return Math.ceilDiv(moment - Clock.START, MICROSECOND);
   }
 
   /** Takes the request {@code long_timers}, and returns the names of those that have fired. */
@@ -47,7 +38,7 @@ final class RealTimers {
     return names;
   }
 
-  Map<String, Object> report(Step step) {
+  static Map<String, Object> report(Step step) {
     Map<String, Object> view = Ballots.shownView();
     Map<String, Object> answer = Json.object();
     if (view == null) {
@@ -66,8 +57,8 @@ final class RealTimers {
     return answer;
   }
 
-  private void addTimers(Map<String, Object> answer) {
-    Alarm next = next();
+  private static void addTimers(Map<String, Object> answer) {
+    Alarm next = Alarms.earliest(one -> one.length <= Clock.JUMP);
     if (next != null) {
       long longest = 0;
       for (Alarm one : Alarms.all()) {

@@ -173,7 +173,7 @@ final class Search {
             && Handlers.endpoints.waiting > most + Scheduler.preempted().size()
             && request.replyKey == null;
     if (isSurplus) {
-      Step.abandon("a message is lost if its handler would wait, since max_handlers is " + most);
+      Step.bound("a message is lost if its handler would wait, since max_handlers is " + most);
     }
     return isSurplus;
   }

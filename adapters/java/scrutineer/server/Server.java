@@ -27,7 +27,7 @@ import scrutineer.state.Frames;
 import scrutineer.statics.LibraryStatics;
 import scrutineer.step.Ending;
 
-/** Reads the wire's requests, and hands each to a search, a simulation or a run in real time. */
+/** Reads the wire's requests, and hands each to a search or a simulation. */
 public final class Server {
   private static final int BUFFER = 1 << 16;
   private static final int EXIT_BROKEN = 70;
@@ -36,7 +36,6 @@ public final class Server {
   private boolean explains;
   private Search search;
   private Simulation simulation;
-  private RealTime realTime;
 
   /** The adapter's main has been refused, so every step is. This is null otherwise. */
   private final Map<String, Object> refusal = Ending.members();
@@ -114,12 +113,11 @@ public final class Server {
     explains = request.flag("explain");
     search = new Search(explains);
     simulation = null;
-    realTime = null;
     return Hello.answer(name);
   }
 
   private List<String> waits() {
-    if (simulation == null && realTime == null) {
+    if (simulation == null) {
       search.goBack();
     }
     return Ending.isOver() ? List.of() : Waits.all();
@@ -132,14 +130,7 @@ public final class Server {
         Coverage.forget();
       }
       simulation = isSimulated ? new Simulation(explains) : null;
-      realTime = null;
-    } else if (request.type.equals("real_time")) {
-      search.goBack();
-      realTime = new RealTime(request);
     }
-    if (simulation != null) {
-      return simulation.answer(request);
-    }
-    return realTime != null ? realTime.answer(request) : search.answer(request);
+    return simulation != null ? simulation.answer(request) : search.answer(request);
   }
 }

@@ -19,7 +19,6 @@ import scrutineer.step.Step;
 /** Runs one incarnation forward, with real timers. The seed of each request decides its chances. */
 final class Simulation {
   private final boolean explains;
-  private final RealTimers timers = new RealTimers(Clock.START);
   private final SeededPolicy policy = new SeededPolicy();
 
   /** Only the search for the reader of an exception replays these lines. A long run has many. */
@@ -46,15 +45,15 @@ final class Simulation {
     if (!Ending.isOver() && hasNewUnread() && !Unread.reportIfNeverRead()) {
       history.forEach(one -> take(new Request(one), false));
     }
-    Map<String, Object> answer = timers.report(step);
+    Map<String, Object> answer = RealTimers.report(step);
     Object view = answer.get("view");
     answer.remove("view", shownView);
     shownView = view;
     if (view != null && step.wantsCrashPoints) {
       answer.put("disk", Disk.toWire(false));
     }
-    if (Clock.now > timers.momentOf(request)) {
-      answer.put("now", timers.toWire(Clock.now));
+    if (Clock.now > RealTimers.momentOf(request)) {
+      answer.put("now", RealTimers.toWire(Clock.now));
     }
     if (step.failingWrite > 0 && step.writes >= step.failingWrite) {
       answer.put("faults", Map.of("write", step.writes));
@@ -94,7 +93,7 @@ final class Simulation {
         request.number("seed"),
         request.isStart() ? 0 : request.count("preempt"),
         request.count("one_in"));
-    Clock.now = Math.max(Clock.now, timers.momentOf(request));
+    Clock.now = Math.max(Clock.now, RealTimers.momentOf(request));
     fired = null;
     if (Ending.isOver()) {
       return step;

@@ -32,9 +32,6 @@ public final class Step {
   /** The node has taken so many messages from itself. */
   public int ownMessages;
 
-  /** The step has dropped a call or a thread that real code would keep. */
-  public boolean abandons;
-
   /** The node had this term and vote at its last message. It is null if it still has them. */
   public Map<String, Object> viewAtSend;
 
@@ -50,12 +47,6 @@ public final class Step {
   /** Says that the runtime has left something out of this step. A remark quotes the text. */
   public static void bound(String text) {
     current.bounds.add(text);
-  }
-
-  /** This is like {@link #bound}, for something that real code would still wait for. */
-  public static void abandon(String text) {
-    bound(text);
-    current.abandons = true;
   }
 
   public boolean hasOutput() {
