@@ -1,10 +1,9 @@
-"""What the runtimes of Go and Python give to recovery: real time, `waits` and `abandons`."""
+"""What Go's runtime gives to recovery: real time, `waits` and `abandons`."""
 import functools
 import json
 import os
 import re
 import subprocess
-import sys
 import unittest
 
 from running import HERE, result_of
@@ -55,10 +54,6 @@ def go_program():
 
 def go(case, *requests):
     return talk([go_program()], case, *requests)
-
-
-def python(case, *requests):
-    return talk([sys.executable, FOLDER / "python" / "node.py"], case, *requests)
 
 
 def seen(answer):
@@ -182,67 +177,6 @@ class Go(unittest.TestCase):
     def test_a_leader_takes_a_write(self):
         _, written = go("timers", real_time(), event("write", now=5))
         self.assertEqual((seen(written), written["inputs"]), (["wa"], []))
-
-
-class Python(unittest.TestCase):
-    MESSAGE = {"type": "deliver", "src": "n2", "body": {"type": "Beat"}}
-
-    def at(self, comment):
-        return line_of(FOLDER / "python" / "node.py", comment)
-
-    def test_timers_of_threads(self):
-        before, waits, first, early, late, long, after, *_, jumped = python(
-            "timers", START, WAITS, real_time(), wait(49), wait(101),
-            {"type": "long_timers", "now": 101000}, START, event("heartbeat"), real_time())
-        self.assertEqual(waits["waits"], [f"{self.at('long')} waits for its timer (1080000s)",
-                                          f"{self.at('sleep')} waits for its timer (50ms)"])
-        self.assertEqual((first["next"], first["longest"]), (50000, 80000))
-        self.assertEqual((seen(early), seen(late)), ([], [True, "slow", True]))
-        self.assertEqual(long["fired"], [f"the timer of {self.at('long')} (1080000s)"])
-        self.assertEqual(seen(long)[-1], "long")
-        self.assertEqual(before, after)
-        self.assertEqual(seen(jumped), [True, "slow"])
-
-    def test_timers_of_tasks(self):
-        _, late, waits, long = python("tasks", real_time(), wait(101), WAITS,
-                                      {"type": "long_timers", "now": 101000})
-        self.assertEqual(seen(late), ["timeout"] * 2)
-        self.assertEqual(waits["waits"], [f"{self.at('event')} waits for an Event",
-                                          f"{self.at('long task')} waits for its timer (7200s)"])
-        self.assertEqual(long["fired"], [f"the timer of {self.at('long task')} (7200s)"])
-        self.assertEqual(seen(long)[-1], "long")
-
-    def test_only_real_time_lets_any_number_of_handlers_wait(self):
-        *_, third, fourth, waits, refused, _, _, freed = python(
-            "holds_lock", *[self.MESSAGE] * 4, WAITS, event("(refuse n2)"), real_time(),
-            {**self.MESSAGE, "now": 0}, wait(101))
-        self.assertNotIn("abandons", third)
-        self.assertTrue(fourth["abandons"])
-        self.assertEqual(waits["waits"], [
-            f"{self.at('handler')} waits for the lock that {self.at('holder')} holds",
-            f"{self.at('holder')} waits for its timer (100ms) or for an Event"])
-        self.assertEqual(refused["state"], third["state"])
-        self.assertEqual(seen(freed), ["n2"] * 4)
-
-    def test_each_kind_of_draw_follows_the_seed_unless_its_own_is_fixed(self):
-        runs = [one for seed in (1, 1, 2) for one in (START, real_time(seed), wait(2))]
-        one, same, other = map(seen, python("draws", *runs)[2::3])
-        self.assertEqual(one, same)
-        self.assertEqual([a != b for a, b in zip(one, other)], [True] * 10 + [False])
-
-    def test_a_held_worker_goes_on(self):
-        held, real = python("worker", event("heartbeat"), real_time())
-        self.assertEqual((held["inputs"], seen(real)), (["worker"], ["worked"]))
-
-    def test_an_input_without_a_time_voids_the_run(self):
-        self.assertIn("the input done", python("input", real_time(), wait(2))[1]["bound"])
-
-    def test_a_hot_loop_does_not_hang(self):
-        self.assertGreater(python("zero_timers", real_time(), wait(50))[1]["next"], 50000)
-
-    def test_a_node_waits_for_the_store(self):
-        self.assertEqual(python("store", event("begin"), WAITS)[1]["waits"],
-                         [f"{self.at('store')} waits for the reply from the store"])
 
 
 if __name__ == "__main__":

@@ -97,11 +97,6 @@ def begin_incarnation(host: wire.Host) -> None:
     Step.host, Step.untried = host, ()
 
 
-def stop_choosing() -> None:
-    """Lets every choice take its usual way until the next start."""
-    Step.untried = list(Kind)
-
-
 def stop_noting_fixed() -> None:
     """Saves the work of noting fixed choices until the next start."""
     Step.untried = FIXED_KINDS

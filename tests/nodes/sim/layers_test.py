@@ -28,7 +28,7 @@ LAYERS = [
 ]
 LEVELS = {part: level for level, parts in enumerate(LAYERS) for part in parts}
 # Only their own part may import these, so no other part can depend on the kind of clock.
-PRIVATE = [["clock", name] for name in ("ticking", "jumping", "real", "simulated")]
+PRIVATE = [["clock", name] for name in ("ticking", "jumping", "simulated")]
 
 
 def imports_in(path, source):
@@ -89,7 +89,7 @@ class Layers(unittest.TestCase):
     def test_each_form_of_a_wrong_import_is_found(self):
         for source in ("from ..state.dump import Dumper", "from .. import choice, server",
                        "import sim.standin.threads", "import sim", "from sim import Node",
-                       "def late(): from ..server import notes", "from ..clock import real"):
+                       "def late(): from ..server import notes", "from ..clock import jumping"):
             self.assertRegex(str(violations("sched/new.py", source)), "new.py:1 must not", source)
         self.assertTrue(violations("clock/new.py", "from .. import versions"))
         self.assertEqual(violations("new.py", ""), ["new.py is in no layer"])

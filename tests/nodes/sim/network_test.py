@@ -137,8 +137,7 @@ class Traffic(unittest.TestCase):
         answer = self.start("calls")
         self.assertEqual((answer["inputs"], answer["faults"]), (["expire", "fail"], {"dial": 1}))
         self.assertRegex(str(self.drivers[0].ask("waits")), "waits for the reply from n2")
-        for name, seen in (("expire", "TimeoutError"), ("fail", "ConnectionResetError"),
-                           ("(refuse n2)", "ConnectionResetError"), ("(refuse n1)", "")):
+        for name, seen in (("expire", "TimeoutError"), ("fail", "ConnectionResetError")):
             self.start("calls")
             self.assertEqual(self.drivers[0].ask("input", name=name)["view"]["seen"], seen)
         for members in {}, {"seed": 1}:

@@ -120,12 +120,12 @@ class Peers(Case):
         self.assertEqual(self.get(seed=3, now=6)["replies"], READS_A)
         self.assertEqual(self.node.ask("wait", now=7), {"clients": True})
 
-    def test_real_time_has_clients(self):
-        self.start("slow")
-        self.assertIs(self.node.ask("real_time", seed=1)["clients"], True)
+    def test_a_simulated_read_waits_for_its_timers(self):
+        self.start("slow", seed=1)
         self.get(now=0)
         self.assertEqual(self.put(client=2, now=1)["replies"], [{"client": 2}])
-        self.assertEqual(self.node.ask("wait", now=3_000_000)["replies"], READS_A)
+        self.assertNotIn("replies", self.node.ask("timer", timer=self.node.last["timer"]))
+        self.assertEqual(self.node.ask("timer", timer=self.node.last["timer"])["replies"], READS_A)
         self.assertNotIn("replies", self.node.ask("wait", now=4_000_000))
 
 

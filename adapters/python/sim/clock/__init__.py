@@ -1,15 +1,14 @@
 """Simulates time. Other packages use the interface in interface.py, and never ask for its kind.
 
-ticking.py serves nodes with a store, jumping.py serves peers, and real.py serves the runs in which
-recovery waits for a leader. simulated.py adapts the first and the last to a simulation.
+In a search, ticking.py serves nodes with a store, and jumping.py serves peers. simulated.py adapts
+both to a simulation.
 """
 from .interface import Time
 from .jumping import JUMP_S, JumpingClock
-from .real import RealClock
 from .simulated import LeaseClock, PeerClock
 from .ticking import TickingClock
 
-__all__ = ["LeaseClock", "PeerClock", "RealClock", "begin_real_time", "configure", "restart"]
+__all__ = ["LeaseClock", "PeerClock", "configure", "restart"]
 
 
 def configure(tick_s: float | None, rounds_up: bool = False) -> None:
@@ -22,14 +21,6 @@ def configure(tick_s: float | None, rounds_up: bool = False) -> None:
 
 def restart() -> None:
     Time.clock, Time.ticks = Time.search_clock, 0
-
-
-def begin_real_time() -> RealClock | None:
-    """Switches to real time until the next restart. Returns None if the clock has ticks."""
-    if not isinstance(Time.clock, JumpingClock):
-        return None
-    Time.clock = real = RealClock()
-    return real
 
 
 configure(1.0)  # Imports may read the clock before sim.main has chosen one.

@@ -56,7 +56,6 @@ class LongWait(list[Alarm]):
 
 class Clock(abc.ABC):
     settings: Json  # The clock adds these to the program's settings.
-    abilities: Json = {}  # The clock adds these members to the answer to hello.
     shortest_wait_s: float = 0
     # The clock runs on across restarts, and a timestamp means the same on all nodes.
     has_shared_epoch = False

@@ -20,7 +20,6 @@ SETTINGS_OF_PEERS: Json = {"preempt_start": {
 
 class JumpingClock(Clock):
     settings = SETTINGS_OF_PEERS
-    abilities = {"real_time": True}
 
     def set_timer(self, seconds: float, handle: Any) -> list[Alarm]:
         if seconds > JUMP_S:

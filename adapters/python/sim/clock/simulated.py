@@ -1,9 +1,10 @@
 """Has the clocks of a simulation, which stores no states and so needs few limits."""
+import math
 from collections.abc import Callable, Iterable
 from typing import Any
 
 from .interface import MICROSECOND_S, Alarm
-from .real import RealClock
+from .jumping import JumpingClock
 from .ticking import TickingClock
 
 # No real timer is punctual, and code may count on that: monotonic() - start > timeout. This delay
@@ -12,21 +13,29 @@ LATE_US = 0.75
 
 
 class LeaseClock(TickingClock):
-    threads_max = RealClock.threads_max
-    waiting_handlers_max = RealClock.waiting_handlers_max
+    threads_max = 1000
+    waiting_handlers_max = math.inf
 
     def elapsed_s(self) -> float:
         return super().elapsed_s() + self.fraction_s
 
 
-class PeerClock(RealClock):
+class PeerClock(JumpingClock):
     """Shows the time that Scrutineer names. It passes each new timer to `note_timer`."""
 
     has_shared_epoch = True
+    shortest_wait_s = 1e-4  # A loop around sleep(0) must not stop the clock.
+    threads_max = LeaseClock.threads_max
+    waiting_handlers_max = LeaseClock.waiting_handlers_max
 
     def __init__(self, note_timer: Callable[[Alarm], None]) -> None:
-        super().__init__()
-        self.note_timer, self.now_us = note_timer, 0
+        self.note_timer, self.now_us, self.passed_s = note_timer, 0, 0.0
+
+    def elapsed_s(self) -> float:
+        return self.passed_s
+
+    def note_long_wait(self) -> None:
+        """The run stays valid, because the request `long_timers` can end the wait."""
 
     def move_to(self, now_us: int) -> None:
         if now_us > self.now_us:

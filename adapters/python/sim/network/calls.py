@@ -196,9 +196,3 @@ def fail_all() -> None:
         failing = [failing[way - 1]]
     for one in failing:
         end(one, None)
-
-
-def fail_calls_to(name: str) -> None:
-    for one in in_order():
-        if Scheduler.host.nodes[one.peer] == name:
-            end(one, None)

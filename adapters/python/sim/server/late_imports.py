@@ -29,7 +29,7 @@ from ..standin.chance import import_draws
 from ..standin.chance.generators import SHARED
 from ..standin.chance.import_draws import ImportDraws
 from ..standin.chance.lazy_ids import LazyIds
-from ..standin.chance.sources import Draws, RealSource, SearchSource
+from ..standin.chance.sources import Draws, SearchSource
 from ..standin.chance.tokens import Tokens
 from ..standin.files.tree import Disk, image_of, part_of_image
 from ..standin.signals import Signals
@@ -220,8 +220,7 @@ class LateImports:
         changed = self.changed()
         if kept := next((one for one in self.kept if one.key == key and one.fits(changed)), None):
             return self.reuse(kept)
-        # Real time does not count its draws.
-        may_keep = len(self.all_globals()) > len(self.done) and type(Draws.source) is not RealSource
+        may_keep = len(self.all_globals()) > len(self.done)
         late, traces = LateImport(key), traces_of_effects()
         before = {one: one.read() for one in changed}
         self.done.append(late)

@@ -131,8 +131,6 @@ class NodeParty:
     def take_input(self, name: str) -> None:
         if self.imported is None:
             return self.begin()
-        if name.startswith("(refuse "):
-            return calls.fail_calls_to(name[len("(refuse "):-1])
         if name == "fail" and Network.calls:
             workers.overtake()
             return calls.fail_all()

@@ -43,7 +43,6 @@ from .imports import Imports
 from .node import Host, Node
 from .node_party import NodeParty
 from .notes import Narrator, with_place
-from .real_time import RealTime
 from .simulation import SimulatedHost, Simulation, compact_json, simulate
 from .store_party import StoreParty
 
@@ -94,7 +93,6 @@ class Server(wire.WireServer):
         remarks.Hello.is_fixed = True
         self.party: NodeParty | StoreParty | None = None
         self.narrator: Narrator | None = None
-        self.real_time: RealTime | None = None
         self.simulation: Simulation | None = None
         self.explains = False
         self.memory = 0  # Timestamps stop ageing after this many ticks.
@@ -134,7 +132,7 @@ class Server(wire.WireServer):
             answer["reads"] = store.read_types
         if store and store.has_stamps and not store.hosted:
             answer["ages"] = self.memory
-        return {**answer, **Time.clock.abilities}
+        return answer
 
     def memory_text(self) -> str:
         return duration_text(self.memory * Time.tick_s)
@@ -164,8 +162,6 @@ class Server(wire.WireServer):
         is_simulated = "seed" in request if request["type"] == "start" else self.simulation
         if is_simulated:
             return self.answer_in_simulation(request)
-        if request["type"] == "real_time" or self.real_time and request["type"] != "start":
-            return self.answer_in_real_time(request)
         try:
             if Incarnation.exit and request["type"] != "start":
                 return {"exit": Incarnation.exit, "disk": Scheduler.host.load()}
@@ -236,15 +232,6 @@ class Server(wire.WireServer):
         may_read = bool(Unread.tasks) and not self.simulation.ending
         return answer, may_read and self.simulation.has_new_unread_error()
 
-    def answer_in_real_time(self, request: Json) -> Json:
-        if self.real_time is None:
-            if not (isinstance(self.party, NodeParty) and (real_clock := clock.begin_real_time())):
-                return {"unsupported": "only a node without a store has real time"}
-            self.real_time = RealTime(self.party, real_clock)
-        self.set_logging(False)
-        begin_step({}, is_replay=False)
-        return self.real_time.answer(request)
-
     def look_for_reader(self, take: Callable[[Json, bool], object]) -> None:
         """A task's exception is a panic unless the node will read it. `take` replays a step."""
         if isinstance(self.party, NodeParty) and Unread.remaining():
@@ -314,7 +301,7 @@ class Server(wire.WireServer):
             gc.collect(0)  # One long run leaves as much garbage as many short replays.
         timestamps.Moved.restore()
         clock.restart()
-        Draws.source, self.real_time = SearchSource(), None
+        Draws.source = SearchSource()
         Incarnation.begin()
         Network.begin()
         Calls.open, Calls.heard, Calls.kept = {}, 0, {}

@@ -1,20 +1,31 @@
 """Simulates a node without a store. It has real timers, and each request fires at most one."""
+from collections.abc import Callable
+
 import wire
-from wire import Json
+from wire import Json, WireStep
 
 from ... import clock
-from ...clock.interface import MICROSECOND_S, Alarm, Time
+from ...base import remarks
+from ...base.failures import Failure
+from ...clock.interface import MICROSECOND_S, Alarm, LongWait, Time
 from ...network.calls import Network
 from ...sched import scheduler
-from ...sched.scheduler import Scheduler, Strand
+from ...sched.exits import Incarnation
+from ...sched.scheduler import Scheduler, Strand, running_alarms
 from ...standin.busy_loops import Rounds
-from .. import real_time, waits
+from ...standin.chance.sources import Draws
+from .. import waits
 from ..node_party import NodeParty
 from .incarnation import SimulatedHost, SimulatedNode
 from .timer_keys import TimerKeys, key_of_timer
 
 START_TIMERS_MAX = 10_000
 NO_EVENT = {"type": "wait"}
+
+
+def earliest() -> tuple[Alarm, Strand] | None:
+    alarms = list(running_alarms())
+    return min(alarms, key=lambda one: one[0].due_s) if alarms else None
 
 
 def earliest_with(key: int) -> tuple[Alarm, Strand] | None:
@@ -26,6 +37,40 @@ def earliest_with(key: int) -> tuple[Alarm, Strand] | None:
     return found
 
 
+def is_over() -> bool:
+    return bool(Failure.answer or Incarnation.exit or WireStep.bounds and remarks.other_bounds())
+
+
+def answer_pick() -> bool:
+    """Answers one sim.pick at random, and returns whether there was one."""
+    waiting = [one for one in Scheduler.strands.values() if one.inputs]
+    picker = next((one for one in waiting if one.are_inputs_due), None)
+    if picker is None:
+        WireStep.bounds += [f"the input {one.inputs[0]} has no real time"
+                            for one in waiting if "write" not in one.inputs]
+        return False
+    scheduler.wake(picker, picker.inputs[Draws.source.below(None, len(picker.inputs))])
+    return True
+
+
+def fire_long_timers(settle: Callable[[], None]) -> list[str]:
+    fired = []
+    for strand, waited in [(one, one.alarms) for one in Scheduler.strands.values()]:
+        if isinstance(waited, LongWait) and strand.alarms is waited and not is_over():
+            fired.append(waits.timer_text(waits.place_of_strand(strand), waited.alarm))
+            scheduler.wake(strand, waited.alarm)
+            settle()
+    alarms, LongWait.in_loops = LongWait.in_loops, []
+    for alarm in alarms:
+        handle = alarm.handle
+        if not handle.cancelled() and handle._loop.is_running() and not is_over():
+            fired.append(waits.timer_text(waits.place_of_handle(handle), alarm))
+            handle._loop._ready.append(handle)
+            handle._loop._write_to_self()
+            settle()
+    return list(dict.fromkeys(fired))
+
+
 def go_on() -> bool:
     """Resumes a worker or answers a pick, which take no time. Returns whether there was one."""
     has_inputs = False
@@ -35,7 +80,7 @@ def go_on() -> bool:
             return True
         if strand.inputs:
             has_inputs = True
-    return has_inputs and real_time.answer_pick()
+    return has_inputs and answer_pick()
 
 
 class SimulatedPeer(SimulatedNode):
@@ -57,7 +102,7 @@ class SimulatedPeer(SimulatedNode):
         if kind == "timer" and (timer := earliest_with(request["timer"])):
             self.fire(*timer)
         elif kind == "long_timers":
-            self.more["fired"] = real_time.fire_long_timers(self.settle)
+            self.more["fired"] = fire_long_timers(self.settle)
         elif kind != "wait":
             self.settle(request)
         if kind == "start":
@@ -74,17 +119,17 @@ class SimulatedPeer(SimulatedNode):
 
     def settle(self, request: Json = NO_EVENT) -> None:
         self.party.handle(request)
-        if not real_time.is_over() and Rounds.end_long_pauses():
+        if not is_over() and Rounds.end_long_pauses():
             self.party.handle(NO_EVENT)
-        while not real_time.is_over() and go_on():
+        while not is_over() and go_on():
             self.party.handle(NO_EVENT)
 
     def finish_start(self) -> None:
         """Lets the time pass for which the adapter's `start` sleeps, since a view needs a node."""
         for _ in range(START_TIMERS_MAX):
-            if self.party.node or real_time.is_over() or not (first := real_time.earliest()):
+            if self.party.node or is_over() or not (first := earliest()):
                 return
-            if Network.calls or Network.ports and wire.WireStep.sent:  # Peers need time to answer.
+            if Network.calls or Network.ports and WireStep.sent:  # Peers need time to answer.
                 return
             Scheduler.switches = Time.readings = 0
             self.fire(*first)

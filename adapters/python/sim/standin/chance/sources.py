@@ -2,10 +2,9 @@
 
 A real generator would never repeat a state. So in a search, a number lies near the middle of its
 range, where each node has its own value, and tokens.py makes the values that must be unique. In
-real time, draws are pseudo-random. In both cases, a generator with a fixed seed gives all nodes the
-same values.
+a simulation, draws are pseudo-random (simulated.py). In both cases, a generator with a fixed seed
+gives all nodes the same values.
 """
-import _random
 import abc
 import hashlib
 import itertools
@@ -15,11 +14,8 @@ import uuid
 from collections.abc import Sequence
 from typing import Any
 
-from ...base.stream import Stream
 from ...choice import Kind, choose, may_withdraw, note_fixed
-from ...clock import timestamps
 from ...clock.interface import Time
-from ...clock.timestamps import digits_of
 from ...sched.scheduler import Scheduler
 from .. import jitter
 from . import import_draws, lazy_ids, tokens
@@ -35,21 +31,16 @@ class Source(abc.ABC):
 
     repeats = False  # Each start of a node draws the same values, so an import can be used again.
 
-    def __init__(self) -> None:
-        # Real time continues a fixed seed's sequence after the draws of the search. Their count
-        # must stay out of the state, so it is kept here, under the address of the generator.
-        self.counted_draws: dict[int, tuple[object, int]] = {}
-
     def reseed(self, generator: object) -> None:
-        self.counted_draws.pop(object.__hash__(generator), None)
+        """Is called when the code gives the generator a new seed."""
 
+    @abc.abstractmethod
     def rewind(self) -> None:
         """Takes back the draws of an import that has failed."""
-        Tokens.begin_step(Tokens.taken)
 
+    @abc.abstractmethod
     def serial(self) -> int:
         """Returns a new number for a placeholder."""
-        return next(SERIALS)
 
     def other_than(self, version: int | None) -> int:
         """Returns a name for the version that follows this one."""
@@ -91,20 +82,19 @@ class Source(abc.ABC):
 class SearchSource(Source):
     repeats = True
 
+    def rewind(self) -> None:
+        Tokens.begin_step(Tokens.taken)
+
+    def serial(self) -> int:
+        return next(SERIALS)
+
     def other_than(self, version: int | None) -> int:
         return int(not version)
 
     def unique_bytes(self, count: int) -> bytes:
         return tokens.new_bytes(count)
 
-    def count_draw(self, generator: object) -> None:
-        if getattr(generator, "_fixed", None):
-            address = object.__hash__(generator)
-            _, count = self.counted_draws.get(address, (generator, 0))
-            self.counted_draws[address] = generator, count + 1
-
     def fraction(self, generator: object) -> Any:
-        self.count_draw(generator)
         if is_plain():
             return (0.5 + Tokens.node * 2**-40, 0.0, 1 - 2**-40)[end_of_range()]
         seed = seed_of(generator)
@@ -113,7 +103,6 @@ class SearchSource(Source):
         return with_range(0, 1, values[end_of_range()])
 
     def below(self, generator: object, bound: int) -> int:
-        self.count_draw(generator)
         seed = None if is_plain() else seed_of(generator)
         if bound >= tokens.WIDE and not is_plain():
             return self.wide_number(generator, 0, bound)
@@ -121,13 +110,11 @@ class SearchSource(Source):
         return ((bound // 2 + own * (bound > NARROW)) % bound, 0, bound - 1)[end_of_range()]
 
     def wide_number(self, generator: object, start: int, width: int) -> int:
-        self.count_draw(generator)
         if has_own_ids(generator):
             return tokens.new_number(start, width)
         return tokens.number_of(next_seeded(generator), start, width)
 
     def letter(self, generator: Any, letters: Sequence[str]) -> str:
-        self.count_draw(generator)
         if has_own_ids(generator):
             return tokens.new_letter(letters)
         if not Tokens.seeded_letters:
@@ -141,7 +128,6 @@ class SearchSource(Source):
         return tokens.new_bytes(count)
 
     def generator_bytes(self, generator: object, count: int) -> bytes:
-        self.count_draw(generator)
         if is_plain():
             value = self.system_bytes(count)
             return value if isinstance(generator, random.SystemRandom) else value[::-1]
@@ -153,54 +139,6 @@ class SearchSource(Source):
         if is_plain():  # The number stands in the first digits, which often serve as a short id.
             return uuid.UUID(int=tokens.next_plain() << 104, version=version)
         return uuid.UUID(bytes=tokens.new_bytes(16, version))
-
-
-class RealSource(Source):
-    def __init__(self, unseeded: _random.Random | Stream,
-                 counted_draws: dict[int, tuple[object, int]]) -> None:
-        self.unseeded, self.counted_draws = unseeded, counted_draws
-        self.seeded: dict[int, _random.Random] = {}
-
-    def reseed(self, generator: object) -> None:
-        super().reseed(generator)
-        self.seeded.pop(object.__hash__(generator), None)
-
-    def sequence_of(self, generator: object) -> _random.Random | Stream:
-        seed, address = seed_of(generator), object.__hash__(generator)
-        if seed is None:
-            return self.unseeded
-        if address not in self.seeded:
-            self.seeded[address] = _random.Random(seed)
-            for _ in range(self.counted_draws.setdefault(address, (generator, 0))[1]):
-                self.seeded[address].random()
-        return self.seeded[address]
-
-    def fraction(self, generator: object) -> Any:
-        return self.sequence_of(generator).random()
-
-    def below(self, generator: object, bound: int) -> int:
-        return self.wide_number(generator, 0, bound)
-
-    def wide_number(self, generator: object, start: int, width: int) -> int:
-        """An id that looks like a timestamp would invalidate the run, so it is drawn again."""
-        sequence = self.sequence_of(generator)
-        for _ in range(20):
-            value = start + sequence.getrandbits(width.bit_length() + 32) % width
-            if not timestamps.scale_of(value) and not timestamps.IN_TEXT.search(digits_of(value)):
-                break
-        return value
-
-    def letter(self, generator: Any, letters: Sequence[str]) -> str:
-        return letters[self.below(generator, len(letters))]
-
-    def system_bytes(self, count: int) -> bytes:
-        return self.generator_bytes(None, count)
-
-    def generator_bytes(self, generator: object, count: int) -> bytes:
-        return self.below(generator, 1 << 8 * count).to_bytes(count, "big")
-
-    def new_uuid(self, version: int) -> uuid.UUID:
-        return uuid.UUID(bytes=self.system_bytes(16), version=version)
 
 
 class Draws:

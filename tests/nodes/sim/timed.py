@@ -1,8 +1,8 @@
-"""Small behaviours for real time. A test finds a line by its comment."""
+"""Small nodes for timers_test.py, which finds a line by its comment. The argument is the case."""
 import asyncio
-import os
 import random
 import secrets
+import sys
 import threading
 import time
 import uuid
@@ -21,7 +21,7 @@ class Node:
             self.seen.append(src)
 
     def long(self):
-        time.sleep(300 * 3600)  # long
+        time.sleep(300 * 3600)  # long thread
         self.seen.append("long")
 
     def timers(self):
@@ -73,8 +73,8 @@ class Node:
 
 def start(host):
     node = Node()
-    return sim.Node(run=getattr(node, os.environ["CASE"]), on_message=node.receive,
+    return sim.Node(run=getattr(node, sys.argv[1]), on_message=node.receive,
                     view=lambda: {"role": "leader", "seen": node.seen})
 
 
-sim.main("timed", start, store=sim.Store() if os.environ["CASE"] == "store" else None)
+sim.main("timed", start, store=sim.Store() if sys.argv[1] == "store" else None)
