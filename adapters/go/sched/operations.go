@@ -18,7 +18,7 @@ import (
 // line, as in "close at node.go:4".
 func Races(_ bool, what string, count int) bool {
 	g := me
-	if g.loop.hasRaced = true; !mayStop() && !g.hasJustLocked {
+	if g.loop.races++; !mayStop() && !g.hasJustLocked {
 		return true
 	}
 	operation{g: g, what: what, namesLine: true, isOwnChoice: true}.begin()

@@ -21,7 +21,7 @@ func Spins() bool {
 	g.iterations++
 	live.iterations++
 	pollsMax := 20 * g.restsAtOnce()
-	mayPoll := len(g.locks) == 0 && !g.loop.isAtWork
+	mayPoll := len(g.locks) == 0 && g.loop.kind != atWork
 	isPolling := mayPoll && g.iterations > pollsMax && g.polls > pollsMax
 	g.isBeforeRest = (isPolling || g.iterations > iterationsMax) && g != outside
 	return g.isBeforeRest
@@ -41,10 +41,14 @@ func Rest() {
 	if g.mayEndByClock() {
 		rests = 0
 	}
-	g.isResting = true
-	g.loop = busyLoop{rests: rests, isPassive: g.loop.isPassive, isPolling: g.loop.isPolling}
+	g.isResting, g.loop = true, busyLoop{kind: g.loop.kind, rests: rests}
+	if g.loop.kind == atWork {
+		g.loop.kind = unprobed // It may be waiting by now.
+	}
 	sleep(clock.Current().PollInterval() * time.Duration(g.restsAtOnce()))
-	g.isResting, g.loop.isPassive = false, false
+	if g.isResting = false; g.loop.kind == passive {
+		g.loop.kind = polling
+	}
 }
 
 // restsAtOnce saves a simulation many requests. Any other goroutine ends a long rest anyway.

@@ -11,18 +11,26 @@ import (
 	"scrutineer/trail"
 )
 
-// A busyLoop describes what a goroutine has done since it last really waited.
+// A busyLoop describes what a goroutine has done since it last really waited or rested.
 type busyLoop struct {
-	rests                  int // The loop has rested this often since it last read the clock.
-	hasReadClock, hasRaced bool
-	// The node had this state one iteration ago, after this many polls.
-	before           string
-	pollsBefore      int
-	hasJustReadClock bool
-	// An iteration reads only plain variables, and changes nothing.
-	isPassive bool
-	// An iteration changes the node, or it does not. Both are false until a probe has told.
-	isAtWork, isPolling bool
+	kind              loopKind
+	rests             int // The loop has rested this often since it last read the clock.
+	clockReads, races int
+	before            snapshot // A probe takes this one iteration before it judges.
+}
+
+type loopKind uint8
+
+const (
+	unprobed loopKind = iota
+	atWork            // An iteration changes the node.
+	polling           // An iteration changes nothing, or reads the clock.
+	passive           // It also reads only plain variables, under a lock.
+)
+
+type snapshot struct {
+	state                    string
+	polls, clockReads, races int
 }
 
 // IsDeepInLoop reports whether a busy loop repeats itself. A trace leaves its assignments out, since
@@ -38,20 +46,27 @@ func (g *Goroutine) probesLoop() bool {
 	l := &g.loop
 	_, isSearch := live.policy.(canonical)
 	mayBePassive := isSearch && len(g.locks) > 0
-	mayWork := g.iterations <= iterationsMax && !l.isPolling
+	mayWork := g.iterations <= iterationsMax && l.kind != polling
 	if !mayBePassive && !mayWork {
 		return false
 	}
-	var text string
-	Outside(func() { text = state.TextWithRoots(g.Task()) })
-	if l.before == "" {
-		l.before, l.pollsBefore, l.hasRaced, l.hasJustReadClock = text, g.polls, false, false
+	before, now := l.before, snapshot{polls: g.polls, clockReads: l.clockReads, races: l.races}
+	Outside(func() { now.state = state.TextWithRoots(g.Task()) })
+	switch l.before = (snapshot{}); {
+	case before.state == "":
+		l.before = now
 		return true
+	case mayBePassive && now.state == before.state && now.polls == before.polls &&
+		now.races == before.races:
+		l.kind = passive
+	case now.state == before.state || now.clockReads != before.clockReads:
+		l.kind = polling
+	case mayWork:
+		l.kind = atWork
+	default:
+		l.kind = unprobed
 	}
-	l.isPassive = mayBePassive && text == l.before && g.polls == l.pollsBefore && !l.hasRaced
-	l.isPolling = text == l.before || l.hasJustReadClock
-	l.isAtWork, l.before = mayWork && !l.isPolling, ""
-	return l.isAtWork
+	return l.kind == atWork
 }
 
 // mayEndByClock also thinks of a loop that polls a context, or the channel of a timer.
@@ -63,7 +78,7 @@ func (g *Goroutine) mayEndByClock() bool {
 			return true
 		}
 	}
-	return g.loop.hasReadClock
+	return g.loop.clockReads > 0
 }
 
 func (g *Goroutine) blocksOthers() bool {
@@ -80,7 +95,7 @@ func (g *Goroutine) blocksOthers() bool {
 func endlessLoop() string {
 	var stuck *Goroutine
 	for _, g := range live.all {
-		if g.isResting && g.loop.isPassive && stuck == nil {
+		if g.isResting && g.loop.kind == passive && stuck == nil {
 			stuck = g
 		} else if g.Calls != nil || g.IsPreempted() {
 			return ""

@@ -16,7 +16,7 @@ import (
 // Now implements time.Now. A loop that reads the clock may be a busy wait.
 func Now() time.Time {
 	Poll()
-	me.loop.hasReadClock, me.loop.hasJustReadClock = true, true
+	me.loop.clockReads++
 	return clock.Now()
 }
 
