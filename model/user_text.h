@@ -25,6 +25,8 @@ namespace scrutineer {
 [[nodiscard]] std::string letters_of(std::string_view name);
 /// Whether a server with this role leads: "leader", "LEADER", "StateLeader", "Role.Leader".
 [[nodiscard]] bool is_leader_word(std::string_view role);
+/// Says whether another program, such as a compiler or a server, complains of a full disk.
+[[nodiscard]] bool speaks_of_full_disk(std::string_view message);
 
 // -------------------------------------------------------------------------------------------------
 // The escaper for terminals and for formats of plain lines.

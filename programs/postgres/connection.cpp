@@ -9,6 +9,7 @@
 #include <poll.h>
 
 #include "model/kit/condition.h"
+#include "model/user_text.h"
 #include "programs/postgres/surroundings.h"
 #include "programs/wire/spawn.h"
 
@@ -112,12 +113,6 @@ void load_libpq(const std::filesystem::path& folder) {
   }
   if (libpq == nullptr)
     throw kit::Refusal("PostgreSQL's libpq.so.5 is missing; install it: apt-get install libpq5");
-}
-
-bool speaks_of_full_disk(std::string_view message) {
-  return message.find("No space left on device") != message.npos ||
-         message.find("Check free disk space") != message.npos ||
-         message.find("Disk quota exceeded") != message.npos;
 }
 
 void throw_full_disk(const std::string& folder) {

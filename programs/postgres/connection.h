@@ -73,9 +73,7 @@ class Connection {
   std::vector<Result> received_;
 };
 
-/// Says whether an error of the system or of the server is that of a full disk.
-[[nodiscard]] bool speaks_of_full_disk(std::string_view message);
-/// Throws FullDisk, whose text has that reason too.
+/// Throws FullDisk, whose text `speaks_of_full_disk` too.
 [[noreturn]] void throw_full_disk(const std::string& folder);
 
 /// No statement may compute for longer than this.

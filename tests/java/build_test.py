@@ -251,7 +251,7 @@ class Cache(Project):
     def build(self, limit="unlimited", **variables):
         """A limit on the size of files fails a write, as a full disk does."""
         return subprocess.run(
-            ["sh", "-c", f'ulimit -f {limit}; exec "$0" build "$1"', ROOT / "adapters/java/run",
+            ["sh", "-c", f'ulimit -f {limit}; exec "$SCRUTINEER" check --max-term 1 --java "$0"',
              self.root], env={**os.environ, "SCRUTINEER_JAVA_BUILD": self.cache, **variables},
             text=True, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, check=False)
 
@@ -261,9 +261,10 @@ class Cache(Project):
         return {"MAVEN": self.root / "mvn"}
 
     def test_full_disk(self):
-        expect(self.build(0), 74, "File too large", "XDG_CACHE_HOME")
         maven = self.maven("echo '[ERROR] error while writing A: No space left on device'; exit 1")
         expect(self.build(**maven), 74, "No space left on device", "XDG_CACHE_HOME")
+        (self.root / "pom.xml").unlink()
+        expect(self.build(0), 74, "File too large", "XDG_CACHE_HOME")
 
     @only_with_all
     def test_full_disk_under_the_runtime(self):

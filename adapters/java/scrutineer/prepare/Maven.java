@@ -10,16 +10,12 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /** Lets Maven compile a copy of the project, so that nothing is written into the user's tree. */
 final class Maven {
   private static final String LIST = "target/scrutineer.classpath";
   private static final int ERRORS_MAX = 6;
   private static final int LINES_MAX = 10_000; // A plugin may print without end.
-  private static final Pattern FULL_DISK =
-      Pattern.compile("No space left on device|Disk quota exceeded|File too large");
 
   /** These plugins check the tree or need its history, and a check needs neither. */
   private static final List<String> SKIPPED =
@@ -108,10 +104,6 @@ final class Maven {
     process.inputReader().transferTo(Writer.nullWriter());
     if (process.onExit().join().exitValue() == 0) {
       return null;
-    }
-    Matcher fullDisk = FULL_DISK.matcher(String.join("\n", lines));
-    if (fullDisk.find()) {
-      throw new IOException(folder + ": " + fullDisk.group());
     }
     return lines.stream()
         .takeWhile(line -> !line.startsWith("To see the full"))
