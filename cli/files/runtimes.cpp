@@ -5,6 +5,7 @@
 #include <sstream>
 
 #include <fmt/format.h>
+#include <re2/re2.h>
 #include <sys/stat.h>
 #include <unistd.h>
 #include <nlohmann/json.hpp>
@@ -21,6 +22,7 @@
 #include "model/kit/fields.h"
 #include "model/user_text.h"
 #include "programs/confinement/confinement.h"
+#include "programs/postgres/migrations.h"
 
 namespace scrutineer::cli {
 namespace {
@@ -103,6 +105,7 @@ nlohmann::json tool_answer(const std::string& name, const std::vector<std::strin
     text += (text.empty() ? "" : text.ends_with(':') ? " " : "; ") + printable(line);
   }
   if (process.exit_status == exit_output_error) throw OutputError(text);
+  if (speaks_of_full_disk(text)) throw OutputError(text + "; XDG_CACHE_HOME chooses another place");
   throw ConfigurationError(text.empty() ? name + " " + heard.end : text);
 }
 
@@ -132,6 +135,16 @@ nlohmann::json run_python_script(const char* script, const std::string& file,
     throw ConfigurationError(fmt::format(
         "'{}' cannot be started; install Python 3.11 to 3.15, or set PYTHON to its path", python));
   }
+}
+
+// A draft names the file that creates the election's table, but later migrations may change that.
+std::string with_needed_migrations(std::string draft, const fs::path& folder) {
+  static const RE2 named(R"re([Mm]igrations(?:: +|=)"([^"]+)")re");
+  re2::StringPiece path;
+  if (!RE2::PartialMatch(draft, named, &path)) return draft;
+  const fs::path needed = postgres::migrations_needed_with(folder / std::string(path));
+  return draft.replace(static_cast<std::size_t>(path.data() - draft.data()), path.size(),
+                       needed.lexically_relative(folder));
 }
 
 }  // namespace
@@ -170,8 +183,10 @@ AdapterDrafts draft_adapter(const node::Code& code, const std::string& name) {
   AdapterDrafts all{path, takes_folder ? folder : path, answer.value("editor", "")};
   for (const nlohmann::json& one : answer.at("candidates"))
     all.candidates.push_back({one.at("name"), one.at("place"), one.at("shape")});
-  for (const nlohmann::json& one : answer.at("drafts"))
-    all.drafts.push_back({one.at("text"), one.at("confirmed")});
+  for (const nlohmann::json& one : answer.at("drafts")) {
+    all.drafts.push_back({with_needed_migrations(one.at("text"), folder),
+                          with_needed_migrations(one.at("confirmed"), folder)});
+  }
   return all;
 }
 

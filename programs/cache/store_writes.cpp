@@ -2,6 +2,7 @@
 
 #include <re2/re2.h>
 
+#include "programs/postgres/scripts.h"
 #include "programs/wire/reading.h"
 
 namespace scrutineer::node {
@@ -18,21 +19,17 @@ std::string text_at(const json& body, const char* name) {
 // Each function adds the tables, keys or objects that a call writes. It returns false if it cannot
 // tell.
 
-bool add_tables(std::string sql, Targets& targets) {
-  static const RE2 row_lock(R"(\b(for\s+(no\s+key\s+)?|do\s+)update\b|"|\bpublic\.)"),
-      table(R"(\b(?:into|update(?:\s+or\s+\w+)?|delete\s+from)\s+(?:only\s+)?([\w.]+))"),
-      routine(R"(^\s*(?:call|do|execute)\b|\bselect\s+(?:\*\s+from\s+)?([\w.]+)\s*\()"),
+bool add_tables(const std::string& sql, Targets& targets) {
+  static const RE2 routine(R"(^(?:CALL|DO|EXECUTE) |\bSELECT (?:\* FROM )?(?:\w+ \. )?(\w+) \()"),
       built_in(
-          "pg_.*|now|clock_timestamp|count|m(in|ax)|exists|coalesce|extract|version|"
-          "current_.*|set_config|datetime|julianday|unixepoch|strftime");
-  for (char& c : sql) c = c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c;
-  RE2::GlobalReplace(&sql, row_lock, "");
+          "PG_.*|NOW|CLOCK_TIMESTAMP|COUNT|M(IN|AX)|EXISTS|COALESCE|EXTRACT|VERSION|"
+          "CURRENT_.*|SET_CONFIG|DATETIME|JULIANDAY|UNIXEPOCH|STRFTIME");
+  const std::string code = postgres::code_of(sql);
   // An advisory lock that outlasts its transaction is the lease itself.
-  if (sql.find("advisory_lock") != sql.npos) targets.insert("(a session)");
-  re2::StringPiece rest(sql);
+  if (code.find("ADVISORY_LOCK") != code.npos) targets.insert("(a session)");
+  targets.merge(postgres::tables_written_by(code));
   std::string name;
-  while (RE2::FindAndConsume(&rest, table, &name)) targets.insert(name);
-  return !RE2::PartialMatch(sql, routine, &name) || RE2::FullMatch(name, built_in);
+  return !RE2::PartialMatch(code, routine, &name) || RE2::FullMatch(name, built_in);
 }
 
 bool add_redis_keys(const std::string& command, const json& args, Targets& targets) {

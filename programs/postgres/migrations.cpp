@@ -147,15 +147,16 @@ Files take_replaced_versions(Files& files) {
   });
 }
 
+std::string bytes_in(const fs::path& path) {
+  return (std::ostringstream() << std::ifstream(path).rdbuf()).str();
+}
+
 std::string text_in(const fs::path& path) {
-  // TextDecoder would change the line ends inside the SQL's strings.
-  std::ifstream file(path);
   const std::string name = printable(path.string());
-  if (!file || fs::is_directory(path))
+  if (!std::ifstream(path) || fs::is_directory(path))
     throw kit::Refusal(fmt::format("the migration {} cannot be read", name));
-  std::ostringstream whole;
-  whole << file.rdbuf();
-  std::string sql = whole.str();
+  // TextDecoder would change the line ends inside the SQL's strings.
+  std::string sql = bytes_in(path);
   if (sql.find('\0') != sql.npos)
     throw kit::Refusal(fmt::format("the migration {} is not a text in UTF-8", name));
   if (constexpr std::string_view mark = "\xef\xbb\xbf"; sql.starts_with(mark))
@@ -205,6 +206,26 @@ Migrations migrations_in(const fs::path& folder, const std::string& path) {
   std::ranges::copy(sorted | std::views::values, files.begin());
   while (!files.empty()) add_scripts(fs::path(files.front()), files, all.scripts);
   return all;
+}
+
+fs::path migrations_needed_with(const fs::path& file) {
+  static const RE2 creation(R"(CREATE (?:UNLOGGED )?TABLE (?:IF NOT EXISTS )?(?:\S+ \. )?(\w+))");
+  const std::string own = code_of(bytes_in(file));
+  std::vector<std::string> tables;
+  re2::StringPiece rest(own);
+  for (std::string name; RE2::FindAndConsume(&rest, creation, &name);) tables.push_back(name);
+  const RE2 mention(fmt::format(R"(\b({})\b)", fmt::join(tables, "|"))),
+      change(fmt::format(R"((CREATE|ALTER) TABLE [^(;]*{})", mention.pattern()));
+  const bool has_own_folder = is_named(file, R"((up|migration)\.sql)");
+  const fs::path folder = has_own_folder ? file.parent_path().parent_path() : file.parent_path();
+  std::vector<std::string> warnings;
+  const auto matters = [&](const fs::path& one) {
+    // A file of queries mentions the table too, but it has no version.
+    const bool has_version = has_own_folder || is_named(one, R"(([VB]?\d|R__).*)");
+    return one != file && !is_way_back(one) &&
+           RE2::PartialMatch(code_of(bytes_in(one)), has_version ? mention : change);
+  };
+  return std::ranges::any_of(files_of_folder(folder, warnings), matters) ? folder : file;
 }
 
 }  // namespace scrutineer::postgres

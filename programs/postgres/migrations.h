@@ -21,4 +21,8 @@ struct Migrations {
 [[nodiscard]] Migrations migrations_in(const std::filesystem::path& folder,
                                        const std::string& path);
 
+/// Returns the folder of all migrations if another one mentions a table that this file creates.
+/// Otherwise the file is enough, and each further table would slow each step.
+[[nodiscard]] std::filesystem::path migrations_needed_with(const std::filesystem::path& file);
+
 }  // namespace scrutineer::postgres

@@ -6,6 +6,7 @@
 
 #include <fmt/format.h>
 #include <re2/re2.h>
+#include <boost/algorithm/string/case_conv.hpp>
 
 #include "model/kit/condition.h"
 #include "model/user_text.h"
@@ -207,6 +208,27 @@ std::vector<Script> scripts_in(const std::string& name, const std::string& text)
     std::ranges::copy(one.statement_lines, std::back_inserter(whole.statement_lines));
   }
   return {whole};
+}
+
+std::string code_of(std::string_view sql) {
+  std::string code;
+  for (StringPiece rest(sql.data(), sql.size()); !rest.empty();) {
+    std::string token = take_token(rest);
+    if (std::erase(token, '"') > 0) boost::to_upper(token, std::locale::classic());
+    if (!token.empty()) code += token + ' ';
+  }
+  return code;
+}
+
+std::set<std::string> tables_written_by(std::string code) {
+  static const RE2 other_words(R"(\b(FOR (NO KEY )?|DO |THEN )UPDATE\b|\bPUBLIC \. )", RE2::Latin1),
+      table(R"(\b(?:INTO|UPDATE(?: OR \w+)?|DELETE FROM) (?:ONLY )?(\S+(?: \. \S+)?))",
+            RE2::Latin1);
+  RE2::GlobalReplace(&code, other_words, "");
+  std::set<std::string> tables;
+  StringPiece rest(code);
+  for (std::string name; RE2::FindAndConsume(&rest, table, &name);) tables.insert(name);
+  return tables;
 }
 
 }  // namespace scrutineer::postgres

@@ -1,7 +1,9 @@
 // Turns a file of SQL, as a tool for migrations or pg_dump writes it, into what the server runs.
 #pragma once
 
+#include <set>
 #include <string>
+#include <string_view>
 #include <vector>
 
 namespace scrutineer::postgres {
@@ -18,5 +20,12 @@ struct Script {
 /// out the parts that undo a migration, and those about roles, since one role owns everything here.
 /// Throws kit::Refusal.
 [[nodiscard]] std::vector<Script> scripts_in(const std::string& name, const std::string& text);
+
+/// Returns the words and signs of SQL in capitals, with one blank after each. A literal becomes one
+/// quote, a name loses its quotes, and comments are left out.
+[[nodiscard]] std::string code_of(std::string_view sql);
+
+/// Returns the tables that the code of `code_of` inserts into, updates or deletes from.
+[[nodiscard]] std::set<std::string> tables_written_by(std::string code);
 
 }  // namespace scrutineer::postgres

@@ -5,6 +5,8 @@
 
 #include <re2/re2.h>
 
+#include "programs/postgres/scripts.h"
+
 namespace scrutineer::postgres {
 namespace {
 
@@ -17,8 +19,9 @@ bool may_read_other_rows(std::string sql) {
 }
 
 bool writes(const std::string& sql) {
-  static const RE2 writing(R"((?is)\b(insert|update\s.*\bset|delete|merge|execute)\b)");
-  return RE2::PartialMatch(sql, writing);
+  const std::string code = code_of(sql);
+  return code.starts_with("EXECUTE ") || code.starts_with("DO ") ||
+         !tables_written_by(code).empty();
 }
 
 // A rival may commit and free the lock after the snapshot. A statement that waits for its lock

@@ -30,8 +30,6 @@ const (
 var (
 	writtenTable = regexp.MustCompile(`(?im)(?:\binsert\s+into|^\s*update)\s+(?:\w+\.)?"?(\w+)`)
 	ownDDL       = regexp.MustCompile(`(?i)\bcreate\s+(unlogged\s+)?table\b`)
-	versioned    = regexp.MustCompile(`^([VB]?\d|R__)`)
-	wayBack      = regexp.MustCompile(`(^|\.)(down|rollback)\.sql$|^U\d.*__`)
 )
 
 func isPostgres(c *patch.Client) bool { return c != nil && c.Name == "Postgres" }
@@ -125,51 +123,26 @@ func (d *drafter) schemaOptions() (options []string) {
 		"the SQL that creates "+strings.ReplaceAll(names, "|", " and "))}
 }
 
-func definitionPattern(verbs, tables string) string {
-	return `(?is)\b(?:` + verbs + `)\s+(?:unlogged\s+)?table\s+(?:if\s+not\s+exists\s+)?` +
-		`(?:only\s+)?(?:\w+\.)?"?(` + tables + `)\b"?\s*`
+func definitionPattern(tables string) string {
+	return `(?is)\bcreate\s+(?:unlogged\s+)?table\s+(?:if\s+not\s+exists\s+)?` +
+		`(?:\w+\.)?"?(` + tables + `)\b"?\s*`
 }
 
-// migrationsOf prefers one file to its folder, since each further table slows each step.
+// migrationsOf returns the first file that creates a table. Scrutineer takes its folder if need be.
 func (d *drafter) migrationsOf(tables string) string {
-	changes := regexp.MustCompile(definitionPattern("create|alter", tables))
-	creates := regexp.MustCompile(definitionPattern("create", tables))
-	mentions := regexp.MustCompile(`(?i)\b(` + tables + `)\b`)
-	first, counts := "", map[string]int{}
+	creates := regexp.MustCompile(definitionPattern(tables))
 	for _, name := range d.project.FilesWith(".sql") {
-		text, _ := os.ReadFile(name) // An unreadable file defines nothing.
-		if wayBack.MatchString(filepath.Base(name)) {
-			continue
-		} else if first == "" && creates.Match(text) {
-			first = name
-		}
-		// A file of queries mentions the table too, but it has no version.
-		hasVersion := versioned.MatchString(filepath.Base(name)) || homeOf(name) != filepath.Dir(name)
-		if changes.Match(text) || hasVersion && mentions.Match(text) {
-			counts[homeOf(name)]++
+		if text, _ := os.ReadFile(name); creates.Match(text) { // An unreadable file creates nothing.
+			return try.Must(filepath.Rel(d.Root.Dir, name))
 		}
 	}
-	if first == "" {
-		return ""
-	} else if counts[homeOf(first)] > 1 {
-		first = homeOf(first)
-	}
-	return try.Must(filepath.Rel(d.Root.Dir, first))
-}
-
-// homeOf returns the folder of all migrations. Diesel and Prisma give each its own folder in there.
-func homeOf(file string) string {
-	folder := filepath.Dir(file)
-	if matches(`(up|migration)\.sql`, filepath.Base(file)) {
-		return filepath.Dir(folder)
-	}
-	return folder
+	return ""
 }
 
 // definitionsOf finds CREATE TABLE in the project's code, in its tests or in its documents.
 func (d *drafter) definitionsOf(tables string) string {
 	const columns = `\((?:[^()%{]|\((?:[^()]|\([^()]*\))*\))*\)`
-	creates := regexp.MustCompile(definitionPattern("create", tables) + columns)
+	creates := regexp.MustCompile(definitionPattern(tables) + columns)
 	comment := regexp.MustCompile(`--.*`)
 	var all []string
 	isDefined := map[string]bool{}

@@ -4,7 +4,6 @@ import math
 import os
 import re
 from collections.abc import Iterable, Iterator
-from pathlib import Path
 
 from . import clients, names
 from .candidates import Candidate
@@ -150,32 +149,12 @@ def sql_words(sheet: Sheet, candidate: Candidate) -> list[str]:
             "holder=" + fill_in("a query for the holder's row, with no row if the lease is free")]
 
 
-def home_of(file: Path) -> Path:
-    """Returns the folder of all migrations. Diesel and Prisma give each its own folder in there."""
-    return file.parents[file.name in ("up.sql", "migration.sql")]
-
-
-def migrations_of(table: str, files: list[Path]) -> Path | None:
-    """Prefers one file to its folder, since each further table slows each step."""
-    texts = {one: one.read_text(errors="replace") for one in sorted(files)
-             if not re.search(r"(^|\.)(down|rollback)\.sql$|^U\d.*__", one.name)}
-    named = rf'\s+table\s+(if\s+not\s+exists\s+)?(only\s+)?(\w+\.)?"?{table}\b'
-    first = next((one for one in texts if re.search("(?i)create" + named, texts[one])), None)
-
-    def matters(file: Path) -> bool:
-        # A file of queries mentions the table too, but it has no version.
-        has_version = re.match(r"[VB]?\d|R__", file.name) or home_of(file) != file.parent
-        pattern = rf"\b{table}\b" if has_version else "(create|alter)" + named
-        return bool(re.search(pattern, texts[file], re.I))
-    if first and sum(home_of(one) == home_of(first) and matters(one) for one in texts) > 1:
-        return home_of(first)
-    return first
-
-
 def postgres_words(sheet: Sheet, candidate: Candidate) -> list[str]:
+    """Names the first file that creates the table. Scrutineer takes its folder if need be."""
     for table, schema in claimed_tables(sheet, candidate):
-        if path := migrations_of(table[1], candidate.module.project.others(r".*\.sql")):
-            return [f"migrations={quoted(os.path.relpath(path, sheet.root))}"]
+        for path in sorted(candidate.module.project.others(r".*\.sql")):
+            if table[1] in dict(re.findall(CREATE_TABLE, path.read_text(errors="replace"))):
+                return [f"migrations={quoted(os.path.relpath(path, sheet.root))}"]
         return [schema]
     text = candidate.reach.text.lower()
     needs_none = "create table" in text or re.search("advisory_(xact_)?lock", text)
