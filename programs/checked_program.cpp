@@ -56,6 +56,12 @@ std::string family_key(const Settings& values) {
   return key;
 }
 
+std::vector<int> values_of(SettingTable table, const Settings& values) {
+  std::vector<int> all;
+  for (const Setting& setting : table) all.push_back(values[setting.key]);
+  return all;
+}
+
 }  // namespace
 
 int directed_runs_in(const Settings& values) {
@@ -364,6 +370,16 @@ const std::shared_ptr<Program>& CheckedProgram::program_for(const Settings& valu
     program = is_live() ? std::make_shared<Program>(pool_, hello, dialect) : recorded_;
   }
   return program;
+}
+
+bool CheckedProgram::uses_disk(const Settings& values) {
+  const std::lock_guard lock(mutex_);
+  return with_disk_.contains(values_of(own_settings(), values)) || program_for(values)->has_disk();
+}
+
+void CheckedProgram::note_disk(const Settings& values) {
+  const std::lock_guard lock(mutex_);
+  with_disk_.insert(values_of(own_settings(), values));
 }
 
 std::shared_ptr<const Rules> CheckedProgram::make_rules(const Settings& values, Family& family,

@@ -147,8 +147,10 @@ class CheckedProgram {
   /// Returns the first steps of the one run that the recording of a simulation has.
   [[nodiscard]] Run kept_run(std::size_t steps);
 
-  /// A node has stored something in a simulation, whose answers no Program keeps.
-  std::atomic<bool> has_simulated_disk{false};
+  /// Says whether a node has stored something, in a search or a simulation with these settings.
+  [[nodiscard]] bool uses_disk(const Settings& values);
+  /// A simulation calls this, since no Program keeps its answers.
+  void note_disk(const Settings& values);
 
  private:
   // Configurations that differ only in max_term share a vocabulary, so that a state fits them all.
@@ -195,6 +197,7 @@ class CheckedProgram {
   /// There is one cache for each `hello` and set of omitted members.
   std::map<std::string, std::shared_ptr<Program>> programs_;
   std::map<std::string, Family> families_;
+  std::set<std::vector<int>> with_disk_;  // Each element has the values of the own settings.
   /// Directed runs share these words across all bounds on time.
   std::map<std::string, std::shared_ptr<NeededWords>> directed_words_;
   std::map<unsigned, std::shared_ptr<const Rules>> by_parts_;

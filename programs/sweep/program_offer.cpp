@@ -146,7 +146,7 @@ class ProgramOffer : public sweep::Offer {
   }
 
   [[nodiscard]] bool lacks_disk(const Check& check) const override {
-    return !program_of(check).has_disk() && !program_->has_simulated_disk;
+    return !program_->uses_disk(check.settings);
   }
   [[nodiscard]] bool needs_pause(const served::Settings& settings,
                                  const Path<served::Model>& path) const override {

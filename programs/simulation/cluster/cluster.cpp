@@ -252,7 +252,7 @@ void Cluster::apply(Step& step, ServerId i, const Reply& reply) {
 
   std::vector<std::string_view> sent = parts_of(reply.send);
   std::string_view disk = reply.disk, crash_point;
-  if (!disk.empty() && disk != "null") setup.program.has_simulated_disk = true;
+  if (!disk.empty() && disk != "null") setup.program.note_disk(setup.values);
   const std::vector<std::string_view> points = parts_of(reply.crash_points);
   twist.has_crash_point = twist.has_crash_point && !points.empty();
   if (twist.has_crash_point) {

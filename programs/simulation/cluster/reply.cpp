@@ -35,6 +35,11 @@ node::LogEntry entry_in(std::string_view text) {
                                                    : kit::hash_of_text(value))};
 }
 
+// The search's readers throw a fault of the rules, which would only end one simulation.
+auto refusing_faults(const auto& read) try { return read(); } catch (const kit::RuleFault& fault) {
+  throw kit::Refusal(fmt::format("the node program's answer is wrong: {}", fault.what()));
+}
+
 }  // namespace
 
 std::uint64_t number_in(std::string_view value, std::string_view name) {
@@ -129,22 +134,19 @@ Reply Reply::of(std::string_view line) {
   return reply;
 }
 
-std::vector<node::ClientReply> Reply::replies_before(std::string_view crash_point) const try {
+std::vector<node::ClientReply> Reply::replies_before(std::string_view crash_point) const {
   if (replies.empty()) return {};
-  std::vector<node::ClientReply> all =
-      node::replies_in(node::object_in(fmt::format(R"({{"replies":{}}})", replies)));
+  std::vector<node::ClientReply> all = refusing_faults([&] {
+    return node::replies_in(node::object_in(fmt::format(R"({{"replies":{}}})", replies)));
+  });
   if (crash_point.empty()) return all;
   const std::string_view replied = member_in(parts_of(crash_point), R"("replied")");
   all.resize(std::min(all.size(), number_in(replied, "replied")));
   return all;
-} catch (const kit::RuleFault& fault) {
-  throw kit::Refusal(fmt::format("the node program's answer is wrong: {}", fault.what()));
 }
 
-node::Ballot Reply::announced_ballot(ServerId me, const node::Ballot& last) const try {
-  return node::ballot_announced_by(line, me, last);
-} catch (const kit::RuleFault& fault) {
-  throw kit::Refusal(fmt::format("the node program's answer is wrong: {}", fault.what()));
+node::Ballot Reply::announced_ballot(ServerId me, const node::Ballot& last) const {
+  return refusing_faults([&] { return node::ballot_announced_by(line, me, last); });
 }
 
 std::uint64_t kind_of_body(std::string_view body, int depth) {
