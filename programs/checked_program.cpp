@@ -156,11 +156,11 @@ void CheckedProgram::add_settings(const std::set<std::string>& keys) {
       setting.key = std::exchange(setting.alias, {});
     settings.push_back(std::move(setting));
   };
-  for (const kit::StepVariant one : kit::step_variants) {
-    if (dialect_.has_events || one == kit::StepVariant::delay)
-      add(kit::event_setting(*kit::step_variant_bounds[one]));
+  add(kit::row_of(kit::Fault::preemption).setting());
+  for (const kit::FaultRow& row :
+       kit::faults_in_stored_order({kit::Fault::failed_write, kit::Fault::failed_dial})) {
+    if (row.is_event() && dialect_.has_events) add(row.setting());
   }
-  if (dialect_.has_events) add(kit::event_setting(kit::signal_bound));
   if (dialect_.has_events && dialect_.environment.has_service()) {
     add({.key = local_tokens,
          .type = SettingType::boolean,
@@ -264,13 +264,11 @@ ServedProtocol CheckedProgram::served(const std::shared_ptr<CheckedProgram>& pro
   served.own_remark_subjects = [program] {
     std::vector<std::string> names = {"max_inputs", "leave_out", "view",    "bound",
                                       "tick",       "renewal",   "adapter", "sql"};
-    for (const kit::EventBound* one : {&kit::failed_write_bound, &kit::failed_dial_bound,
-                                       &kit::signal_bound, &kit::break_bound}) {
-      if (kit::event_row(program->described_.settings, *one) != nullptr)
-        names.emplace_back(one->key);
+    for (const kit::FaultRow& row : kit::faults) {
+      if (!row.has_budget() || row.setting_in(program->described_.settings) == nullptr) continue;
+      names.emplace_back(row.key);
+      if (!row.alias.empty()) names.emplace_back(row.alias);
     }
-    names.insert(names.end(), {std::string(kit::preemption_bound.key),
-                               std::string(kit::preemption_bound.alias)});
     // A program names its inputs itself, so a word that is close to one of them is a typo.
     for (const auto& rules : program->rules_so_far()) {
       for (const auto& [name, most] : rules->words().inputs) names.push_back(identifier_of(name));

@@ -7,6 +7,7 @@
 #include <string>
 #include <string_view>
 
+#include "model/kit/faults.h"
 #include "traces/site.h"
 
 namespace scrutineer {
@@ -79,16 +80,17 @@ struct Need {
   bool is_sure;      // A search has shown that the property holds if this need is not met.
   std::string in_json = text;
 
-  [[nodiscard]] static Need of_preemption(bool is_sure) {
-    return {"a preemption", is_sure, "a delay"};
+  [[nodiscard]] static Need of(kit::Fault fault, bool is_sure) {
+    if (fault == kit::Fault::preemption) return {"a preemption", is_sure, "a delay"};
+    return {std::string(kit::row_of(fault).name), is_sure};
   }
 };
 
-/// The advice for a run in which a node without a disk goes down. `key` bounds that fault.
-[[nodiscard]] inline std::string advice_on_lost_state(std::string_view key) {
+/// The advice for a run in which a node without a disk goes down by this fault.
+[[nodiscard]] inline std::string advice_on_lost_state(kit::Fault fault) {
   return "a node without a disk forgets everything in a restart. Give it a disk for what it must "
          "remember; or, if nodes never restart, say --set " +
-         std::string(key) + "=0";
+         std::string(kit::row_of(fault).key) + "=0";
 }
 
 }  // namespace scrutineer

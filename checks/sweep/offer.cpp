@@ -1,7 +1,6 @@
 #include "checks/sweep/offer.h"
 
 #include <algorithm>
-#include <array>
 
 #include "checks/cover/cover_check.h"
 #include "checks/sweep/rising_bounds.h"
@@ -40,13 +39,8 @@ Assignments Offer::add_axes(PlanBuilder& builder, const Check& usual) const {
   if (entries != nullptr && usual.settings.get(*entries) > 0) {
     builder.add(usual, "max_entries", &BoundsPreset::entries);
   }
-  builder.add(usual, faults::crash, &BoundsPreset::crashes);
+  builder.add(usual, Fault::crash);
   return {};
-}
-
-std::span<const Fault* const> Offer::faults() const {
-  static constexpr std::array all = {&faults::crash};
-  return all;
 }
 
 const Offer& offer_of(const Check& check) {
@@ -72,21 +66,21 @@ std::vector<std::string> faults_left_out(std::span<const Check* const> checks) {
   const auto any = [&](const auto& predicate) {
     return std::ranges::any_of(checks, [&](const Check* one) { return predicate(*one); });
   };
-  for (const Fault* fault : offer_of(*checks.front()).faults()) {
-    if (any([&](const Check& one) { return offer_of(one).can_happen(*fault, one); }) &&
-        !any([&](const Check& one) {
-          return one.settings.get(*fault->setting_in(one.settings)) != 0;
-        })) {
-      all.emplace_back(fault->need);
-    }
+  for (const kit::FaultRow& row : kit::faults) {
+    const auto allows = [&](const Check& one) {
+      return one.settings.get(*row.setting_in(one.settings.table())) != 0;
+    };
+    if (any([&](const Check& one) { return offer_of(one).can_happen(row.fault, one); }) &&
+        !any(allows))
+      all.emplace_back(row.name);
   }
   // A cover proves all kinds of network, but a gate repeats it only with the network in its
   // settings.
   const auto has = [&](kit::Network network) {
     return any([&](const Check& one) { return kit::bounds_of(one.settings).network == network; });
   };
-  if (!has(kit::Network::duplicating)) all.emplace_back("a duplicate");
-  if (has(kit::Network::fifo)) all.emplace_back("reordering");
+  if (!has(kit::Network::duplicating)) all.emplace_back(row_of(Fault::duplicate).name);
+  if (has(kit::Network::fifo)) all.emplace_back(row_of(Fault::reordering).name);
   return all;
 }
 

@@ -27,11 +27,9 @@ class Offer {
   /// The default plan raises servers, terms, entries, crashes and queues. Throws Unfit.
   [[nodiscard]] virtual BoundsPlan plan(PlanBuilder& builder, const Check& usual) const;
 
-  /// Returns the subject's faults, in the order of a report.
-  [[nodiscard]] virtual std::span<const Fault* const> faults() const;
   /// Returns whether this fault can affect the subject, as far as the searches so far have shown.
-  [[nodiscard]] virtual bool can_happen(const Fault& fault, const Check& check) const {
-    return fault.setting_in(check.settings) != nullptr;
+  [[nodiscard]] virtual bool can_happen(Fault fault, const Check& check) const {
+    return fault == Fault::crash && row_of(fault).setting_in(check.settings.table()) != nullptr;
   }
 
   struct Growth {
@@ -63,10 +61,10 @@ class Offer {
 
   /// Returns whether a node loses all its state in a restart.
   [[nodiscard]] virtual bool lacks_disk(const Check& /*check*/) const { return false; }
-  /// Returns whether this run is possible only if a node pauses.
-  [[nodiscard]] virtual bool needs_pause(const served::Settings& /*settings*/,
-                                         const Path<served::Model>& /*path*/) const {
-    return false;
+  /// Returns the first step that is possible only if a node pauses, or 0.
+  [[nodiscard]] virtual std::size_t first_pause(const served::Settings& /*settings*/,
+                                                const Path<served::Model>& /*path*/) const {
+    return 0;
   }
   /// Returns the run's least bounds for the faults that only this subject has (`least_bounds_of`).
   [[nodiscard]] virtual LeastBounds own_least_bounds(const served::Settings& /*settings*/,

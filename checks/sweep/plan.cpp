@@ -26,8 +26,8 @@ const Axis* BoundsPlan::axis_of(std::string_view key) const {
   return found == axes.end() ? nullptr : &*found;
 }
 
-const Axis* BoundsPlan::axis_of(const Fault& fault) const {
-  const auto found = std::ranges::find(axes, &fault, &Axis::fault);
+const Axis* BoundsPlan::axis_of(Fault fault) const {
+  const auto found = std::ranges::find(axes, std::optional(fault), &Axis::fault);
   return found == axes.end() ? nullptr : &*found;
 }
 
@@ -36,13 +36,11 @@ bool BoundsPlan::has_failure(const Bounds& bounds) const {
       axes, [&](const Axis& axis) { return axis.is_failure_axis() && bounds.raises(axis); });
 }
 
-// Only a restart reads the disk, so a disk fault also needs a crash.
 Bounds BoundsPlan::with_one_more(const Bounds& bounds, const Axis& axis) const {
-  const Axis* const crashes = axis_of(faults::crash);
-  const bool is_disk_fault =
-      axis.fault == &faults::failed_write || axis.fault == &faults::power_loss;
-  const Bounds more = bounds.with(axis, axis.fault == nullptr ? bounds.position_on(axis) + 1 : 1);
-  return is_disk_fault && crashes != nullptr ? more.with(*crashes, 1) : more;
+  if (!axis.fault) return bounds.with(axis, bounds.position_on(axis) + 1);
+  const std::optional<Fault> other = row_of(*axis.fault).comes_with;
+  const Axis* const others = other ? axis_of(*other) : nullptr;
+  return (others == nullptr ? bounds : bounds.with(*others, 1)).with(axis, 1);
 }
 
 std::optional<Bounds> BoundsPlan::bounds_with(const std::map<std::string_view, int>& least) const {
@@ -59,7 +57,7 @@ std::optional<Bounds> BoundsPlan::bounds_with(const std::map<std::string_view, i
 
 Bounds BoundsPlan::lowered(Bounds bounds, const LeastBounds& least) const {
   for (const auto& [fault, value] : least) {
-    const Axis* const axis = axis_of(*fault);
+    const Axis* const axis = axis_of(fault);
     if (axis == nullptr || value == no_bound) continue;
     std::size_t position = 0;
     while (position < bounds.position_on(*axis) && axis->values[position] < value) ++position;

@@ -6,36 +6,43 @@
 
 #include <compare>
 #include <cstddef>
+#include <map>
 #include <optional>
 #include <span>
 #include <string>
 #include <string_view>
 #include <vector>
 
-#include "checks/sweep/faults.h"
 #include "checks/sweep/target.h"
+#include "model/kit/bounds.h"
 
 namespace scrutineer::sweep {
+
+using kit::Fault;
+using kit::row_of;
+
+/// For each fault, the lowest bound that still allows a given run. A missing fault is unknown.
+using LeastBounds = std::map<Fault, int>;
 
 struct Axis {
   // Most axes have one setting, but the budgets of inputs share an axis.
   std::vector<std::string> keys;
-  std::vector<int> values;       // The values ascend, and the last may be `no_bound`.
-  const Fault* fault = nullptr;  // The axis bounds this fault, if any.
+  std::vector<int> values;          // The values ascend, and the last may be `no_bound`.
+  std::optional<Fault> fault = {};  // The axis bounds this fault, if any.
   bool may_exceed_users_bound = false;
   std::size_t index = 0;  // The axis has this position in `BoundsPlan::axes`.
 
   [[nodiscard]] const std::string& key() const { return keys.front(); }
   [[nodiscard]] std::size_t last_position() const { return values.size() - 1; }
-  [[nodiscard]] bool is_switch() const { return fault != nullptr && fault->is_switch(); }
+  [[nodiscard]] bool is_switch() const { return fault && row_of(*fault).is_switch(); }
+  [[nodiscard]] bool is_event() const { return fault && row_of(*fault).is_event(); }
+  [[nodiscard]] bool counts_ticks() const { return fault && row_of(*fault).counts_ticks(); }
   [[nodiscard]] std::string text_at(std::size_t position) const {
     if (is_switch()) return values.at(position) != 0 ? "true" : "false";
     return values.at(position) == no_bound ? "any" : std::to_string(values[position]);
   }
   /// A preemption is not a failure: it only reorders a node's own steps.
-  [[nodiscard]] bool is_failure_axis() const {
-    return fault != nullptr && fault != &faults::preemption;
-  }
+  [[nodiscard]] bool is_failure_axis() const { return fault && fault != Fault::preemption; }
 };
 
 /// The bounds of one search. For each axis of a plan, it holds a position in `Axis::values`.
@@ -102,12 +109,11 @@ struct BoundsPlan {
     bool is_late = false;
     /// The code may be written for other settings. So an error is no surprise, and no gate has it.
     bool is_extra = false;
-    std::vector<const Fault*> switches = {};  // `settings` turns on these faults.
+    std::vector<Fault> switches = {};  // `settings` turns on these faults.
     /// These settings are added if a finding `after_failed_call` is known when the runs begin.
     Assignments without_failed_calls = {};
   };
   std::vector<Simulation> simulations = {};
-  bool simulates_early = false;
   /// The sweep names its findings about invariants by their margins, so a simulation's come last.
   bool has_margins = false;
 
@@ -115,7 +121,7 @@ struct BoundsPlan {
   [[nodiscard]] std::span<const Axis> other_axes() const { return std::span(axes).subspan(1); }
   /// Both return null if the sweep does not raise this bound.
   [[nodiscard]] const Axis* axis_of(std::string_view key) const;
-  [[nodiscard]] const Axis* axis_of(const Fault& fault) const;
+  [[nodiscard]] const Axis* axis_of(Fault fault) const;
 
   [[nodiscard]] int servers_of(const Bounds& bounds) const { return bounds.value_on(servers()); }
   /// Returns whether the bounds allow any fault other than a preemption.

@@ -14,10 +14,8 @@ namespace scrutineer::sweep {
 namespace {
 
 // The sweep tries these bounds in order. The order has these reasons:
-//   -  A preset with a preemption, a signal, a failed write or a failed dial follows the same
-//      preset without it. For a subject without that fault, the two are equal and the second is
-//      dropped.
-//   -  A failed write comes with a crash, since only a restart reads the disk.
+//   -  A preset with a preemption or an event follows the same preset without it. For a subject
+//      without that fault, the two are equal and the second is dropped.
 //   -  Two terms with a crash come early, since that proof makes it needless to validate two
 //      smaller ones.
 //   -  4 and 5 servers come after the faults. Few bugs need them, and a node program cannot reuse
@@ -30,16 +28,14 @@ constexpr auto bounds_presets = std::to_array<BoundsPreset>({
     {.servers = 3, .terms = 1, .inputs = 2},
     {.servers = 2, .terms = 2, .entries = 2, .inputs = 4, .queue = 1},
     {.servers = 3, .terms = 1, .crashes = 1, .inputs = 2},
-    {.servers = 2, .terms = 1, .crashes = 1, .inputs = 2, .power_loss = 1},
+    {.servers = 2, .terms = 1, .crashes = 1, .inputs = 2, .switches = 1},
     {.servers = 3, .terms = 2, .inputs = 3, .is_likely = true},
     {.servers = 3, .terms = 2, .crashes = 1, .inputs = 3, .is_likely = true},
     {.servers = 3, .terms = 2, .entries = 3, .inputs = 3, .clients = 1, .is_likely = true},
     {.servers = 3, .terms = 1, .inputs = 2, .preemptions = 1},
     {.servers = 3, .terms = 2, .inputs = 3, .preemptions = 1, .is_likely = true},
-    {.servers = 3, .terms = 1, .crashes = 1, .inputs = 2, .power_loss = 1},
-    {.servers = 3, .terms = 1, .inputs = 2, .signals = 1},
-    {.servers = 3, .terms = 1, .crashes = 1, .inputs = 2, .failed_writes = 1},
-    {.servers = 3, .terms = 1, .inputs = 2, .failed_dials = 1},
+    {.servers = 3, .terms = 1, .crashes = 1, .inputs = 2, .switches = 1},
+    {.servers = 3, .terms = 1, .inputs = 2, .has_each_event = true},
     {.servers = 4, .terms = 1, .inputs = 2},
     {.servers = 5, .terms = 1, .inputs = 2},
     {.servers = 3, .terms = 1, .inputs = 2, .queue = 2},
@@ -48,10 +44,8 @@ constexpr auto bounds_presets = std::to_array<BoundsPreset>({
     {.servers = 3, .terms = 2, .entries = 3, .crashes = 1, .inputs = 3, .clients = 1},
     {.servers = 3, .terms = 3, .inputs = 4},
     {.servers = 3, .terms = 2, .entries = 3, .inputs = 4, .clients = 2},
-    {.servers = 3, .terms = 2, .crashes = 1, .inputs = 3, .power_loss = 1},
-    {.servers = 3, .terms = 2, .inputs = 3, .signals = 1},
-    {.servers = 3, .terms = 2, .crashes = 1, .inputs = 3, .failed_writes = 1},
-    {.servers = 3, .terms = 2, .inputs = 3, .failed_dials = 1},
+    {.servers = 3, .terms = 2, .crashes = 1, .inputs = 3, .switches = 1},
+    {.servers = 3, .terms = 2, .inputs = 3, .has_each_event = true},
     {.servers = 3, .terms = 1, .entries = 3, .crashes = 1, .inputs = 12, .queue = 1},
     {.servers = 4, .terms = 2, .inputs = 3},
     {.servers = 3, .terms = 2, .entries = 2, .inputs = 24, .queue = 1},
@@ -64,14 +58,7 @@ constexpr auto bounds_presets = std::to_array<BoundsPreset>({
     {.servers = 3, .terms = 3, .inputs = 4, .preemptions = 1},
     {.servers = 3, .terms = 2, .crashes = 1, .inputs = 3, .preemptions = 1},
     {.servers = 3, .terms = 2, .inputs = 3, .preemptions = 2},
-    {.servers = 3, .terms = 2, .inputs = 3, .signals = 2, .failed_dials = 2},
-    {.servers = 3,
-     .terms = 2,
-     .crashes = 1,
-     .inputs = 3,
-     .signals = 1,
-     .failed_writes = 2,
-     .failed_dials = 1},
+    {.servers = 3, .terms = 2, .crashes = 1, .inputs = 3, .events = 2},
     {.servers = 3, .terms = 2, .entries = 3, .inputs = 3, .preemptions = 1, .clients = 1},
     {.servers = 3, .terms = 3, .entries = 3, .crashes = 1, .inputs = 6, .clients = 2},
     {.servers = 5, .terms = 2, .inputs = 3},
@@ -91,9 +78,7 @@ constexpr BoundsPreset recovery_preset = {.servers = 3,
                                           .inputs = 48,
                                           .queue = 2,
                                           .preemptions = 2,
-                                          .signals = 1,
-                                          .failed_writes = 1,
-                                          .failed_dials = 1};
+                                          .events = 1};
 
 }  // namespace
 
@@ -126,6 +111,7 @@ void PlanBuilder::push(Axis axis, Column column) {
 // Gives the axis the values that the presets have in this column, clamped to the setting's range.
 void PlanBuilder::add_column(Axis axis, const Setting& setting, Column column) {
   std::set<int> values;
+  if (axis.is_event()) values.insert(1);
   for (const BoundsPreset& one : bounds_presets) {
     values.insert(std::clamp(column.first + one.*column.member, setting.min, setting.max));
   }
@@ -140,10 +126,14 @@ void PlanBuilder::add(const Check& check, std::string_view key, int BoundsPreset
     add_column({{std::string(key)}, {}}, *setting, {column, first});
 }
 
-void PlanBuilder::add(const Check& check, const Fault& fault, int BoundsPreset::* column) {
-  const Setting* const setting = fault.setting_in(check.settings);
+void PlanBuilder::add(const Check& check, Fault fault) {
+  const Setting* const setting = row_of(fault).setting_in(check.settings.table());
   if (setting == nullptr || is_fixed(setting->key)) return;
-  add_column({{std::string(setting->key)}, {}, &fault}, *setting, {column});
+  const auto column = fault == Fault::crash        ? &BoundsPreset::crashes
+                      : fault == Fault::preemption ? &BoundsPreset::preemptions
+                      : row_of(fault).is_switch()  ? &BoundsPreset::switches
+                                                   : &BoundsPreset::events;
+  add_column({{std::string(setting->key)}, {}, fault}, *setting, {column});
 }
 
 void PlanBuilder::add(Axis axis) {
@@ -242,12 +232,16 @@ void PlanBuilder::list_bounds() {
     if (std::ranges::count(all, bounds) == 0) all.push_back(bounds);
   };
   for (const BoundsPreset& preset : bounds_presets) {
-    if (preset.power_loss > 0 && plan.axis_of(faults::power_loss) == nullptr) continue;
-    if (preset.clients > 0 &&
-        std::ranges::count(columns_, &BoundsPreset::clients, &Column::member) == 0)
-      continue;
+    const auto lacks = [&](int BoundsPreset::* column) {
+      return preset.*column > 0 && std::ranges::count(columns_, column, &Column::member) == 0;
+    };
+    if (lacks(&BoundsPreset::switches) || lacks(&BoundsPreset::clients)) continue;
     add_once(plan.bounds_to_try, bounds_for(preset));
     if (preset.is_likely) add_once(plan.likely, bounds_for(preset));
+    for (const Axis& axis : plan.axes) {
+      if (preset.has_each_event && axis.is_event())
+        add_once(plan.bounds_to_try, plan.with_one_more(bounds_for(preset), axis));
+    }
   }
 }
 

@@ -23,12 +23,11 @@ struct BoundsPreset {
   int inputs = 2;  // Each input that keeps making new states gets this budget.
   int queue = 0;   // This number is added to the target's own max_queue.
   int preemptions = 0;
-  int signals = 0;
-  int failed_writes = 0;
-  int failed_dials = 0;
-  int power_loss = 0;
-  int clients = 0;         // A run has at most this many puts, and as many gets.
-  bool is_likely = false;  // The bounds also go into `BoundsPlan::likely`.
+  int events = 0;               // Each fault that comes from the operating system gets this bound.
+  int switches = 0;             // The program turns on its own faults, such as a power loss.
+  int clients = 0;              // A run has at most this many puts, and as many gets.
+  bool has_each_event = false;  // The preset is tried with each of those faults alone.
+  bool is_likely = false;       // The bounds also go into `BoundsPlan::likely`.
 };
 
 /// The functions throw Unfit if the target rejects some settings.
@@ -45,7 +44,7 @@ class PlanBuilder {
 
   /// The axis takes its values from one column of the presets, plus `first`.
   void add(const Check& check, std::string_view key, int BoundsPreset::* column, int first = 0);
-  void add(const Check& check, const Fault& fault, int BoundsPreset::* column);
+  void add(const Check& check, Fault fault);
   /// The axis bounds all inputs that keep making new states under the settings `probe`.
   void add_budgets(Assignments probe);
   /// The axis brings its own values, and no preset raises it.

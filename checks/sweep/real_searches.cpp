@@ -156,7 +156,7 @@ std::optional<Cause> RealSearches::cause_of(const Attempt& violation) const {
 
 void RealSearches::list_faults(Finding& finding) const { sweep::list_faults(finding); }
 
-const Fault* RealSearches::state_erasing_fault(const Attempt& violation) const {
+std::optional<Fault> RealSearches::state_erasing_fault(const Attempt& violation) const {
   return sweep::state_erasing_fault(violation);
 }
 

@@ -29,7 +29,7 @@ class RealSearches final : public Searches {
                                                           simulation::Effort effort) override;
   [[nodiscard]] std::optional<Cause> cause_of(const Attempt& violation) const override;
   void list_faults(Finding& finding) const override;
-  [[nodiscard]] const Fault* state_erasing_fault(const Attempt& violation) const override;
+  [[nodiscard]] std::optional<Fault> state_erasing_fault(const Attempt& violation) const override;
   [[nodiscard]] LeastBounds least_bounds_of(const Attempt& violation) const override;
   [[nodiscard]] Finding refined(Attempt violation, const BoundsPlan& plan, const Bounds& bounds,
                                 Seconds time_per_search) override;

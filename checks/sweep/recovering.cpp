@@ -83,7 +83,7 @@ class Sample final : public Section {
 Bounds bounds_of_walks(const ResultTable& table) {
   Bounds bounds = table.plan.recovery->bounds;
   for (const Postponed& one : table.postponed)
-    bounds = bounds.with(*table.plan.axis_of(*one.fault), 0);
+    bounds = bounds.with(*table.plan.axis_of(one.fault), 0);
   return bounds;
 }
 

@@ -1,7 +1,7 @@
 #include "checks/sweep/refining.h"
 
 #include <algorithm>
-#include <array>
+#include <ranges>
 #include <set>
 #include <utility>
 
@@ -19,19 +19,12 @@ namespace {
 
 constexpr int usual_servers = 3;
 
-struct Uses : served::Uses {
-  bool pause = false;
+using served::Uses;
 
-  [[nodiscard]] bool has(const Fault& fault) const {
-    const auto is_taken = [&](kit::StepVariant one) {
-      return fault.event == kit::step_variant_bounds[one] && step_variant[one] > 0;
-    };
-    if (&fault == &faults::crash || &fault == &faults::power_loss) return crash > 0;
-    if (&fault == &faults::broken_connection) return broken_connection > 0;
-    return &fault == &faults::signal ? signal > 0
-                                     : std::ranges::any_of(kit::step_variants, is_taken);
-  }
-};
+// A switch changes the effect of another fault, so a run has it wherever it has that one.
+bool has(const Uses& uses, Fault fault) {
+  return uses.fault[row_of(fault).is_switch() ? row_of(fault).comes_with.value() : fault] > 0;
+}
 
 const CheckedProperty& violation_in(const Attempt& attempt) {
   SCRUTINEER_REQUIRES(attempt.violated() != nullptr);
@@ -48,34 +41,26 @@ std::pair<served::Settings, Path<served::Model>> violating_run(const Attempt& at
 
 Uses uses_of(const Attempt& attempt) {
   const auto [here, path] = violating_run(attempt);
-  return {served::uses_of(here, path), offer_of(attempt.check).needs_pause(here, path)};
+  Uses uses = served::uses_of(here, path);
+  uses.fault[Fault::pause] = offer_of(attempt.check).first_pause(here, path);
+  return uses;
 }
 
 // A finished search has shown that the violation is impossible without each of these.
 struct ProvedNeeds {
-  std::set<const Fault*> faults;
-  bool has_duplicate = false;
-  bool has_reordering = false;
+  std::set<Fault> faults;
   bool has_servers = false;
 };
 
 void list_needs(const Uses& uses, const ProvedNeeds& proved, Finding& finding) {
-  const auto add = [&](const Fault& fault) {
-    if (uses.has(fault)) finding.add_need(fault, proved.faults.contains(&fault));
-  };
   const Settings& settings = finding.attempt.check.settings;
-  const Setting* const power = faults::power_loss.setting_in(settings);
-  const bool loses_power = power != nullptr && settings.get(*power) != 0;
-  add(faults::crash);
-  if (loses_power) add(faults::power_loss);
-  if (uses.pause) finding.add_need("a pause", false);
-  if (uses.has(faults::preemption)) {
-    finding.needs.push_back(Need::of_preemption(proved.faults.contains(&faults::preemption)));
+  for (const kit::FaultRow& row : kit::faults) {
+    const Setting* const setting = row.setting_in(settings.table());
+    const bool is_off = row.is_switch() && (setting == nullptr || settings.get(*setting) == 0);
+    if (has(uses, row.fault) && !is_off)
+      finding.add_need(row.fault, proved.faults.contains(row.fault));
   }
-  for (const Fault* one : faults::events) add(*one);
-  if (uses.duplicate > 0) finding.add_need("a duplicate", proved.has_duplicate);
-  if (uses.reordering > 0) finding.add_need("reordering", proved.has_reordering);
-  const int servers = finding.attempt.check.settings["servers"];
+  const int servers = settings["servers"];
   if (servers > usual_servers || (servers == 2 && proved.has_servers)) {
     finding.add_need_of_servers(servers, proved.has_servers);
   }
@@ -110,7 +95,7 @@ class Refiner {
       const Setback& setback = *sample->sequel.setback;
       finding.add_need(recovery::Scenario{setback.down, setback.is_silent}.need(), true);
     }
-    if (const Fault* const fault = state_erasing_fault(finding.attempt))
+    if (const std::optional<Fault> fault = state_erasing_fault(finding.attempt))
       finding.note_lost_state(*fault);
     return finding;
   }
@@ -191,21 +176,18 @@ class Refiner {
   }
 
   void drop_needs() {
-    try_without(faults::power_loss);
-    try_without(faults::crash);
-    try_without(faults::preemption);
-    for (const Fault* one : faults::events) try_without(*one);
+    // A fault such as a failed write needs a crash, so it has to go before that.
+    for (const Axis& axis : plan_.axes | std::views::reverse) {
+      if (axis.fault && bounds_.raises(axis) &&
+          seek(bounds_.with(axis, 0), Method::cover, time_per_search_) == Result::absent)
+        proved_.faults.insert(*axis.fault);
+    }
     if (searches_.target.fixed.contains("network") || has_key(plan_.varied, "network")) return;
-    if (uses_of(best_).duplicate > 0) proved_.has_duplicate = is_absent_in("at-most-once");
+    if (has(uses_of(best_), Fault::duplicate) && is_absent_in("at-most-once"))
+      proved_.faults.insert(Fault::duplicate);
     const Uses uses = uses_of(best_);
-    if (uses.reordering > 0 && uses.duplicate == 0) proved_.has_reordering = is_absent_in("fifo");
-  }
-
-  void try_without(const Fault& fault) {
-    const Axis* const axis = plan_.axis_of(fault);
-    if (axis == nullptr || !bounds_.raises(*axis)) return;
-    if (seek(bounds_.with(*axis, 0), Method::cover, time_per_search_) == Result::absent)
-      proved_.faults.insert(&fault);
+    if (has(uses, Fault::reordering) && !has(uses, Fault::duplicate) && is_absent_in("fifo"))
+      proved_.faults.insert(Fault::reordering);
   }
 
   // Returns whether the violation is proved impossible in this network. A cover is the same for all
@@ -234,24 +216,24 @@ class Refiner {
 
 void list_faults(Finding& finding) { list_needs(uses_of(finding.attempt), {}, finding); }
 
-const Fault* state_erasing_fault(const Attempt& violation) {
-  if (!offer_of(violation.check).lacks_disk(violation.check)) return nullptr;
+std::optional<Fault> state_erasing_fault(const Attempt& violation) {
+  if (!offer_of(violation.check).lacks_disk(violation.check)) return std::nullopt;
   const Uses uses = uses_of(violation);
-  if (uses.going_down == 0) return nullptr;
-  if (uses.has(faults::crash)) return &faults::crash;
-  const auto* const event =
-      std::ranges::find_if(faults::events, [&](const Fault* one) { return uses.has(*one); });
-  return event == faults::events.end() ? nullptr : *event;
+  for (const kit::FaultRow& row : kit::faults) {
+    const bool may_end_node = row.fault == Fault::crash || row.is_event();
+    if (may_end_node && uses.going_down > 0 && has(uses, row.fault)) return row.fault;
+  }
+  return std::nullopt;
 }
 
 LeastBounds least_bounds_of(const Check& check, const served::Settings& settings,
                             const Path<served::Model>& path) {
   LeastBounds least = offer_of(check).own_least_bounds(settings, path);
-  const Uses uses{served::uses_of(settings, path)};
-  for (const Fault* one : offer_of(check).faults()) {
+  const Uses uses = served::uses_of(settings, path);
+  for (const kit::FaultRow& row : kit::faults) {
     const bool is_known =
-        one == &faults::crash || one == &faults::power_loss || one->event != nullptr;
-    if (is_known && !uses.has(*one)) least[one] = 0;
+        row.fault == Fault::crash || row.comes_with == Fault::crash || row.has_budget();
+    if (is_known && !has(uses, row.fault)) least[row.fault] = 0;
   }
   return least;
 }

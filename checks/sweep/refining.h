@@ -11,7 +11,7 @@ void list_faults(Finding& finding);
 
 /// Returns the fault that takes down a node without a disk in this violation's run, so that the
 /// node loses its state. Returns null if there is none.
-[[nodiscard]] const Fault* state_erasing_fault(const Attempt& violation);
+[[nodiscard]] std::optional<Fault> state_erasing_fault(const Attempt& violation);
 
 /// Returns the lowest bounds on faults that allow this run. They are often far below the search's.
 [[nodiscard]] LeastBounds least_bounds_of(const Check& check, const served::Settings& settings,

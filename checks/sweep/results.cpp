@@ -48,9 +48,10 @@ void Finding::add_need(std::string need, bool is_sure) {
   needs.push_back({std::move(need), is_sure});
 }
 
-void Finding::add_need(const Fault& fault, bool is_sure) {
-  add_need(std::string(fault.need), is_sure);
-  if (fault.is_switch()) advice = fmt::format("{}, say --set {}=false", fault.advice, fault.key);
+void Finding::add_need(Fault fault, bool is_sure) {
+  const kit::FaultRow& row = row_of(fault);
+  needs.push_back(Need::of(fault, is_sure));
+  if (row.is_switch()) advice = fmt::format("{}, say --set {}=false", row.advice, row.key);
 }
 
 void Finding::add_need_of_servers(int servers, bool is_sure) {
@@ -59,9 +60,9 @@ void Finding::add_need_of_servers(int servers, bool is_sure) {
   add_need(fmt::format("{} servers", words.at(at(servers))), is_sure);
 }
 
-void Finding::note_lost_state(const Fault& fault) {
+void Finding::note_lost_state(Fault fault) {
   loses_state = true;
-  advice = advice_on_lost_state(fault.key);
+  advice = advice_on_lost_state(fault);
 }
 
 ResultTable::ResultTable(BoundsPlan its_plan) : plan(std::move(its_plan)) {

@@ -87,10 +87,10 @@ struct Finding {
   [[nodiscard]] static Finding of(Attempt violation, bool is_shortest);
   void add_need(std::string need, bool is_sure);
   /// If the fault is a switch, this also sets `advice` on how to turn it off.
-  void add_need(const Fault& fault, bool is_sure);
+  void add_need(Fault fault, bool is_sure);
   void add_need_of_servers(int servers, bool is_sure);
   /// Says that a node without a disk goes down by this fault.
-  void note_lost_state(const Fault& fault);
+  void note_lost_state(Fault fault);
   /// Of two equal harms, the one without a lost state comes first. REQUIRES: a cause.
   [[nodiscard]] std::pair<Harm, bool> rank() const { return {cause.value().harm, loses_state}; }
   [[nodiscard]] const CheckedProperty& property() const { return attempt.outcome.properties.at(0); }
@@ -101,7 +101,7 @@ struct Finding {
 struct Postponed {
   Attempt attempt;
   Bounds bounds;
-  const Fault* fault;  // Later searches leave this fault out.
+  Fault fault;  // Later searches leave this fault out.
 };
 
 /// Further results of a strategy, such as margins. The report prints them below the table.

@@ -127,10 +127,9 @@ void hunt_pairs(Scheduler& scheduler, ResultTable& table, const Deadline& end) {
   const BoundsPlan& plan = table.plan;
   std::vector<const Axis*> axes;
   for (const Axis& axis : plan.other_axes()) {
-    if (axis.fault != nullptr) axes.push_back(&axis);
+    if (axis.fault) axes.push_back(&axis);
   }
-  if (std::ranges::all_of(axes, [](const Axis* one) { return one->fault == &faults::crash; }))
-    return;
+  if (std::ranges::all_of(axes, [](const Axis* one) { return one->fault == Fault::crash; })) return;
   const Bounds& base = plan.likely.front();
   if (base.position_on(plan.servers()) < plan.servers().last_position())
     axes.push_back(&plan.servers());

@@ -69,7 +69,8 @@ class Searches {
 
   /// `refining.h` describes the next four functions.
   virtual void list_faults(Finding& finding) const = 0;
-  [[nodiscard]] virtual const Fault* state_erasing_fault(const Attempt& violation) const = 0;
+  [[nodiscard]] virtual std::optional<Fault> state_erasing_fault(
+      const Attempt& violation) const = 0;
   [[nodiscard]] virtual LeastBounds least_bounds_of(const Attempt& violation) const = 0;
   [[nodiscard]] virtual Finding refined(Attempt violation, const BoundsPlan& plan,
                                         const Bounds& bounds, Seconds time_per_search) = 0;

@@ -86,8 +86,8 @@ Finding finding_of(const Session& session, const Found& found, const BoundsPlan&
   finding.attempt.check.simulation.runs = std::max<std::uint64_t>(session.tally().runs, 1);
   std::tie(finding.needs, finding.advice, finding.cause) =
       std::tie(found.needs, found.advice, found.cause);
-  for (const Fault* one : session.plan.switches) {
-    if (found.least_bounds.at(faults::crash.key) > 0) finding.add_need(*one, false);
+  for (const Fault one : session.plan.switches) {
+    if (found.least_bounds.at(row_of(Fault::crash).key) > 0) finding.add_need(one, false);
   }
   const int servers = finding.attempt.check.settings["servers"];
   if (session.plan.is_extra && servers > plan.servers_of(plan.recovery->bounds))
@@ -143,9 +143,6 @@ class Simulating final : public Strategy {
                                  : scheduler.within_share(end, time_budget::first_simulation);
       go_on(scheduler, table, until, table.plan.lacks_terms ? thorough_factor : 1);
     };
-    const auto early = [this](Scheduler& scheduler, ResultTable& table, const Deadline& end) {
-      if (table.plan.simulates_early) go_on(scheduler, table, end, 1);
-    };
     const auto again = [this](bool is_last) {
       return [this, is_last](Scheduler& scheduler, ResultTable& table, const Deadline& end) {
         const bool lacks_proof = !scheduler.has_finding() && table.has_partly_searched_bounds();
@@ -153,8 +150,7 @@ class Simulating final : public Strategy {
           go_on(scheduler, table, end, lacks_proof && !is_last ? endless : 1, true);
       };
     };
-    return {{phase_end::early_simulation, early},
-            {phase_end::first_simulation, first},
+    return {{phase_end::first_simulation, first},
             {phase_end::second_simulation, again(false)},
             {phase_end::last_simulation, again(true)}};
   }
@@ -247,7 +243,7 @@ class Simulating final : public Strategy {
     BoundsPlan::Simulation plan = session.plan;
     plan.settings = with_changes(with_changes(table.plan.varied, table.plan.raised), plan.settings);
     for (const Postponed& one : table.postponed)
-      plan.settings = with_changes(plan.settings, {{table.plan.axis_of(*one.fault)->key(), "0"}});
+      plan.settings = with_changes(plan.settings, {{table.plan.axis_of(one.fault)->key(), "0"}});
     if (scheduler.has_cause([](const Cause& one) { return one.symptom == after_failed_call; }))
       plan.settings = with_changes(plan.settings, plan.without_failed_calls);
     session.running = scheduler.searches.simulating(plan, seed_, asks_recovery(table));

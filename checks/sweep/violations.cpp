@@ -53,8 +53,7 @@ std::optional<Attempt> search_if_fit(Scheduler& scheduler, ResultTable& table, B
 // for a violation that shows the real harm, such as two leaders.
 Attempt with_worst_violation(Scheduler& scheduler, Attempt found) try {
   Searches& searches = scheduler.searches;
-  if (found.violated()->stops_search || searches.state_erasing_fault(found) == nullptr)
-    return found;
+  if (found.violated()->stops_search || !searches.state_erasing_fault(found)) return found;
   for (const CheckedProperty& other : found.outcome.properties) {
     const bool is_worse = other.stops_search && other.kind == PropertyKind::invariant &&
                           !is_panic(found, other) && !searches.closed.contains(other.name);
@@ -86,7 +85,7 @@ void take_finding(Scheduler& scheduler, const ResultTable& table, const Bounds& 
     Finding rough = Finding::of(attempt, false);
     rough.cause = searches.cause_of(rough.attempt);
     searches.list_faults(rough);
-    if (const Fault* const fault = searches.state_erasing_fault(attempt))
+    if (const std::optional<Fault> fault = searches.state_erasing_fault(attempt))
       rough.note_lost_state(*fault);
     if (!scheduler.is_worst(rough)) return scheduler.add_finding(std::move(rough));
   }
@@ -102,10 +101,10 @@ bool take_violation(Scheduler& scheduler, ResultTable& table, const Bounds& boun
                     Attempt attempt) {
   const bool is_first = !scheduler.looks_further();
   Attempt violation = with_worst_violation(scheduler, std::move(attempt));
-  const Fault* const fault = scheduler.searches.state_erasing_fault(violation);
-  if (fault != nullptr && table.plan.axis_of(*fault) != nullptr) {
+  const std::optional<Fault> fault = scheduler.searches.state_erasing_fault(violation);
+  if (fault && table.plan.axis_of(*fault) != nullptr) {
     if (table.postponed.empty() && is_first) scheduler.options.on_postponed();
-    table.postponed.push_back({std::move(violation), bounds, fault});
+    table.postponed.push_back({std::move(violation), bounds, *fault});
     return false;
   }
   if (is_first) scheduler.options.on_violation(violation);
@@ -130,7 +129,7 @@ std::optional<Attempt> search_bounds(Scheduler& scheduler, ResultTable& table, B
 
 bool is_open_to_search(const ResultTable& table, const BoundsResult& result) {
   const auto bars = [&](const Postponed& one) {
-    return result.bounds.raises(*table.plan.axis_of(*one.fault));
+    return result.bounds.raises(*table.plan.axis_of(one.fault));
   };
   return result.status != Status::refused && std::ranges::none_of(table.postponed, bars);
 }

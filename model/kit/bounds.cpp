@@ -22,11 +22,6 @@ Setting optional(Setting setting) {
   return setting;
 }
 
-const EventBound* event_bound_of(std::string_view budget) {
-  const auto found = std::ranges::find(event_bounds, budget, &EventBound::budget);
-  return found == event_bounds.end() ? nullptr : *found;
-}
-
 bool is_own_budget(std::string_view name) { return !own_budget_key(name).empty(); }
 
 int value_or_0(const Settings& settings, std::string_view key) {
@@ -42,8 +37,11 @@ Setting budget_setting(std::string_view key) {
   return bound_setting(key, "how often this input happens in a run, at all nodes together");
 }
 std::string_view own_budget_key(std::string_view name) {
-  if (const EventBound* const bound = event_bound_of(name)) return bound->key;
-  return name == failure_budget ? "max_failures" : name == tick_budget ? "max_ticks" : "";
+  for (const FaultRow& row : faults) {
+    if (row.has_budget() && row.budget == name) return row.key;
+  }
+  if (name == failure_budget) return row_of(Fault::failed_call).key;
+  return name == tick_budget ? "max_ticks" : "";
 }
 std::string budget_key(std::string_view name) {
   return is_own_budget(name) ? std::string(own_budget_key(name))
@@ -55,15 +53,22 @@ std::string budget_text(const std::string& name) {
   std::ranges::replace(text, '_', ' ');
   return text;
 }
-Setting event_setting(const EventBound& bound) {
-  Setting row = optional(integer_setting(bound.key, 0, 7, 0, bound.sentence));
-  row.is_off_at_0 = true;
-  row.alias = bound.alias;
+Setting FaultRow::setting() const {
+  if (most == no_bound) return any_setting(key, usual, sentence);
+  Setting row = integer_setting(key, 0, most, usual, sentence);
+  row.is_optional = row.is_off_at_0 = has_budget();
+  row.alias = alias;
   return row;
 }
-const Setting* event_row(SettingTable table, const EventBound& bound) {
-  const Setting* const row = find_setting(table, bound.alias.empty() ? bound.key : bound.alias);
-  return row != nullptr && row->is_off_at_0 ? row : nullptr;
+const Setting* FaultRow::setting_in(SettingTable table) const {
+  const Setting* const row = find_setting(table, alias.empty() ? key : alias);
+  if (row == nullptr || (has_budget() && !row->is_off_at_0)) return nullptr;
+  return is_switch() && row->type != SettingType::boolean ? nullptr : row;
+}
+std::vector<FaultRow> faults_in_stored_order(std::initializer_list<Fault> first) {
+  std::vector<FaultRow> all(faults.begin(), faults.end());
+  std::ranges::stable_sort(all, {}, [&](auto& one) { return std::ranges::find(first, one.fault); });
+  return all;
 }
 bool Bounds::has_budget(std::string_view name) const {
   return std::ranges::any_of(max_inputs, [&](const auto& one) { return one.first == name; });
@@ -116,8 +121,8 @@ std::vector<Setting> surrounding_settings(const Surroundings& of) {
   std::vector<Setting> all = {
       integer_setting("servers", 1, servers_max, 3, "how many servers, n1 to nN"),
       integer_setting("max_term", 1, terms_max, 2, "the greatest term"),
-      integer_setting("max_crashes", 0, 7, 0, "crashes in one run, at most"),
-      integer_setting("max_cuts", 0, 7, 0, "changes that fail a link, at most"),
+      row_of(Fault::crash).setting(),
+      row_of(Fault::partition).setting(),
       choice("network", {"duplicating", "at-most-once", "rpc", "fifo"}, network_sentence),
       max_queue_setting(),
       choice("cut", {"groups", "links"},
@@ -160,9 +165,10 @@ Bounds bounds_of(const Settings& settings) {
       if (row.says_any && row.key == budget_key(name)) add_budget(row, name);
     }
   }
-  for (const EventBound* one : event_bounds) {
-    const Setting* const row = event_row(settings.table(), *one);
-    if (row != nullptr && settings.get(*row) > 0) add_budget(*row, one->budget);
+  for (const FaultRow& fault : faults_in_stored_order(
+           {Fault::signal, Fault::failed_write, Fault::failed_dial, Fault::preemption})) {
+    const Setting* const row = fault.has_budget() ? fault.setting_in(settings.table()) : nullptr;
+    if (row != nullptr && settings.get(*row) > 0) add_budget(*row, fault.budget);
   }
   const Setting* const failing = find_setting(settings.table(), failing_links_setting().key);
   return with_failing_links(bounds, failing == nullptr ? no_bound : settings.get(*failing));

@@ -9,7 +9,7 @@
 
 #include <boost/container/static_vector.hpp>
 
-#include "model/kit/step_variants.h"
+#include "model/kit/faults.h"
 #include "model/settings.h"
 
 namespace scrutineer::kit {
@@ -30,10 +30,8 @@ enum class CutKind : std::uint8_t { groups, links };
 /// What a failed link does to the messages it carries.
 enum class CutMessages : std::uint8_t { lost, held };
 
-/// The budgets that `max_signals`, `max_breaks`, `max_failures` and `max_ticks` set, among the
-/// budgets of inputs and step variants. No input has such a name.
-inline constexpr std::string_view break_budget = "(broken_connections)";
-inline constexpr std::string_view signal_budget = "(signals)";
+/// The budgets that `max_failures` and `max_ticks` set, among the budgets of inputs and faults. No
+/// input has such a name.
 inline constexpr std::string_view failure_budget = "(failures)";
 inline constexpr std::string_view tick_budget = "(ticks)";
 
@@ -89,63 +87,6 @@ using Budgets = boost::container::static_vector<std::uint8_t, 2>;
 [[nodiscard]] std::string_view own_budget_key(std::string_view name);
 /// What a budget counts: "inputs timeout", or "delays".
 [[nodiscard]] std::string budget_text(const std::string& name);
-
-/// A bound on signals, on broken connections, or on a step variant. It is 0 unless it is set.
-struct EventBound {
-  std::string_view budget;  // among the budgets of inputs
-  std::string_view key;
-  std::string_view sentence;
-  std::string_view need;        // in a list of what a run needs
-  std::string_view left_out;    // what a bound of 0 leaves out
-  std::string_view unseen;      // why a higher bound has tested nothing
-  std::string_view alias = {};  // see Setting::alias
-};
-inline constexpr EventBound preemption_bound = {
-    .budget = step_variant_texts[StepVariant::delay].budget,
-    .key = "max_preemptions",
-    .sentence = "steps in a run in which a node's threads go another way, at most",
-    .need = "a race inside a node",
-    .left_out = "the races inside a node",
-    .unseen = "no step has had choices",
-    .alias = "max_delays"};
-inline constexpr EventBound signal_bound = {
-    .budget = signal_budget,
-    .key = "max_signals",
-    .sentence = "signals in a run that the code listens for, at most",
-    .need = "a signal",
-    .left_out = "the signals that the code listens for",
-    .unseen = "no node has listened for a signal"};
-inline constexpr EventBound failed_write_bound = {
-    .budget = step_variant_texts[StepVariant::failed_write].budget,
-    .key = "max_write_failures",
-    .sentence = "writes to a disk that fail in a run, at most",
-    .need = "a failed write",
-    .left_out = "that a write to the disk may fail",
-    .unseen = "no node has written to its disk"};
-inline constexpr EventBound failed_dial_bound = {
-    .budget = step_variant_texts[StepVariant::failed_dial].budget,
-    .key = "max_dial_failures",
-    .sentence = "dials that fail in a run, at most",
-    .need = "a failed dial",
-    .left_out = "that a dial may fail",
-    .unseen = "no node has dialled"};
-inline constexpr EventBound break_bound = {
-    .budget = break_budget,
-    .key = "max_breaks",
-    .sentence = "connections to the store that break unnoticed by their node in a run, at most",
-    .need = "a broken connection",
-    .left_out = "that a connection breaks while its node does not use it",
-    .unseen = "no connection has held a lock or a transaction"};
-inline constexpr ByStepVariant<const EventBound*> step_variant_bounds = {
-    {&preemption_bound, &failed_write_bound, &failed_dial_bound}};
-/// In the order of their budgets in a state.
-inline constexpr std::array event_bounds = {&signal_bound, &failed_write_bound, &failed_dial_bound,
-                                            &preemption_bound, &break_bound};
-
-[[nodiscard]] Setting event_setting(const EventBound& bound);
-/// The row of this bound; null if the table has none. A protocol may have a setting of its own with
-/// the same key.
-[[nodiscard]] const Setting* event_row(SettingTable table, const EventBound& bound);
 
 /// Three rows for questions about progress: `terms`, `max_lag` and `max_losses`.
 [[nodiscard]] Setting terms_setting();

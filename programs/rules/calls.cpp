@@ -36,20 +36,14 @@ std::string name_of_connection(ServerId node, std::string_view call) {
 
 std::vector<Setting> CallBounds::settings(const Environment& environment) {
   std::vector<Setting> all;
-  if (environment.has_time()) {
-    if (environment.has_service()) {
-      all.push_back(any_setting("max_delay", no_bound, "ticks from a call to its reply, at most"));
-    }
-    all.push_back(any_setting("max_pause", 0, "ticks in a row that a node stands still, at most"));
-    all.push_back(any_setting("max_drift", 0, "ticks that each clock misses in a run, at most"));
-    all.push_back(any_setting("max_ticks", no_bound, "ticks in a run, at most"));
+  using enum kit::Fault;
+  for (const kit::FaultRow& row :
+       kit::faults_in_stored_order({slow_call, pause, slow_clock, failed_call, orphan})) {
+    if (row.fault == failed_call && environment.has_time())
+      all.push_back(any_setting("max_ticks", no_bound, "ticks in a run, at most"));
+    if (environment.meets(row.needs)) all.push_back(row.setting());
   }
-  if (!environment.has_service()) return all;
-  all.push_back(any_setting("max_failures", no_bound, "calls that fail in a run, at most"));
-  all.push_back(integer_setting("max_orphans", 0, 3, 0,
-                                "calls that a node has given up and that may still land, at most"));
   if (!environment.has_connections) return all;
-  all.push_back(kit::event_setting(kit::break_bound));
   all.push_back(
       integer_setting(linger_key, 0, linger_max, 0,
                       "ticks for which the server keeps the locks of a broken connection"));

@@ -204,9 +204,8 @@ class ProgramSimulator final : public Simulator {
     tally_.elections += record.elections;
     tally_.leader_changes += record.leader_changes;
     tally_.seconds += setup_.seconds(record.time);
-    for (std::size_t k = 0; k < fault_texts.size(); ++k) {
-      if (record.faults.all[k] > 0)
-        tally_.faults[fault_texts[k].plural] += at(record.faults.all[k]);
+    for (const kit::FaultRow& row : kit::faults) {
+      if (record.faults[row.fault] > 0) tally_.faults[row.plural] += at(record.faults[row.fault]);
     }
     blocks_.add(record.blocks);
     tally_.blocks = blocks_.size();
@@ -349,8 +348,8 @@ class ProgramSimulator final : public Simulator {
     if (last.steps == first.steps && !is_known(traced.found->cause)) {
       Knowledge::KnownCause& cause =
           known_.causes.emplace_back(Knowledge::KnownCause{{}, first.delivery});
-      for (std::size_t k = 0; k < fault_texts.size(); ++k) {
-        if (traced.faults.all[k] > 0) cause.needed.push_back(static_cast<Fault>(k));
+      for (const kit::FaultRow& row : kit::faults) {
+        if (traced.faults[row.fault] > 0) cause.needed.push_back(row.fault);
       }
     }
     add(*std::move(traced.found));

@@ -124,18 +124,15 @@ void remark_on_view(const Vocabulary& words, const Check& check, CheckOutcome& o
 void remark_on_events(const Rules& rules, const Check& check, CheckOutcome& outcome) {
   if (outcome.stop != StopReason::exhausted) return;
   const kit::Bounds bounds = kit::bounds_of(check.settings);
-  for (const kit::EventBound* one :
-       {&kit::preemption_bound, &kit::signal_bound, &kit::failed_write_bound,
-        &kit::failed_dial_bound, &kit::break_bound}) {
-    if (one == &kit::break_bound && !rules.environment().has_connections) continue;
-    const bool is_set = bounds.has_budget(one->budget);
-    if (is_set == rules.program().has_event(one->budget)) continue;
-    const Setting* const setting = kit::event_row(check.settings.table(), *one);
-    const std::string key(setting == nullptr ? kit::event_setting(*one).stored_key()
-                                             : setting->key);
+  for (const kit::FaultRow& row : kit::faults) {
+    const Setting* const setting = row.setting_in(check.settings.table());
+    if (!row.has_budget() || setting == nullptr) continue;
+    const bool is_set = bounds.has_budget(row.budget);
+    if (is_set == rules.program().has_event(row.budget)) continue;
+    const std::string key(setting->key);
     outcome.remarks.push_back(
-        is_set ? Remark{key, fmt::format("{} tests nothing: {}", key, one->unseen), true}
-               : notice(key, fmt::format("{} 0 leaves out {}", key, one->left_out)));
+        is_set ? Remark{key, fmt::format("{} tests nothing: {}", key, row.unseen), true}
+               : notice(key, fmt::format("{} 0 leaves out {}", key, row.left_out)));
   }
 }
 

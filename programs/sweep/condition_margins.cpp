@@ -27,8 +27,7 @@ ConditionMargins::ConditionMargins(LeaseSweep& lease, LeaseSearches& searches,
 
 void ConditionMargins::look_for_bugs() {
   for (const Axis* axis : lease_.conditions()) {
-    const bool is_event = std::ranges::count(sweep::faults::events, axis->fault) > 0;
-    if (!is_event && !axis->is_switch()) continue;
+    if (!axis->is_event() && !axis->is_switch()) continue;
     const Bounds bounds = lease_.base_with(*axis);
     if (searches_.search(bounds, lease_budget::quick_search) == Result::violated)
       lease_.report(lease_.finding_at(bounds, axis));

@@ -11,7 +11,7 @@ using sweep::Axis;
 using sweep::Finding;
 
 std::string_view condition_text(const Axis& axis) {
-  return axis.fault == nullptr ? "three servers" : axis.fault->need;
+  return axis.fault ? kit::row_of(*axis.fault).name : "three servers";
 }
 
 Finding KnownViolation::finding(const sweep::ResultTable& table, const Environment& environment,
@@ -21,10 +21,10 @@ Finding KnownViolation::finding(const sweep::ResultTable& table, const Environme
     if (!least.raises(axis)) continue;
     const bool is_sure =
         &axis == raised || sweep::has_proof(table, least.with(axis, least.position_on(axis) - 1));
-    if (is_time_axis(axis)) {
+    if (axis.counts_ticks()) {
       made.add_need(time_texts(axis, least.position_on(axis), environment).need, is_sure);
-    } else if (axis.fault != nullptr) {
-      made.add_need(*axis.fault, is_sure);
+    } else if (axis.is_switch()) {
+      made.add_need(axis.fault.value(), is_sure);
     } else {
       made.add_need(std::string(condition_text(axis)), is_sure);
     }

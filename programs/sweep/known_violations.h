@@ -26,7 +26,7 @@ struct KnownViolation {
                                        const sweep::Axis* raised) const;
 };
 
-/// Returns "a crash" or "three servers". REQUIRES: !is_time_axis(axis).
+/// Returns "a crash" or "three servers". REQUIRES: !axis.counts_ticks().
 [[nodiscard]] std::string_view condition_text(const sweep::Axis& axis);
 
 class KnownViolations {

@@ -3,8 +3,6 @@
 #include <algorithm>
 #include <utility>
 
-#include "programs/sweep/time_axes.h"
-
 namespace scrutineer::node {
 
 using sweep::Axis;
@@ -25,7 +23,7 @@ LeaseSweep::LeaseSweep(sweep::Scheduler& its_scheduler, sweep::ResultTable& its_
       end_(end),
       kept_(kept) {
   for (const Axis& axis : table.plan.other_axes()) {
-    (is_time_axis(axis) ? time_axes_ : conditions_).push_back(&axis);
+    (axis.counts_ticks() ? time_axes_ : conditions_).push_back(&axis);
   }
   if (table.plan.servers().values.size() > 1) conditions_.push_back(&table.plan.servers());
   section->varied = table.plan.varied;

@@ -43,8 +43,7 @@ class LingerSearch {
         {{{std::string(linger_key), std::to_string(ticks)}}, Method::check, time_max});
     if (attempt && attempt->violated() != nullptr) {
       sweep::LeastBounds least = lease_.scheduler.searches.least_bounds_of(*attempt);
-      if (least[&sweep::faults::broken_connection] + least[&sweep::faults::store_error] == 0)
-        return false;
+      if (least[kit::Fault::broken_connection] + least[kit::Fault::store_error] == 0) return false;
       violated_ = ticks;
       property_ = attempt->violated()->name;
       return true;
@@ -88,7 +87,7 @@ class LingerSearch {
 }  // namespace
 
 std::optional<Margin> linger_margin(LeaseSweep& lease, const sweep::Bounds& bounds) {
-  const sweep::Axis* const axis = lease.table.plan.axis_of(sweep::faults::broken_connection);
+  const sweep::Axis* const axis = lease.table.plan.axis_of(kit::Fault::broken_connection);
   if (axis == nullptr || lease.scheduler.searches.target.fixed.contains(std::string(linger_key)))
     return std::nullopt;
   return LingerSearch(lease, lease.table.plan.with_one_more(bounds, *axis)).run();

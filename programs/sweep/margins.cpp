@@ -71,7 +71,7 @@ class MarginSearch {
   // A pool repeats a failed call, which multiplies the states and the work of the server. So a slow
   // call is first tried without any failure.
   void look_without_failures() try {
-    const Axis* const delay = lease_.table.plan.axis_of(time_faults::slow_call);
+    const Axis* const delay = lease_.table.plan.axis_of(kit::Fault::slow_call);
     if (delay == nullptr || lease_.violations.first() != nullptr) return;
     BoundsResult result{lease_.base_with(*delay)};
     auto attempt = lease_.scheduler.search(lease_.table, result,

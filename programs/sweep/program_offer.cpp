@@ -26,10 +26,7 @@ using sweep::BoundsPlan;
 using sweep::BoundsPreset;
 using sweep::Fault;
 using sweep::PlanBuilder;
-namespace faults = sweep::faults;
-
-constexpr Fault failed_call = {"max_failures", "a failed call"};
-constexpr Fault orphan = {"max_orphans", "a call that arrives after its caller gave up"};
+using sweep::row_of;
 
 class ProgramOffer : public sweep::Offer {
  public:
@@ -48,12 +45,11 @@ class ProgramOffer : public sweep::Offer {
     };
     plan.simulations = {{.settings = with_servers(3), .weight = 5},
                         {.settings = with_servers(5), .is_extra = true}};
-    if (const sweep::Axis* const axis = plan.axis_of(faults::power_loss)) {
+    if (const sweep::Axis* const axis = plan.axis_of(Fault::power_loss)) {
       plan.simulations[1].settings.emplace_back(axis->key(), "true");
-      plan.simulations[1].switches = {axis->fault};
+      plan.simulations[1].switches = {Fault::power_loss};
     }
     if (plan.simulations[1].settings.empty()) plan.simulations.pop_back();
-    plan.simulates_early = program_->rules(usual.settings)->words().has_clients;
     return plan;
   }
 
@@ -67,11 +63,10 @@ class ProgramOffer : public sweep::Offer {
       return cause;
     }
     sweep::LeastBounds least = sweep::least_bounds_of(violation);
-    const bool has_time_fault = least[&time_faults::slow_call] != 0 ||
-                                least[&time_faults::pause] != 0 ||
-                                least[&time_faults::slow_clock] != 0;
+    const bool has_time_fault = std::ranges::any_of(
+        least, [](const auto& of) { return row_of(of.first).counts_ticks() && of.second != 0; });
     // A run can have the store's own error exactly if it has a failed call.
-    classify(cause, has_time_fault, least[&faults::store_error] != 0);
+    classify(cause, has_time_fault, least[Fault::store_error] != 0);
     if (one.name == linearizable && cause.symptom.empty() &&
         program_->environment() == Environment{})
       cause.doubt = Cause::Doubt::about_harm;
@@ -82,30 +77,15 @@ class ProgramOffer : public sweep::Offer {
            is_election_without_terms(program_->rules(check.settings)->words());
   }
 
-  [[nodiscard]] std::span<const Fault* const> faults() const override {
-    static constexpr std::array all = {&faults::crash,
-                                       &time_faults::slow_call,
-                                       &time_faults::pause,
-                                       &time_faults::slow_clock,
-                                       &failed_call,
-                                       &orphan,
-                                       &faults::preemption,
-                                       &faults::signal,
-                                       &faults::failed_write,
-                                       &faults::failed_dial,
-                                       &faults::power_loss,
-                                       &faults::store_error,
-                                       &faults::broken_connection};
-    return all;
-  }
-
   // In a program without time or a service, a setting such as max_delay is its own, and not a
   // fault.
-  [[nodiscard]] bool can_happen(const Fault& fault, const Check& check) const override {
-    if (!Offer::can_happen(fault, check)) return false;
-    if (&fault == &faults::power_loss) return can_happen(faults::failed_write, check);
-    if (fault.event != nullptr) return program_of(check).has_event(fault.event->budget);
-    return &fault == &faults::crash || program_->environment() != Environment{};
+  [[nodiscard]] bool can_happen(Fault fault, const Check& check) const override {
+    const kit::FaultRow& row = row_of(fault);
+    if (row.setting_in(check.settings.table()) == nullptr) return false;
+    if (fault == Fault::power_loss) return can_happen(Fault::failed_write, check);
+    if (row.has_budget()) return program_of(check).has_event(row.budget);
+    if (row.is_switch()) return can_happen(row.comes_with.value(), check);
+    return fault == Fault::crash || program_->environment().meets(row.needs);
   }
 
   [[nodiscard]] Growth growth(const Check& check) const override {
@@ -148,9 +128,9 @@ class ProgramOffer : public sweep::Offer {
   [[nodiscard]] bool lacks_disk(const Check& check) const override {
     return !program_->uses_disk(check.settings);
   }
-  [[nodiscard]] bool needs_pause(const served::Settings& settings,
-                                 const Path<served::Model>& path) const override {
-    return program_->reports_pauses() && first_pause(run_of(*program_, settings, path)) > 0;
+  [[nodiscard]] std::size_t first_pause(const served::Settings& settings,
+                                        const Path<served::Model>& path) const override {
+    return program_->reports_pauses() ? node::first_pause(run_of(*program_, settings, path)) : 0;
   }
   // Each new role, input or type of message changes the encoding of all states.
   [[nodiscard]] bool renumbers_states() const override { return true; }
@@ -158,15 +138,19 @@ class ProgramOffer : public sweep::Offer {
  protected:
   [[nodiscard]] CheckedProgram& program() const { return *program_; }
 
-  // Returns whether the fault gets an axis. A switch gets none if the adapter has already turned it
-  // on. Nor does it if the user has ruled out the crashes or failed calls whose effect it changes.
-  [[nodiscard]] static bool may_raise(const Fault& fault, const Check& check,
-                                      const sweep::Target& target) {
-    if (!sweep::offer_of(check).can_happen(fault, check)) return false;
-    if (!fault.is_switch()) return true;
-    const std::string cause((&fault == &faults::power_loss ? faults::crash : failed_call).key);
-    return check.settings[fault.key] == 0 &&
-           (check.settings[cause] != 0 || !target.fixed.contains(cause));
+  // Returns the faults that get an axis of their own kind. A switch gets none if the adapter has
+  // already turned it on. Nor does it if the user has ruled out the fault whose effect it changes.
+  [[nodiscard]] static std::vector<Fault> faults_to_raise(const Check& check,
+                                                          const sweep::Target& target) {
+    std::vector<Fault> all;
+    for (const kit::FaultRow& row : kit::faults) {
+      if (row.most == no_bound || !sweep::offer_of(check).can_happen(row.fault, check)) continue;
+      const std::string cause(row_of(row.comes_with.value_or(row.fault)).key);
+      if (!row.is_switch() || (check.settings[row.key] == 0 &&
+                               (check.settings[cause] != 0 || !target.fixed.contains(cause))))
+        all.push_back(row.fault);
+    }
+    return all;
   }
 
   static void begin_plan(BoundsPlan& plan) {
@@ -221,20 +205,12 @@ class ProgramOffer : public sweep::Offer {
       }
     }
     builder.leave_out_counters(room);
-    const Check roomy = builder.check_with(room);
-    const auto add = [&](const Fault& fault, int BoundsPreset::* column) {
-      if (may_raise(fault, roomy, builder.target)) builder.add(usual, fault, column);
-    };
-    add(faults::crash, &BoundsPreset::crashes);
-    add(faults::preemption, &BoundsPreset::preemptions);
-    add(faults::signal, &BoundsPreset::signals);
-    add(faults::failed_write, &BoundsPreset::failed_writes);
-    add(faults::failed_dial, &BoundsPreset::failed_dials);
-    add(faults::power_loss, &BoundsPreset::power_loss);
+    for (const Fault one : faults_to_raise(builder.check_with(room), builder.target))
+      builder.add(usual, one);
     builder.plan.elections_only = budgets_of_leaders(usual, builder.target);
     builder.add_budgets(room);
-    builder.plan.has_short_headings = std::ranges::any_of(
-        faults::events, [&](const Fault* one) { return builder.plan.axis_of(*one) != nullptr; });
+    builder.plan.has_short_headings =
+        std::ranges::any_of(builder.plan.axes, &sweep::Axis::is_event);
     return room;
   }
 
@@ -269,12 +245,12 @@ class LeaseOffer final : public ProgramOffer {
                settings.rules->inputs()[kinds.input_of(step.first.kind)].budget == budget;
       }));
     };
-    return {{&time_faults::slow_call, least.max_delay},
-            {&time_faults::pause, least.max_pause},
-            {&time_faults::slow_clock, least.max_drift},
-            {&orphan, least.max_orphans},
-            {&faults::broken_connection, spent(kit::break_budget)},
-            {&faults::store_error, std::min(spent(kit::failure_budget), 1)}};
+    return {{Fault::slow_call, least.max_delay},
+            {Fault::pause, least.max_pause},
+            {Fault::slow_clock, least.max_drift},
+            {Fault::orphan, least.max_orphans},
+            {Fault::broken_connection, spent(kit::break_budget)},
+            {Fault::store_error, std::min(spent(kit::failure_budget), 1)}};
   }
 
   [[nodiscard]] Runs take_runs(const Check& check, const Deadline& end) const override {
@@ -304,12 +280,9 @@ class LeaseOffer final : public ProgramOffer {
     builder.add({{"servers"}, {2, 3}});
     builder.keep_servers(usual);
     if (program().environment().has_time()) add_time_axes(builder, usual.settings);
-    for (const Fault* one :
-         {&faults::broken_connection, &orphan, &faults::crash, &faults::preemption, &faults::signal,
-          &faults::failed_write, &faults::failed_dial, &faults::power_loss, &faults::store_error}) {
-      if (!may_raise(*one, usual, builder.target)) continue;
-      builder.add({{std::string(one->setting_in(usual.settings)->key)}, {0, 1}, one});
-    }
+    for (const Fault one : faults_to_raise(usual, builder.target))
+      builder.add(
+          {{std::string(row_of(one).setting_in(usual.settings.table())->key)}, {0, 1}, one});
     const sweep::Bounds lowest(builder.plan.axes.size());
     builder.leave_out_counters(builder.plan.settings_of(lowest, builder.target));
     const Check first = builder.target.check_with(builder.plan.settings_of(lowest, builder.target));
@@ -335,9 +308,10 @@ class LeaseOffer final : public ProgramOffer {
     std::erase_if(wide, [&](const auto& one) {
       const sweep::Axis* const axis = plan.axis_of(one.first);
       if (axis == &plan.servers()) servers = {one};
-      const bool is_time = axis != nullptr && is_time_axis(*axis);
+      const bool is_time = axis != nullptr && axis->counts_ticks();
       has_users_bounds |= is_time && target.fixed.contains(one.first);
-      return axis == nullptr || !(is_time || axis == &plan.servers() || axis->fault == &orphan);
+      return axis == nullptr ||
+             !(is_time || axis == &plan.servers() || axis->fault == Fault::orphan);
     });
     plan.simulations = {{.settings = wide, .tests_invariants = false, .weight = 2},
                         {.settings = servers, .weight = 2, .is_late = !has_users_bounds}};
@@ -347,7 +321,7 @@ class LeaseOffer final : public ProgramOffer {
     if (plan.servers().values.size() > 1) prompt.emplace_back("servers", "3");
     plan.simulations.push_back(
         {.settings = prompt, .weight = 2, .is_late = true, .is_extra = true});
-    if (const std::string key(failed_call.key); !target.fixed.contains(key))
+    if (const std::string key(row_of(Fault::failed_call).key); !target.fixed.contains(key))
       plan.simulations.back().without_failed_calls = {{key, "0"}};
   }
 
@@ -356,14 +330,14 @@ class LeaseOffer final : public ProgramOffer {
   static void widen_recovery(BoundsPlan& plan, const sweep::Target& target, const Settings& usual) {
     BoundsPlan::Recovery& recovery = *plan.recovery;
     recovery.tests_invariants = false;
-    const std::array<std::pair<const Fault*, int>, 6> wanted = {{{&time_faults::slow_call, 2},
-                                                                 {&time_faults::pause, no_bound},
-                                                                 {&time_faults::slow_clock, 0},
-                                                                 {&orphan, 1},
-                                                                 {&faults::crash, 1},
-                                                                 {&faults::preemption, 1}}};
+    const std::array<std::pair<Fault, int>, 6> wanted = {{{Fault::slow_call, 2},
+                                                          {Fault::pause, no_bound},
+                                                          {Fault::slow_clock, 0},
+                                                          {Fault::orphan, 1},
+                                                          {Fault::crash, 1},
+                                                          {Fault::preemption, 1}}};
     for (const auto& [fault, value] : wanted) {
-      const sweep::Axis* const axis = plan.axis_of(*fault);
+      const sweep::Axis* const axis = plan.axis_of(fault);
       if (axis == nullptr) continue;
       const auto position = std::ranges::find(
           axis->values, target.fixed.contains(axis->key()) ? usual[axis->key()] : value);

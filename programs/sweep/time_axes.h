@@ -8,16 +8,8 @@
 
 namespace scrutineer::node {
 
-namespace time_faults {
-inline constexpr sweep::Fault slow_call = {"max_delay", "a slow call"};
-inline constexpr sweep::Fault pause = {"max_pause", "a pause"};
-inline constexpr sweep::Fault slow_clock = {"max_drift", "a slow clock"};
-}  // namespace time_faults
-
 /// Adds an axis for each bound on time that is not varied: every number of ticks, and then `any`.
 void add_time_axes(sweep::PlanBuilder& builder, const Settings& usual);
-
-[[nodiscard]] bool is_time_axis(const sweep::Axis& axis);
 
 struct TimeTexts {
   std::string amount;  // An amount reads like "2 s".
@@ -25,7 +17,7 @@ struct TimeTexts {
   std::string limit;   // A limit reads like "up to 2 s".
   std::string topic;   // A topic reads like "slow calls".
 };
-/// REQUIRES: is_time_axis(axis).
+/// REQUIRES: axis.counts_ticks().
 [[nodiscard]] TimeTexts time_texts(const sweep::Axis& axis, std::size_t position,
                                    const Environment& environment);
 

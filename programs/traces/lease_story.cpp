@@ -18,6 +18,7 @@
 #include "properties/ready_premises.h"
 #include "traces/explain/wording.h"
 #include "traces/kit/phrases.h"
+#include "traces/kit/uses.h"
 
 namespace scrutineer::node {
 namespace {
@@ -513,6 +514,13 @@ class LeaseStory {
     return proof;
   }
 
+  [[nodiscard]] bool has_fault(std::size_t k, kit::Fault fault) const {
+    if (fault == kit::Fault::failed_call) return is(Meaning::Step::fail, k);
+    if (fault == kit::Fault::broken_connection) return is(Meaning::Step::cut, k);
+    if (fault != kit::Fault::orphan) return served::is_fault(machine_, action(k).kind, fault);
+    return is(Meaning::Step::serve, k) && rules_.calls().is_orphan(meaning_at(k)->slot);
+  }
+
   // Returns a sentence such as "This run has a call that takes 2 s (step 1) and a crash (step 5)."
   Sentence needs_sentence() {
     const Environment& environment = rules_.environment();
@@ -545,28 +553,16 @@ class LeaseStory {
       add_ticks("a pause of n{} for {}", longest);
       add_ticks("a clock of n{} that loses {}", late);
     }
-    const auto add_fault = [&](std::string_view what, const auto& is_it) {
+    for (const kit::FaultRow& row : kit::faults) {
       std::vector<std::size_t> steps;
       for (std::size_t k = 1; k <= last_; ++k) {
-        if (is_it(k)) steps.push_back(k);
+        if (has_fault(k, row.fault)) steps.push_back(k);
       }
-      if (steps.size() == 1) add(std::string(what), steps[0]);
+      if (steps.size() == 1) add(std::string(row.name), steps[0]);
       if (steps.size() > 1) {
-        parts.push_back(
-            fmt::format("{} ({} times, first at {})", what, steps.size(), cite_.step(steps[0])));
+        parts.push_back(fmt::format("{} ({} times, first at {})", row.name, steps.size(),
+                                    cite_.step(steps[0])));
       }
-    };
-    add_fault("a failed call", [&](std::size_t k) { return is(Meaning::Step::fail, k); });
-    add_fault("a call that arrives after its caller gave up", [&](std::size_t k) {
-      return is(Meaning::Step::serve, k) && rules_.calls().is_orphan(meaning_at(k)->slot);
-    });
-    add_fault(kit::break_bound.need, [&](std::size_t k) { return is(Meaning::Step::cut, k); });
-    add_fault("a crash", [&](std::size_t k) { return kinds_.is_crash[action(k).kind]; });
-    add_fault("a signal",
-              [&](std::size_t k) { return machine_.spends(action(k).kind, kit::signal_budget); });
-    for (const kit::StepVariant one : kit::step_variants) {
-      add_fault(kit::step_variant_bounds[one]->need,
-                [&](std::size_t k) { return kinds_.step_variant[action(k).kind] == one; });
     }
     return cite_.sentence(
         fmt::format("This run has {}.",

@@ -66,13 +66,12 @@ Sentence needs_sentence(const CheckedProgram& checked, const served::KitTrace& t
                         const Run& run) {
   const served::Uses uses = served::uses_of(trace.settings, trace.path);
   std::vector<NeededFault> all = {
-      {"preemption", uses.step_variant[kit::StepVariant::delay], "a race inside a node"},
-      {"duplicate message", uses.duplicate}};
+      {"preemption", uses.fault[kit::Fault::preemption], kit::row_of(kit::Fault::preemption).name},
+      {"duplicate message", uses.fault[kit::Fault::duplicate]}};
   // These faults are rare, so the sentence mentions them only if the run has them.
-  for (const auto& rare : {NeededFault{"signal", uses.signal},
-                           {"failed write", uses.step_variant[kit::StepVariant::failed_write]},
-                           {"failed dial", uses.step_variant[kit::StepVariant::failed_dial]}}) {
-    if (rare.step > 0) all.push_back(rare);
+  for (const kit::FaultRow& row : kit::faults) {
+    if (row.is_event() && uses.fault[row.fault] > 0)
+      all.push_back({row.name.substr(row.name.find(' ') + 1), uses.fault[row.fault]});
   }
   if (checked.reports_pauses()) {
     all.insert(all.begin(), NeededFault{"pause", first_pause(run), "a stalled node"});
@@ -115,7 +114,7 @@ void describe_event(const Exchange& one, bool is_on_runtime, Moment& moment) {
   }
   if (request.choice > 0)
     moment.twists.push_back(
-        fmt::format("with {}", kit::step_variant_bounds[request.step_variant]->need));
+        fmt::format("with {}", kit::row_of(kit::step_variant_faults[request.step_variant]).name));
   if (!one.pause.empty()) moment.twists.emplace_back("after a pause");
   if (one.crash_point > 0) moment.twists.emplace_back("crashes inside");
   if (one.answer->panic) moment.twists.emplace_back("panics");

@@ -16,7 +16,7 @@
 
 #include <nlohmann/json_fwd.hpp>
 
-#include "model/kit/step_variants.h"
+#include "model/kit/faults.h"
 #include "model/servers.h"
 
 namespace scrutineer::node {
@@ -56,6 +56,13 @@ struct Environment {
   [[nodiscard]] static Environment of(const nlohmann::json& greeting);
   [[nodiscard]] bool has_service() const { return !service.empty(); }
   [[nodiscard]] bool has_time() const { return !tick.empty(); }
+  /// Says whether a fault that has these needs comes from this store or this clock.
+  [[nodiscard]] bool meets(kit::Needs needs) const {
+    using enum kit::Needs;
+    return (needs == time && has_time()) || (needs == store && has_service()) ||
+           (needs == timed_store && has_service() && has_time()) ||
+           (needs == connections && has_connections);
+  }
   /// Returns a node's name, such as "n2", or the service's name for `no_server`.
   [[nodiscard]] std::string name_of(ServerId party) const;
   /// Formats a number of ticks in the program's unit, as in "1500 ms".

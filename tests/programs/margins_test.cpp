@@ -67,7 +67,7 @@ TEST_CASE(
     "margins: a violation with calls of any length counts at the length of its slowest call") {
   const sweep::Target target = lease_within({{"max_delay", "0"}});
   FakeLease fake(target, 4);
-  fake.least_bounds = {{&node::time_faults::slow_call, 5}};
+  fake.least_bounds = {{kit::Fault::slow_call, 5}};
   fake.cost_of_proof = [](const Settings& one) { return one["max_delay"] > 1 ? 1000 : 0.01; };
   CHECK(fake.margins().tables.at(0).sections.at(0)->margin_texts().at(1) ==
         "slow calls: proved safe up to 1 s; undecided at 2 s; at 5 s, election_safety is "

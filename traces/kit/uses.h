@@ -9,14 +9,12 @@ namespace scrutineer::served {
 
 /// For each, the first step that has it; 0 if none has.
 struct Uses {
-  std::size_t crash = 0;
-  kit::ByStepVariant<std::size_t> step_variant;
-  std::size_t signal = 0;
-  std::size_t broken_connection = 0;
-  std::size_t going_down = 0;  // by a crash, or as a process ends
-  std::size_t duplicate = 0;
-  std::size_t reordering = 0;
+  kit::ByFault<std::size_t> fault;  // It knows the faults of `is_fault`, and those of messages.
+  std::size_t going_down = 0;       // by a crash, or as a process ends
 };
+
+/// Says whether actions of this kind cause the fault. It knows crashes and faults with a budget.
+[[nodiscard]] bool is_fault(const kit::Machine& machine, unsigned kind, kit::Fault fault);
 
 [[nodiscard]] Uses uses_of(const Settings& settings, const Path<Model>& path);
 

@@ -25,12 +25,12 @@ int given_bound(const Settings& values, const Request& request, std::string_view
 FaultCounts limits_of_faults(const Setup& setup, const Request& request) {
   const Settings& values = setup.values;
   FaultCounts most;
-  for (std::size_t k = 0; k < fault_texts.size(); ++k)
-    most.all[k] = given_bound(values, request, fault_texts[k].key);
+  for (const kit::FaultRow& row : kit::faults)
+    most[row.fault] = row.counts_ticks() ? INT_MAX : given_bound(values, request, row.key);
   if (setup.is_lease) {
     if (values["max_failures"] != no_bound) most[Fault::failed_call] = values["max_failures"];
     // A break gives nearly all correct code two leaders, so the user has to ask for it.
-    const Setting* const breaks = kit::event_row(values.table(), kit::break_bound);
+    const Setting* const breaks = kit::row_of(Fault::broken_connection).setting_in(values.table());
     most[Fault::broken_connection] = breaks == nullptr ? 0 : values.get(*breaks);
     return most;
   }

@@ -7,11 +7,13 @@
 
 #include "checks/subject/simulator.h"
 #include "programs/checked_program.h"
-#include "programs/simulation/cluster/faults.h"
 #include "programs/simulation/cluster/property_watch.h"
 #include "programs/simulation/cluster/step.h"
 
 namespace scrutineer::simulation {
+
+using kit::Fault;
+using FaultCounts = kit::ByFault<int>;
 
 /// Runs only read it, so any number of threads may share it.
 struct Setup {

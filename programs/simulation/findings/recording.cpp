@@ -159,9 +159,10 @@ class Recording::Writer {
       return;
     }
     if (twist.preempt != 0)
-      one.twists.push_back(fmt::format("with {}", kit::preemption_bound.need));
+      one.twists.push_back(fmt::format("with {}", kit::row_of(Fault::preemption).name));
     if (twist.failure_at > 0)
-      one.twists.push_back(fmt::format("with {}", kit::step_variant_bounds[twist.failure]->need));
+      one.twists.push_back(
+          fmt::format("with {}", kit::row_of(kit::step_variant_faults[twist.failure]).name));
     if (cluster_.setup.is_lease || one.step == 0) return;
     one.note.insert(
         0,

@@ -31,8 +31,7 @@ Tracer::Tracer(const Context& context, const Cluster& cluster, Script script, Ti
   script_.steps = cluster.steps;
   common_.loses_state = cluster.has_lost_state && !context.setup.is_lease;
   if (common_.loses_state)
-    common_.advice =
-        advice_on_lost_state(faults[Fault::crash] > 0 ? "max_crashes" : kit::signal_bound.key);
+    common_.advice = advice_on_lost_state(faults[Fault::crash] > 0 ? Fault::crash : Fault::signal);
   // Each condition has been tried without. But only a search can show that a fault is needed.
   for (std::string& text : script_.conditions.needs(context.setup.servers))
     common_.needs.push_back({std::move(text), true});
@@ -44,12 +43,10 @@ Tracer::Tracer(const Context& context, const Cluster& cluster, Script script, Ti
     needed[Fault::clock_jump] += cluster.time_faults.clock_jumps;
     needed[Fault::slow_clock] += cluster.time_faults.slow_clocks;
   }
-  for (std::size_t k = 0; k < fault_texts.size(); ++k) {
-    if (!fault_texts[k].key.empty()) common_.least_bounds[fault_texts[k].key] = needed.all[k];
-    if (needed.all[k] == 0) continue;
-    common_.needs.push_back(static_cast<Fault>(k) == Fault::preemption
-                                ? Need::of_preemption(false)
-                                : Need{std::string(fault_texts[k].need), false});
+  for (const kit::FaultRow& row : kit::faults) {
+    if (!row.plural.empty() && !row.key.empty() && !row.counts_ticks())
+      common_.least_bounds[row.key] = needed[row.fault];
+    if (needed[row.fault] > 0) common_.needs.push_back(Need::of(row.fault, false));
   }
   common_.least_bounds[node::max_puts_key] = static_cast<int>(cluster.clients.history.puts());
   common_.least_bounds[node::max_gets_key] = static_cast<int>(cluster.clients.history.gets());

@@ -5,7 +5,7 @@
 #include <set>
 #include <vector>
 
-#include "programs/simulation/cluster/faults.h"
+#include "programs/simulation/cluster/setup.h"
 
 namespace scrutineer::simulation {
 

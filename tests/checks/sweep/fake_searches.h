@@ -148,8 +148,10 @@ class FakeSearches : public sweep::Searches {
   }
 
   void list_faults(sweep::Finding&) const override {}
-  [[nodiscard]] const sweep::Fault* state_erasing_fault(const sweep::Attempt& one) const override {
-    return lacks_disk && one.check.settings["max_crashes"] > 0 ? &sweep::faults::crash : nullptr;
+  [[nodiscard]] std::optional<sweep::Fault> state_erasing_fault(
+      const sweep::Attempt& one) const override {
+    if (!lacks_disk || one.check.settings["max_crashes"] == 0) return std::nullopt;
+    return kit::Fault::crash;
   }
   [[nodiscard]] sweep::LeastBounds least_bounds_of(const sweep::Attempt&) const override {
     return least_bounds;
