@@ -8,7 +8,7 @@
 #include <nlohmann/json.hpp>
 
 #include "checks/sweep/report.h"
-#include "checks/sweep/time_budget.h"
+#include "checks/sweep/schedule.h"
 #include "traces/text/amounts.h"
 
 namespace scrutineer::sweep {
@@ -27,10 +27,9 @@ void PairHunts::run(const Scheduler& scheduler, const BoundsPlan& plan, const Bo
     }
   }
   for (const std::uint64_t states : states_of_rounds) {
-    auto left = static_cast<double>(pairs.size());
+    std::size_t left = pairs.size();
     for (const auto& [bounds, result] : pairs) {
-      const Seconds time_max =
-          scheduler.left_until(end) * std::min(time_budget::pair_hunt_factor / left--, 1.0);
+      const Seconds time_max = scheduler.left_until(end) * schedule::share_among(left--);
       if (time_max > Seconds()) *result = std::max(*result, hunt(bounds, time_max, states));
     }
   }

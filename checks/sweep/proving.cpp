@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "checks/sweep/proof_evidence.h"
-#include "checks/sweep/time_budget.h"
+#include "checks/sweep/schedule.h"
 #include "checks/sweep/violations.h"
 
 namespace scrutineer::sweep {
@@ -92,7 +92,7 @@ class Prover {
     // In a network without duplicates, the exact search may have fewer states than a cover.
     const std::pair<std::string, std::string> duplicating("network", "duplicating");
     const bool tries_both = may_cover && std::ranges::count(table_.plan.fixed, duplicating) == 0;
-    const Seconds for_exact = tries_both ? time_max * time_budget::exact_search : Seconds();
+    const Seconds for_exact = tries_both ? time_max * schedule::some : Seconds();
     auto attempt = search_bounds(scheduler_, table_, result,
                                  may_cover ? Method::cover : Method::check, time_max - for_exact);
     if (attempt && !attempt->is_exhaustive() && tries_both) {
@@ -114,11 +114,10 @@ class Prover {
   }
 
   [[nodiscard]] double share_of(const Bounds& bounds) const {
-    if (is_urgent(bounds)) return time_budget::urgent_proof;
+    if (is_urgent(bounds)) return schedule::most;
     const BoundsPlan& plan = table_.plan;
     const bool is_larger = plan.servers_of(bounds) > plan.servers_of(table_.results.front().bounds);
-    return is_larger || plan.has_failure(bounds) ? time_budget::minor_proof
-                                                 : time_budget::usual_proof;
+    return is_larger || plan.has_failure(bounds) ? schedule::little : schedule::some;
   }
 
   // Returns whether no proof that decides the verdict can end in time, so that a simulation makes
@@ -131,7 +130,7 @@ class Prover {
     if (timed_out == timed_out_slices_.end() || scheduler_.has_finding()) return false;
     const Seconds least(first.proof ? first.proof->attempt.outcome.seconds
                                     : timed_out->second.count());
-    return least * time_budget::second_election_factor > scheduler_.left_until(end_);
+    return least * schedule::growth > scheduler_.left_until(end_);
   }
 
   // Returns whether a search has run.
@@ -142,9 +141,10 @@ class Prover {
     const Seconds before = timed_out_slices_[result.bounds];
     const Seconds left = scheduler_.left_until(end_) -
                          validation_time_ * static_cast<double>(waiting_proofs().size());
-    const Seconds slice = std::min(
-        std::max(phase_ * share_of(result.bounds), time_budget::retry_factor * before), left);
-    const bool is_worth_it = slice > time_budget::retry_factor_min * before && slice > Seconds();
+    const Seconds slice =
+        std::min(std::max(phase_ * share_of(result.bounds), schedule::growth * before), left);
+    const bool is_worth_it =
+        slice > schedule::half * schedule::growth * before && slice > Seconds();
     if (is_worth_it && prove(result, slice)) return true;
     too_large_.push_back(result.bounds);
     if (is_worth_it) timed_out_slices_[result.bounds] = slice;

@@ -7,7 +7,7 @@
 #include "checks/simulated_check.h"
 #include "checks/sweep/offer.h"
 #include "checks/sweep/refining.h"
-#include "checks/sweep/time_budget.h"
+#include "checks/sweep/schedule.h"
 #include "properties/ready_premises.h"
 
 namespace scrutineer::sweep {
@@ -17,7 +17,7 @@ namespace {
 // whether the states grow without limit, while a hunt learns the rules as it goes.
 double share_of_preparation(const SearchRequest& request) {
   if (request.sampling) return 0;
-  return request.method == Method::hunt ? time_budget::hunt_preparation : 1;
+  return request.method == Method::hunt ? schedule::some : 1;
 }
 
 CheckOutcome outcome_of(Check& check, const CheckOptions& options, const SearchRequest& request) {
@@ -44,7 +44,7 @@ RealSearches::RealSearches(const Target& its_target, CheckOptions options, Clock
 
 BoundsPlan RealSearches::plan(const Assignments& varied, const Assignments& raised) {
   for (const auto& [key, value] : varied) kept_.insert(key);
-  limit_preparation(time_left() * time_budget::planning);
+  limit_preparation(time_left() * schedule::some);
   PlanBuilder builder(target, varied, raised);
   const Check usual = builder.check_with({});
   offer_ = &offer_of(usual);
@@ -127,7 +127,7 @@ void RealSearches::validate(Attempt& attempt) {
 
 Searches::Simulating RealSearches::simulating(const BoundsPlan::Simulation& plan,
                                               std::uint64_t seed, bool asks_recovery) {
-  limit_preparation(time_left() * time_budget::simulation_preparation);
+  limit_preparation(time_left() * schedule::report.share);
   Check check = target.check_with(plan.settings);
   check.method = Method::simulate;
   check.simulation.seed = seed;

@@ -11,7 +11,7 @@
 #include "checks/report/text.h"
 #include "checks/subject/recovery.h"
 #include "checks/sweep/report.h"
-#include "checks/sweep/time_budget.h"
+#include "checks/sweep/schedule.h"
 #include "checks/sweep/violations.h"
 #include "model/user_text.h"
 
@@ -93,15 +93,14 @@ class Recovering final : public Strategy {
 
   [[nodiscard]] std::vector<Phase> phases() override {
     const auto first = [this](Scheduler& scheduler, ResultTable& table, const Deadline& end) {
-      go_on(scheduler, table, scheduler.within_share(end, time_budget::recovery_sample),
-            situations_of_first_sample);
+      go_on(scheduler, table, end, situations_of_first_sample);
     };
     const auto second = [this](Scheduler& scheduler, ResultTable& table, const Deadline& end) {
-      if (table.has_partly_searched_bounds())
-        go_on(scheduler, table, scheduler.within_share(end, time_budget::recovery_sample),
+      if (table.has_partly_searched_bounds() && !table.plan.has_margins)
+        go_on(scheduler, table, scheduler.within_share(end, schedule::after_hunts.share),
               UINT64_MAX);
     };
-    return {{phase_end::first_recovery, first}, {phase_end::second_recovery, second}};
+    return {{schedule::after_hunts, first}, {schedule::more_runs, second}};
   }
 
   void look_further(Scheduler& scheduler, ResultTable& table, const Deadline& end) override {

@@ -1,6 +1,6 @@
 // The strategy that samples recovery (`checks/recovery/sampling.h`): once before the proofs, since
 // most such bugs show within a second, and once after them. Its walks also test the invariants.
-// Where the sweep simulates (`simulating.h`), it samples only if that cannot decide.
+// Code that the sweep simulates (`simulating.h`) gets no walks.
 #pragma once
 
 #include <cstdint>

@@ -9,7 +9,7 @@
 
 #include "checks/subject/recovery.h"
 #include "checks/sweep/offer.h"
-#include "checks/sweep/time_budget.h"
+#include "checks/sweep/schedule.h"
 #include "model/contract.h"
 #include "traces/judge.h"
 #include "traces/kit/uses.h"
@@ -106,8 +106,7 @@ class Refiner {
     lower_bounds();
     drop_servers();
     drop_needs();
-    return seek(bounds_, Method::check, time_budget::shortest_run_factor * time_per_search_) ==
-               Result::found &&
+    return seek(bounds_, Method::check, schedule::growth * time_per_search_) == Result::found &&
            best_.outcome.stop == StopReason::violation;
   } catch (const WorkStopped&) {
     return false;
@@ -194,7 +193,7 @@ class Refiner {
   // networks, so this needs a hunt or an exact search.
   bool is_absent_in(std::string network) {
     std::swap(network, network_);
-    Result result = seek(bounds_, Method::hunt, time_per_search_ * time_budget::network_hunt);
+    Result result = seek(bounds_, Method::hunt, time_per_search_ * schedule::half);
     if (result == Result::open) result = seek(bounds_, Method::check, time_per_search_);
     if (result != Result::found) network_ = std::move(network);
     return result == Result::absent;

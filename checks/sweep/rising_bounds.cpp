@@ -5,7 +5,7 @@
 #include "checks/sweep/pairs.h"
 #include "checks/sweep/proof_evidence.h"
 #include "checks/sweep/proving.h"
-#include "checks/sweep/time_budget.h"
+#include "checks/sweep/schedule.h"
 #include "checks/sweep/violations.h"
 
 namespace scrutineer::sweep {
@@ -33,12 +33,10 @@ void hunt_each(Scheduler& scheduler, ResultTable& table, const std::vector<Bound
                const Deadline& end, std::optional<std::uint64_t> states_max) {
   for (std::size_t k = 0; k < results.size() && scheduler.left_until(end) > Seconds(); ++k) {
     if (!scheduler.has_open_invariant || !is_open_to_search(table, *results[k])) continue;
-    const bool is_short = states_max == states_of_short_hunt;
-    if (is_short && is_too_slow(table, *results[k])) continue;
-    const double share =
-        (is_short ? time_budget::short_hunt_factor : 1.0) / static_cast<double>(results.size() - k);
+    if (states_max == states_of_short_hunt && is_too_slow(table, *results[k])) continue;
     (void)search_bounds(scheduler, table, *results[k], Method::hunt,
-                        scheduler.left_until(end) * std::min(share, 1.0), states_max);
+                        scheduler.left_until(end) * schedule::share_among(results.size() - k),
+                        states_max);
   }
 }
 
@@ -54,27 +52,14 @@ std::vector<BoundsResult*> first_results(ResultTable& table) {
   return results;
 }
 
-void hunt_first(Scheduler& scheduler, ResultTable& table, const Deadline& end) {
-  hunt_each(scheduler, table, first_results(table), end, states_of_short_hunt);
-}
-
 void hunt_briefly(Scheduler& scheduler, ResultTable& table, const Deadline& end) {
-  std::vector<BoundsResult*> all, untried;
+  hunt_each(scheduler, table, first_results(table), scheduler.within_part(end, schedule::half),
+            states_of_short_hunt);
+  std::vector<BoundsResult*> untried;
   for (BoundsResult& one : table.results) {
-    all.push_back(&one);
     if (one.status == Status::not_tried) untried.push_back(&one);
   }
-  hunt_each(scheduler, table, untried, scheduler.within_share(end, time_budget::short_hunts),
-            states_of_short_hunt);
-  // However slow the rules are, each kind of failure gets a try.
-  for (const Axis& axis : table.plan.other_axes()) {
-    const auto first =
-        std::ranges::find_if(all, [&](BoundsResult* one) { return one->bounds.raises(axis); });
-    const bool is_left_out = first != all.end() && (*first)->status == Status::not_tried;
-    if (!is_left_out || !axis.is_failure_axis()) continue;
-    hunt_each(scheduler, table, {*first},
-              scheduler.within_share({}, time_budget::missed_fault_hunt), states_of_short_hunt);
-  }
+  hunt_each(scheduler, table, untried, end, states_of_short_hunt);
 }
 
 // A node program's transitions are cached, so a hunt quickly repeats the work of an earlier one.
@@ -108,8 +93,7 @@ void hunt_elections(Scheduler& scheduler, ResultTable& table, const Deadline& en
   for (std::size_t k = 0; k < results.size() && scheduler.left_until(end) > Seconds(); ++k) {
     if (!scheduler.has_open_invariant || !is_open_to_search(table, *results[k])) continue;
     BoundsResult narrowed{results[k]->bounds};
-    const double share =
-        std::min(time_budget::election_hunt_factor / static_cast<double>(results.size() - k), 1.0);
+    const double share = schedule::share_among(results.size() - k);
     (void)search_bounds(scheduler, table, narrowed, Method::hunt, scheduler.left_until(end) * share,
                         states_of_short_hunt, table.plan.elections_only);
     if (narrowed.status == Status::violated) results[k]->status = Status::violated;
@@ -117,9 +101,8 @@ void hunt_elections(Scheduler& scheduler, ResultTable& table, const Deadline& en
 }
 
 void hunt_likely(Scheduler& scheduler, ResultTable& table, const Deadline& end) {
-  const Deadline own_end = scheduler.within_share(end, time_budget::likely_hunts);
-  hunt_elections(scheduler, table, scheduler.within_share(end, time_budget::election_hunts));
-  hunt_in_rounds(scheduler, table, likely_results(table), own_end);
+  hunt_elections(scheduler, table, scheduler.within_part(end, schedule::half));
+  hunt_in_rounds(scheduler, table, likely_results(table), end);
 }
 
 // Does nothing if a crash is the only fault, since the presets pair it with each size of cluster.
@@ -150,8 +133,9 @@ void hunt_pairs(Scheduler& scheduler, ResultTable& table, const Deadline& end) {
   pairs->run(scheduler, plan, base, axes, end, hunt);
 }
 
-// Hunts in the smallest bounds that have no proof.
-void hunt_longer(Scheduler& scheduler, ResultTable& table, const Deadline& end) {
+// After the pairs, hunts in the smallest bounds that have no proof.
+void hunt_last(Scheduler& scheduler, ResultTable& table, const Deadline& end) {
+  hunt_pairs(scheduler, table, scheduler.within_part(end, schedule::half));
   std::vector<BoundsResult*> open;
   for (BoundsResult& one : table.results) {
     const auto is_inside = [&](const BoundsResult* other) {
@@ -170,9 +154,10 @@ class RisingBounds final : public Strategy {
     const auto prove = [this](Scheduler& scheduler, ResultTable& table, const Deadline& end) {
       prove_bounds(scheduler, table, end, validation_time_);
     };
-    return {{phase_end::first_hunts, hunt_first},   {phase_end::short_hunts, hunt_briefly},
-            {phase_end::likely_hunts, hunt_likely}, {phase_end::proofs, prove},
-            {phase_end::pair_hunts, hunt_pairs},    {phase_end::long_hunts, hunt_longer}};
+    return {{schedule::short_hunts, hunt_briefly},
+            {schedule::likely_hunts, hunt_likely},
+            {schedule::proofs, prove},
+            {schedule::last_hunts, hunt_last}};
   }
 
   void look_further(Scheduler& scheduler, ResultTable& table, const Deadline& end) override {

@@ -1,13 +1,13 @@
 #include "checks/sweep/scheduler.h"
 
 #include <algorithm>
+#include <map>
 #include <utility>
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
 #include "checks/subject/search_obstacle.h"
-#include "checks/sweep/time_budget.h"
 #include "model/contract.h"
 
 namespace scrutineer::sweep {
@@ -67,18 +67,15 @@ void Scheduler::run_phases(const std::vector<Assignments>& variations,
                            const Strategies& strategies) {
   std::vector<Phase> phases;
   for (const auto& one : strategies) std::ranges::move(one->phases(), std::back_inserter(phases));
-  std::ranges::stable_sort(phases, {}, &Phase::end);
+  std::ranges::stable_sort(phases, {}, [](const Phase& one) { return one.slot.place; });
   state_ = State::running;
   result_.tables.clear();
   proved_tables_.clear();
   for (const Assignments& varied : variations) {
     if (state_ == State::running) add_table(varied);
   }
-  const auto is_waiting = [](const ResultTable& one) { return !one.postponed.empty(); };
   for (const Phase& phase : phases) {
-    const double kept =
-        std::ranges::any_of(result_.tables, is_waiting) ? time_budget::postponed_reserve : 0;
-    const Clock::time_point end = Deadline(begin_).later_by(whole_ * (phase.end - kept)).end();
+    const Clock::time_point end = end_of(phase.slot, phases).end();
     // Each table gets an even share of the phase's remaining time.
     auto waiting = std::ssize(result_.tables);
     for (ResultTable& table : result_.tables) {
@@ -89,6 +86,19 @@ void Scheduler::run_phases(const std::vector<Assignments>& variations,
       --waiting;
     }
   }
+}
+
+Deadline Scheduler::end_of(schedule::Slot slot, const std::vector<Phase>& phases) const {
+  std::map<int, double> later = {{schedule::report.place, schedule::report.share}};
+  for (const Phase& one : phases) {
+    if (one.slot.place > slot.place) later[one.slot.place] = one.slot.share;
+  }
+  // A postponed violation still has to be refined.
+  const auto is_waiting = [](const ResultTable& one) { return !one.postponed.empty(); };
+  double kept = std::ranges::any_of(result_.tables, is_waiting) ? schedule::little : 0;
+  for (const auto& [place, share] : later) kept += share;
+  const Deadline last = searches.deadline.later_by(-share_of_whole(kept));
+  return slot.place < schedule::proofs.place ? within_share(last, slot.share) : last;
 }
 
 // A refusal may mean that a member which the plan has hidden does matter. So this restarts the
@@ -116,8 +126,7 @@ bool Scheduler::gives_up_searches(std::string_view error, Strategies& strategies
 
 // An error here ends only one strategy, so that the finding is still reported.
 void Scheduler::look_further(const Strategies& strategies) {
-  const Seconds share =
-      std::min<Seconds>(time_budget::further_look_max, share_of_whole(time_budget::further_look));
+  const Seconds share = std::min<Seconds>(schedule::glance_max, share_of_whole(schedule::glance));
   looks_further_ = true;
   state_ = State::running;
   for (const auto& one : strategies) {

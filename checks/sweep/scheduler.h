@@ -1,7 +1,7 @@
 // A sweep searches within many bounds, for a user who does not know where a bug is. Begin here.
 //
 // The subject offers bounds and strategies (`offer.h`). The scheduler divides the time among their
-// phases (`strategy.h`, `time_budget.h`), and records each search in a table (`results.h`). The
+// phases (`strategy.h`, `schedule.h`), and records each search in a table (`results.h`). The
 // verdict follows from the evidence in that table (`checks/subject/evidence.h`).
 //
 // The clock decides how far a sweep gets. But each result comes from a single search, which anybody
@@ -50,6 +50,10 @@ class Scheduler {
   /// Returns `end`, or this share of the whole time from now, whichever comes first.
   [[nodiscard]] Deadline within_share(const Deadline& end, double share) const {
     return Deadline(searches.now()).later_by(share_of_whole(share)).not_after(end.end());
+  }
+  /// Returns the moment at which this share of the time until `end` has passed.
+  [[nodiscard]] Deadline within_part(const Deadline& end, double share) const {
+    return Deadline(searches.now()).later_by(left_until(end) * share);
   }
   /// Returns zero after `stop`, and when the sweep has to restart.
   [[nodiscard]] Seconds left_until(const Deadline& end) const;
@@ -102,6 +106,7 @@ class Scheduler {
   enum class State : std::uint8_t { running, restarting, stopped };
 
   void run_phases(const std::vector<Assignments>& variations, const Strategies& strategies);
+  [[nodiscard]] Deadline end_of(schedule::Slot slot, const std::vector<Phase>& phases) const;
   [[nodiscard]] bool gives_up_searches(std::string_view error, Strategies& strategies);
   [[nodiscard]] bool takes_guesses_back();
   void look_further(const Strategies& strategies);

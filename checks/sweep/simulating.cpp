@@ -9,8 +9,8 @@
 #include "checks/simulated_check.h"
 #include "checks/sweep/recovering.h"
 #include "checks/sweep/report.h"
+#include "checks/sweep/schedule.h"
 #include "checks/sweep/scheduler.h"
-#include "checks/sweep/time_budget.h"
 #include "model/user_text.h"
 
 namespace scrutineer::sweep {
@@ -40,8 +40,7 @@ struct Session final : Section {
   const bool is_first;
   std::optional<Searches::Simulating> running;
   std::string error;
-  bool is_cut_short = false;       // The time has ended before the patience.
-  std::vector<Finding> held_back;  // See `BoundsPlan::has_margins`.
+  bool is_cut_short = false;  // The time has ended before the patience.
 
   [[nodiscard]] const Tally& tally() const { return running.value().simulator->tally(); }
   [[nodiscard]] bool has_runs() const { return running && error.empty() && tally().runs > 0; }
@@ -117,7 +116,7 @@ void search_for_same(Scheduler& scheduler, ResultTable& table, const Finding& fi
   if (!bounds || !found.is_searchable || !scheduler.is_worst(finding) || !scheduler.can_search() ||
       scheduler.time_left() == Seconds())
     return;
-  const Seconds time_max = scheduler.share_of_whole(time_budget::refining_search);
+  const Seconds time_max = scheduler.share_of_whole(schedule::glance);
   Attempt same = searches.run({.settings = table.plan.settings_of(*bounds, searches.target),
                                .method = Method::cover,
                                .time_max = time_max,
@@ -138,37 +137,33 @@ class Simulating final : public Strategy {
   [[nodiscard]] bool needs_searches() const override { return false; }
   [[nodiscard]] std::vector<Phase> phases() override {
     const auto first = [this](Scheduler& scheduler, ResultTable& table, const Deadline& end) {
-      const Deadline until = table.plan.lacks_terms || !table.postponed.empty()
-                                 ? scheduler.within_share({}, time_budget::simulation_without_proof)
-                                 : scheduler.within_share(end, time_budget::first_simulation);
-      go_on(scheduler, table, until, table.plan.lacks_terms ? thorough_factor : 1);
+      has_hunted_ = false;
+      simulate(scheduler, table, end);
     };
-    const auto again = [this](bool is_last) {
-      return [this, is_last](Scheduler& scheduler, ResultTable& table, const Deadline& end) {
-        const bool lacks_proof = !scheduler.has_finding() && table.has_partly_searched_bounds();
-        if (is_last == table.plan.has_margins)
-          go_on(scheduler, table, end, lacks_proof && !is_last ? endless : 1, true);
-      };
+    const auto after_hunts = [this](Scheduler& scheduler, ResultTable& table, const Deadline& end) {
+      if (take_waiting(scheduler, table)) simulate(scheduler, table, end);
     };
-    return {{phase_end::first_simulation, first},
-            {phase_end::second_simulation, again(false)},
-            {phase_end::last_simulation, again(true)}};
+    const auto again = [this](Scheduler& scheduler, ResultTable& table, const Deadline& end) {
+      const bool lacks_proof = !scheduler.has_finding() && table.has_partly_searched_bounds();
+      go_on(scheduler, table, end, lacks_proof && !table.plan.has_margins ? endless : 1, true);
+    };
+    return {{schedule::first_runs, first},
+            {schedule::after_hunts, after_hunts},
+            {schedule::more_runs, again}};
   }
 
   // Real code often has several bugs, so only the patience and the time limit end this.
   void look_further(Scheduler& scheduler, ResultTable& table, const Deadline& /*end*/) override {
+    (void)take_waiting(scheduler, table);
     go_on(scheduler, table,
-          scheduler.searches.deadline.later_by(
-              -scheduler.share_of_whole(time_budget::after_simulation)),
-          1, true);
+          scheduler.searches.deadline.later_by(-scheduler.share_of_whole(schedule::glance)), 1,
+          true);
   }
 
   void finish(Scheduler& scheduler, ResultTable& table) override {
     const Sessions& all = sessions_of(table);
-    for (const auto& session : all) {
-      for (Finding& one : session->held_back) {
-        if (is_news(scheduler, one.cause.value())) scheduler.add_finding(std::move(one));
-      }
+    for (Waiting& one : waiting_[table.plan.varied]) {
+      if (is_news(scheduler, one.found.cause)) scheduler.add_finding(std::move(one.finding));
     }
     record(table);
     if (!all.empty() && all[0]->running) table.simulation_obstacle = all[0]->tally().obstacle;
@@ -192,6 +187,16 @@ class Simulating final : public Strategy {
 
  private:
   using Sessions = std::vector<std::shared_ptr<Session>>;
+  struct Waiting {
+    Found found;
+    Finding finding;
+  };
+
+  // No proof can make a sweep without terms hold, so its runs get more time.
+  void simulate(Scheduler& scheduler, ResultTable& table, const Deadline& end) {
+    if (!table.plan.lacks_terms) return go_on(scheduler, table, end, 1);
+    go_on(scheduler, table, scheduler.within_share({}, schedule::half), thorough_factor);
+  }
 
   // Makes new sessions for a new table, which also happens when the sweep restarts. But a lease
   // restarts only for the sake of its searches, and often too late to repeat its runs.
@@ -232,7 +237,8 @@ class Simulating final : public Strategy {
       const bool is_in_turn = !one->plan.is_extra || one == all[0] || all[0]->has_runs();
       const bool is_overdue =
           one->lacks_first_run() && !scheduler.has_finding() && scheduler.time_left() > Seconds();
-      if ((share > Seconds() || is_overdue) && one->error.empty() && is_in_turn)
+      if ((share > Seconds() || is_overdue) && one->error.empty() && is_in_turn &&
+          !awaits_hunts(table))
         run(scheduler, table, *one, Deadline(scheduler.searches.now()).later_by(share), patience);
     }
     record(table);
@@ -250,12 +256,12 @@ class Simulating final : public Strategy {
   }
 
   void run(Scheduler& scheduler, ResultTable& table, Session& session, const Deadline& end,
-           std::uint64_t patience) const try {
+           std::uint64_t patience) try {
     Searches& searches = scheduler.searches;
     if (!session.running) begin(scheduler, table, session);
     Deadline last = end;
     if (session.lacks_first_run())
-      last = scheduler.within_share({}, time_budget::first_runs).not_before(end.end());
+      last = scheduler.within_share({}, schedule::half).not_before(end.end());
     simulation::Effort effort{.deadline = searches.deadline.not_after(last.end()),
                               .of_finding = searches.deadline};
     const auto is_patient = [&](const Tally& tally) {
@@ -282,7 +288,8 @@ class Simulating final : public Strategy {
         session.error =
             "n1, n2 and n3 never turn to n4; perhaps the adapter lists only three nodes";
       if (!found || is_unfit()) return;
-      take(scheduler, table, session, *found);
+      take(scheduler, table, {*found, finding_of(session, *found, table.plan)});
+      if (awaits_hunts(table)) return;
     }
   } catch (const kit::RuleFault& fault) {
     session.error = fault.what();
@@ -291,14 +298,35 @@ class Simulating final : public Strategy {
     session.error = refusal.what();
   }
 
-  static void take(Scheduler& scheduler, ResultTable& table, Session& session, const Found& found) {
-    Finding finding = finding_of(session, found, table.plan);
-    if (table.plan.has_margins && scheduler.can_search() && !found.property.liveness)
-      return session.held_back.push_back(std::move(finding));
-    search_for_same(scheduler, table, finding, found);
+  // A search describes a violation better, so the short hunts or a lease's margins go first. And
+  // a lost state waits as long as a search's does (`Postponed`).
+  void take(Scheduler& scheduler, ResultTable& table, Waiting one) {
+    const Found& found = one.found;
+    const bool waits_for_hunts = !has_hunted_ && (found.is_searchable || found.loses_state);
+    const bool waits = table.plan.has_margins
+                           ? !found.property.liveness
+                           : waits_for_hunts || (found.loses_state && !table.postponed.empty());
+    if (waits && scheduler.can_search()) {
+      if (!table.plan.has_margins && !found.loses_state)
+        scheduler.options.on_violation(one.finding.attempt);
+      return waiting_[table.plan.varied].push_back(std::move(one));
+    }
+    search_for_same(scheduler, table, one.finding, found);
     scheduler.close(found.property.name);
-    scheduler.add_finding(std::move(finding));
+    scheduler.add_finding(std::move(one.finding));
     if (!scheduler.options.continues && !scheduler.looks_further()) scheduler.stop();
+  }
+
+  [[nodiscard]] bool awaits_hunts(const ResultTable& table) {
+    return !has_hunted_ && !table.plan.has_margins && !waiting_[table.plan.varied].empty();
+  }
+
+  // Returns whether a violation had interrupted the first runs.
+  bool take_waiting(Scheduler& scheduler, ResultTable& table) {
+    has_hunted_ = true;
+    std::vector<Waiting> all = std::exchange(waiting_[table.plan.varied], {});
+    for (Waiting& one : all) take(scheduler, table, std::move(one));
+    return !all.empty() && !table.plan.has_margins;
   }
 
   // Tells the other strategies and the gate what the simulations have done so far.
@@ -320,7 +348,9 @@ class Simulating final : public Strategy {
 
   const std::uint64_t seed_;
   const bool asks_recovery_;
-  std::map<Assignments, Sessions> sessions_;  // The key holds the varied settings.
+  std::map<Assignments, Sessions> sessions_;             // Both keys hold the varied settings.
+  std::map<Assignments, std::vector<Waiting>> waiting_;  // They stay true if the sweep restarts.
+  bool has_hunted_ = false;
 };
 
 }  // namespace

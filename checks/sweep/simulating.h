@@ -1,5 +1,5 @@
-// The strategy that simulates real code (`checks/subject/simulator.h`): before the proofs, in the
-// time that they leave, and after a finding.
+// The strategy that simulates real code (`checks/subject/simulator.h`): first of all, in the
+// time that the proofs leave, and after a finding.
 //
 // It goes on while new causes come. Its *patience* is the number of events that it waits for the
 // next one, and grows with the code that has run. So a small program ends in seconds.

@@ -8,6 +8,7 @@
 #include <memory>
 #include <vector>
 
+#include "checks/sweep/schedule.h"
 #include "explorer/deadline.h"
 
 namespace scrutineer::sweep {
@@ -15,10 +16,9 @@ namespace scrutineer::sweep {
 class Scheduler;
 struct ResultTable;
 
-/// The phases of all strategies run in the order of their ends.
+/// The phases of all strategies run in the order of their slots.
 struct Phase {
-  /// The phase ends at this share of the whole time. The next phase gets any time that it leaves.
-  double end;
+  schedule::Slot slot;
   /// Works on one table. It must return once `Scheduler::left_until` gives no more time.
   std::function<void(Scheduler&, ResultTable&, const Deadline&)> run;
 };

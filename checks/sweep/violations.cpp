@@ -5,7 +5,7 @@
 
 #include <fmt/format.h>
 
-#include "checks/sweep/time_budget.h"
+#include "checks/sweep/schedule.h"
 
 namespace scrutineer::sweep {
 namespace {
@@ -58,11 +58,10 @@ Attempt with_worst_violation(Scheduler& scheduler, Attempt found) try {
     const bool is_worse = other.stops_search && other.kind == PropertyKind::invariant &&
                           !is_panic(found, other) && !searches.closed.contains(other.name);
     if (!is_worse) continue;
-    Attempt worse =
-        searches.run({.settings = found.settings,
-                      .method = Method::cover,
-                      .time_max = scheduler.share_of_whole(time_budget::worse_violation),
-                      .only = other.name});
+    Attempt worse = searches.run({.settings = found.settings,
+                                  .method = Method::cover,
+                                  .time_max = scheduler.share_of_whole(schedule::little),
+                                  .only = other.name});
     if (worse.violated() != nullptr) return worse;
   }
   return found;
@@ -90,7 +89,7 @@ void take_finding(Scheduler& scheduler, const ResultTable& table, const Bounds& 
     if (!scheduler.is_worst(rough)) return scheduler.add_finding(std::move(rough));
   }
   scheduler.add_finding(searches.refined(std::move(attempt), table.plan, bounds,
-                                         scheduler.share_of_whole(time_budget::refining_search)));
+                                         scheduler.share_of_whole(schedule::glance)));
   if (scheduler.looks_further()) return;
   if (!scheduler.options.continues || !scheduler.has_open_invariant) scheduler.stop();
 }

@@ -17,9 +17,9 @@
 #include "checks/sweep/real_searches.h"
 #include "checks/sweep/recovering.h"
 #include "checks/sweep/report.h"
+#include "checks/sweep/schedule.h"
 #include "checks/sweep/scheduler.h"
 #include "checks/sweep/simulating.h"
-#include "checks/sweep/time_budget.h"
 #include "cli/commands/adapter_report.h"
 #include "cli/commands/commands.h"
 #include "cli/commands/next_command.h"
@@ -318,9 +318,11 @@ class SweepCommand final : public Command {
       say(fmt::format("found        {} is violated in {}; looking for {}", one.name,
                       length_text(one), sought));
     };
-    options_.on_violation = [found](const sweep::Attempt& one) {
-      if (!one.violated()->liveness)
-        found(*one.violated(), "a simpler run");  // recovery has already shrunk its own run
+    options_.on_violation = [found,
+                             named = std::set<std::string>()](const sweep::Attempt& one) mutable {
+      // Recovery has already shrunk its own run.
+      if (!one.violated()->liveness && named.insert(one.violated()->name).second)
+        found(*one.violated(), "a simpler run");
     };
     options_.on_postponed = [say] {
       say("found        a violation after a restart without a disk; looking for one without a "
@@ -375,7 +377,7 @@ class SweepCommand final : public Command {
              streams);
     }
     adapter_ = AdapterReport(check, Deadline(sweep::Clock::now(), &signals.stop_requested())
-                                        .later_by(*limits_.time_max * sweep::time_budget::trial));
+                                        .later_by(*limits_.time_max * sweep::schedule::little));
     if (!is_quiet_) report(adapter_.opening_text(), check, streams);
     sweep::RealSearches searches(target, check_options_, begun_ + *limits_.time_max, show);
     sweep::Strategies strategies = sweep::offer_of(check).strategies();

@@ -4,7 +4,7 @@
 #include <iterator>
 #include <utility>
 
-#include "checks/sweep/time_budget.h"
+#include "checks/sweep/schedule.h"
 
 namespace scrutineer::node {
 
@@ -12,7 +12,7 @@ using sweep::Axis;
 using sweep::Bounds;
 using sweep::PairHunts;
 using sweep::Seconds;
-namespace lease_budget = sweep::time_budget::lease;
+namespace schedule = sweep::schedule;
 
 ConditionMargins::ConditionMargins(LeaseSweep& lease, LeaseSearches& searches,
                                    MarginEstimator& estimator)
@@ -29,24 +29,23 @@ void ConditionMargins::look_for_bugs() {
   for (const Axis* axis : lease_.conditions()) {
     if (!axis->is_event() && !axis->is_switch()) continue;
     const Bounds bounds = lease_.base_with(*axis);
-    if (searches_.search(bounds, lease_budget::quick_search) == Result::violated)
+    if (searches_.search(bounds, schedule::little) == Result::violated)
       lease_.report(lease_.finding_at(bounds, axis));
   }
   report_known_bugs();
-  try_together(lease_budget::quick_search);
+  try_together(schedule::little);
   report_known_bugs();
 }
 
 void ConditionMargins::prove_each() {
-  const double share =
-      lease_.has_users_bounds() ? lease_budget::early_condition : lease_budget::usual_search;
+  const double share = lease_.has_users_bounds() ? schedule::some : schedule::half;
   for (const Axis* axis : lease_.conditions()) {
     const Bounds bounds = lease_.base_with(*axis);
     const Result result = searches_.search(bounds, share);
     if (result == Result::violated) lease_.report(lease_.finding_at(bounds, axis));
     if (result == Result::finished) (void)searches_.validate(bounds);
   }
-  try_together(lease_budget::joint_conditions);
+  try_together(schedule::half);
   add_margins();
 }
 
@@ -134,7 +133,7 @@ Bounds ConditionMargins::with_fewer_conditions(Bounds bounds) {
   const LeaseSweep::Axes all = open_conditions();
   for (auto axis = all.rbegin(); axis != all.rend(); ++axis) {
     const Bounds fewer = bounds.with(**axis, 0);
-    const Seconds time_max = lease_.time_left() * lease_budget::quick_search;
+    const Seconds time_max = lease_.time_left() * schedule::little;
     if (lease_.is_violated(fewer) || estimator_.finds_violation(fewer, time_max)) bounds = fewer;
   }
   return bounds;
@@ -166,8 +165,7 @@ void ConditionMargins::add_joint_margin(const Bounds& bounds) {
   std::erase_if(needed, [&](const Axis* one) { return !least.raises(*one); });
   if (needed.empty()) return;
   for (const Axis* axis : needed) {
-    if (searches_.search(lease_.base_with(*axis), lease_budget::quick_search) == Result::violated)
-      return;
+    if (searches_.search(lease_.base_with(*axis), schedule::little) == Result::violated) return;
   }
   const sweep::Finding finding = lease_.finding_at(bounds);
   joint_margins_.push_back(joint_margin(needed, finding));

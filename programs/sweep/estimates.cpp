@@ -4,7 +4,7 @@
 #include <array>
 #include <utility>
 
-#include "checks/sweep/time_budget.h"
+#include "checks/sweep/schedule.h"
 #include "model/contract.h"
 #include "programs/checked_program.h"
 
@@ -126,10 +126,8 @@ void Estimates::seek(const sweep::Bounds& base, std::span<const sweep::Bounds> o
                      std::span<const sweep::Axis* const> axes, sweep::Seconds time_max) {
   const Deadline end = within(time_max);
   for (const int runs : runs_of_passes) {
-    auto left = static_cast<double>(1 + axes.size() + others.size());
-    const auto share = [&] {
-      return within(end.left() * std::min(sweep::time_budget::directed_runs_factor / left--, 1.0));
-    };
+    std::size_t left = 1 + axes.size() + others.size();
+    const auto share = [&] { return within(end.left() * sweep::schedule::share_among(left--)); };
     // A bug that needs no delay shows in many runs, so fewer are enough than at the edge of a
     // margin.
     const int fewer = std::max(runs / 4, runs_of_passes[0]);

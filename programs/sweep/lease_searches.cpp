@@ -3,14 +3,14 @@
 #include <algorithm>
 #include <utility>
 
-#include "checks/sweep/time_budget.h"
+#include "checks/sweep/schedule.h"
 
 namespace scrutineer::node {
 
 using sweep::Bounds;
 using sweep::BoundsResult;
 using sweep::Status;
-namespace lease_budget = sweep::time_budget::lease;
+namespace schedule = sweep::schedule;
 
 LeaseSearches::Result LeaseSearches::search(const Bounds& bounds, double share) {
   BoundsResult& result = lease_.table.result_at(bounds);
@@ -20,13 +20,13 @@ LeaseSearches::Result LeaseSearches::search(const Bounds& bounds, double share) 
   };
   if (result.status == Status::not_tried && is_open()) {
     if (estimator_.is_due()) {
-      search_once(result, std::min(share, lease_budget::before_estimates));
+      search_once(result, std::min(share, schedule::glance));
       if (is_open()) estimator_.estimate_before_retry(bounds);
     }
     const KnownViolation* const known = lease_.violations.within(bounds);
     if (is_open() && known == nullptr) search_once(result, share);
     if (is_open() && known != nullptr && (known->searched == bounds || known->least == bounds))
-      search_once(result, std::min(share, lease_budget::shortest_run));
+      search_once(result, std::min(share, schedule::little));
   }
   if (lease_.is_violated(bounds)) return Result::violated;
   return result.proof ? Result::finished : Result::undecided;
@@ -62,7 +62,7 @@ bool LeaseSearches::validate(const Bounds& bounds) {
 }
 
 bool LeaseSearches::prove_base() try {
-  return search(lease_.base, lease_budget::base_proof) == Result::finished && validate(lease_.base);
+  return search(lease_.base, schedule::most) == Result::finished && validate(lease_.base);
 } catch (const kit::Refusal& refusal) {
   // New processes confirm each violation of a directed run. So a long lease can still have a
   // finding, although the program is refused for proofs.
@@ -71,7 +71,7 @@ bool LeaseSearches::prove_base() try {
   const bool is_long = estimator_.has_estimated() || result.states > states_of_long_lease;
   if (!estimator_.is_available() || !is_long) throw;
   if (lease_.has_users_bounds() || !lease_.table.plan.guessed.empty()) throw;
-  if (!estimator_.has_estimated()) estimator_.estimate(lease_budget::estimates);
+  if (!estimator_.has_estimated()) estimator_.estimate(schedule::some);
   if (lease_.violations.first() == nullptr) throw;
   lease_.section->is_proof_refused = true;
   result.refuse({"the lowest bounds", refusal.what()});

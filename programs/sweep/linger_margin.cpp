@@ -4,7 +4,7 @@
 
 #include <fmt/format.h>
 
-#include "checks/sweep/time_budget.h"
+#include "checks/sweep/schedule.h"
 #include "programs/properties/view_properties.h"
 #include "programs/rules/calls.h"
 
@@ -78,7 +78,7 @@ class LingerSearch {
   LeaseSweep& lease_;
   const sweep::Bounds bounds_;
   const Deadline end_ = Deadline(lease_.scheduler.searches.now())
-                            .later_by(lease_.time_left() * sweep::time_budget::lease::linger);
+                            .later_by(lease_.time_left() * sweep::schedule::some);
   std::optional<int> violated_, held_;  // These are the greatest and the least such values so far.
   std::string property_;
   std::optional<sweep::BoundsResult> proof_;

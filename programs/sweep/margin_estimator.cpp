@@ -3,13 +3,13 @@
 #include <algorithm>
 #include <vector>
 
-#include "checks/sweep/time_budget.h"
+#include "checks/sweep/schedule.h"
 
 namespace scrutineer::node {
 
 using sweep::Axis;
 using sweep::Bounds;
-namespace lease_budget = sweep::time_budget::lease;
+namespace schedule = sweep::schedule;
 
 LeaseSweep::Axes MarginEstimator::without_margin(LeaseSweep::Axes axes) const {
   std::erase_if(axes, [&](const Axis* one) {
@@ -37,9 +37,8 @@ void MarginEstimator::estimate(double share) {
 void MarginEstimator::estimate_before_retry(const Bounds& bounds) {
   const bool decides_verdict =
       lease_.has_users_bounds() && !lease_.has_finding() && bounds == lease_.base;
-  if (!decides_verdict) return estimate(lease_budget::estimates);
-  if (estimates_)
-    estimates_->seek(bounds, {}, {}, lease_.time_left() * lease_budget::base_estimate);
+  if (!decides_verdict) return estimate(schedule::some);
+  if (estimates_) estimates_->seek(bounds, {}, {}, lease_.time_left() * schedule::glance);
 }
 
 bool MarginEstimator::finds_violation(const Bounds& bounds, sweep::Seconds time_max) {

@@ -4,7 +4,7 @@
 #include <map>
 #include <utility>
 
-#include "checks/sweep/time_budget.h"
+#include "checks/sweep/schedule.h"
 #include "programs/sweep/condition_margins.h"
 #include "programs/sweep/lease_searches.h"
 #include "programs/sweep/linger_margin.h"
@@ -20,7 +20,7 @@ using sweep::BoundsResult;
 using sweep::ResultTable;
 using sweep::Scheduler;
 using sweep::Seconds;
-namespace lease_budget = sweep::time_budget::lease;
+namespace schedule = sweep::schedule;
 
 // An estimate needs this many runs. Fewer often miss a violation that lies far below their bound.
 constexpr int runs_of_estimate = 100;
@@ -35,7 +35,7 @@ class MarginSearch {
     const Bounds asked = users_bounds();
     lease_.base = asked;
     if (lease_.environment.has_connections && !lease_.has_users_bounds()) look_without_failures();
-    if (searches_.search(asked, lease_budget::base_proof) == Result::violated) {
+    if (searches_.search(asked, schedule::most) == Result::violated) {
       lease_.report(lease_.finding_at(asked));
       lease_.base = lease_.lowest;
     }
@@ -74,10 +74,9 @@ class MarginSearch {
     const Axis* const delay = lease_.table.plan.axis_of(kit::Fault::slow_call);
     if (delay == nullptr || lease_.violations.first() != nullptr) return;
     BoundsResult result{lease_.base_with(*delay)};
-    auto attempt = lease_.scheduler.search(lease_.table, result,
-                                           {{{"max_failures", "0"}},
-                                            Method::check,
-                                            lease_.time_left() * lease_budget::early_condition});
+    auto attempt = lease_.scheduler.search(
+        lease_.table, result,
+        {{{"max_failures", "0"}}, Method::check, lease_.time_left() * schedule::some});
     if (!attempt || attempt->violated() == nullptr) return;
     if (!lease_.scheduler.looks_further()) lease_.scheduler.options.on_violation(*attempt);
     lease_.violations.add(result.bounds, *std::move(attempt));
@@ -106,9 +105,8 @@ class MarginSearch {
   void only_estimate() {
     if (!estimator_.is_available()) return;
     const auto is_violated = [&] { return lease_.is_violated(lease_.base); };
-    if (!is_violated() && lease_.time_left() > Seconds())
-      estimator_.estimate(lease_budget::final_estimates);
-    if (!is_violated()) conditions_.try_together(lease_budget::joint_conditions);
+    if (!is_violated() && lease_.time_left() > Seconds()) estimator_.estimate(schedule::half);
+    if (!is_violated()) conditions_.try_together(schedule::half);
     if (is_violated()) return lease_.report(lease_.finding_at(lease_.base));
     conditions_.report_known_bugs();
     for (const Axis* axis : lease_.time_axes()) add_margin(*axis, {});
@@ -122,7 +120,8 @@ class MarginSearch {
     Bounds reached = lease_.base;
     std::size_t left = lease_.time_axes().size();
     for (const Axis* axis : lease_.time_axes()) {
-      TimeResults known = raise_time(*axis, 1.0 / static_cast<double>(left--));
+      TimeResults known =
+          raise_time(*axis, std::min(schedule::share_among(left--), schedule::most));
       reached = reached.with(*axis, *known.finished);
       add_margin(*axis, std::move(known));
     }
@@ -130,9 +129,7 @@ class MarginSearch {
   }
 
   // Tries one more tick, then `any`, and then goes tick by tick. Sets `finished` and `violated`.
-  TimeResults raise_time(const Axis& axis, double even_share) {
-    const double share = std::min(sweep::time_budget::time_margin_factor * even_share,
-                                  lease_budget::time_margin_max);
+  TimeResults raise_time(const Axis& axis, double share) {
     const Seconds reserved = lease_.time_left() * (1 - share);
     std::size_t finished = lease_.base.position_on(axis);
     std::optional<std::size_t> violated;
@@ -146,7 +143,7 @@ class MarginSearch {
     };
     const std::size_t any = axis.last_position();
     if (finished < any && finishes(finished + 1, 1) && finished < any &&
-        !finishes(any, lease_budget::usual_search)) {
+        !finishes(any, schedule::half)) {
       while (finished + 1 < any && finishes(finished + 1, 1)) {
       }
     }
@@ -184,7 +181,7 @@ class MarginSearch {
     Bounds passing = lease_.base;
     for (const Axis* axis : lease_.time_axes()) {
       Bounds more = passing.with(*axis, reached.position_on(*axis));
-      const Result result = searches_.search(more, lease_budget::usual_search);
+      const Result result = searches_.search(more, schedule::half);
       if (result == Result::violated) lease_.report(lease_.finding_at(more));
       if (result == Result::finished && searches_.validate(more)) passing = std::move(more);
       if (result == Result::undecided) are_margins_exact_ = false;
@@ -243,13 +240,12 @@ class Margins final : public sweep::Strategy {
       has_sought_ = true;
       run(scheduler, table, end);
     };
-    return {{sweep::phase_end::margins, seek}};
+    return {{schedule::proofs, seek}};
   }
 
   // Recovery may end the phases with a finding before the margins have had their turn.
   void look_further(Scheduler& scheduler, ResultTable& table, const Deadline& /*end*/) override {
-    if (!has_sought_)
-      run(scheduler, table, scheduler.within_share({}, sweep::time_budget::further_margins));
+    if (!has_sought_) run(scheduler, table, scheduler.within_share({}, schedule::some));
   }
 
  private:

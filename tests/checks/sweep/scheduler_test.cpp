@@ -30,15 +30,14 @@ bool is_proof(const Call& one) { return one.method != Method::hunt; }
 
 // Notes when its one phase runs, and until when.
 struct Stopwatch final : sweep::Strategy {
-  explicit Stopwatch(double share) : end(share) {}
   std::vector<sweep::Phase> phases() override {
-    return {
-        {end, [this](sweep::Scheduler& scheduler, sweep::ResultTable&, const Deadline& deadline) {
-           begun = sweep::Seconds(scheduler.searches.now().time_since_epoch()).count();
-           granted = scheduler.left_until(deadline).count();
-         }}};
+    return {{sweep::schedule::after_hunts,
+             [this](sweep::Scheduler& scheduler, sweep::ResultTable&, const Deadline& deadline) {
+               begun = sweep::Seconds(scheduler.searches.now().time_since_epoch()).count();
+               granted = scheduler.left_until(deadline).count();
+             }}};
   }
-  double end, begun = -1, granted = -1;
+  double begun = -1, granted = -1;
 };
 
 }  // namespace
@@ -67,18 +66,18 @@ TEST_CASE("scheduler: if nothing ends, each phase takes its share, and the verdi
   CHECK(result.reason == "no proof of 3 servers with two elections came to its end in time");
   const std::vector<Call> proofs = calls_where(fake, is_proof);
   REQUIRE(!proofs.empty());
-  CHECK(proofs.front().begin == doctest::Approx(17));
-  CHECK(proofs.back().end <= 85.001);
+  CHECK(proofs.front().begin == doctest::Approx(15));
+  CHECK(proofs.back().end <= 91.001);
   CHECK(fake.clock == doctest::Approx(99));
 }
 
 TEST_CASE("scheduler: the proof that the verdict needs gets most of the phase") {
   const sweep::Target target = fake_target();
-  for (const double cost : {60.0, 70.0}) {
+  for (const double cost : {70.0, 75.0}) {
     FakeSearches fake(target, 100);
     fake.cost_of_proof = [&](const Settings& one) { return may_decide_verdict(one) ? cost : 0.01; };
-    // The phase has 85 s, and that proof gets four fifths of it.
-    CHECK(fake.sweep().verdict == (cost < 68 ? Verdict::holds : Verdict::incomplete));
+    // The phase has 91 s, and that proof gets four fifths of it.
+    CHECK(fake.sweep().verdict == (cost < 72 ? Verdict::holds : Verdict::incomplete));
   }
 }
 
@@ -91,7 +90,7 @@ TEST_CASE("scheduler: a proof that has outlasted its slice gets three times as m
   const auto tries =
       calls_where(fake, [&](auto& one) { return is_proof(one) && is_slow(one.settings); });
   REQUIRE(tries.size() >= 2);
-  CHECK(tries[0].limit == doctest::Approx(8.5).epsilon(0.01));
+  CHECK(tries[0].limit == doctest::Approx(9.1).epsilon(0.01));
   CHECK(tries[1].limit == doctest::Approx(3 * tries[0].limit));
   // Larger bounds are not tried, since they would only take longer.
   for (const Call& one : tries) CHECK(one.settings == tries[0].settings);
@@ -215,7 +214,7 @@ TEST_CASE("scheduler: a violation after a restart without a disk waits for a pla
     REQUIRE(result.findings.size() == 1);
     CHECK(result.findings[0].attempt.check.settings["max_crashes"] == (has_plainer ? 0 : 1));
     CHECK(calls_where(fake, [](auto& one) { return one.settings["max_crashes"] > 0; }).size() == 1);
-    if (!has_plainer) CHECK(fake.clock == doctest::Approx(84));  // refining gets the rest
+    if (!has_plainer) CHECK(fake.clock == doctest::Approx(89));  // refining gets the rest
   }
 }
 
@@ -309,17 +308,17 @@ TEST_CASE("scheduler: variations share each phase evenly, and all of them have t
   CHECK(earned_verdict(result.tables.at(1).evidence) == Verdict::holds);
   const auto slow =
       calls_where(fake, [&](auto& one) { return is_proof(one) && is_slow(one.settings); });
-  CHECK(slow.back().end == doctest::Approx(42.5).epsilon(0.01));
+  CHECK(slow.back().end == doctest::Approx(45.5).epsilon(0.01));
 }
 
-TEST_CASE("scheduler: the phase of another strategy runs between the default ones, by its end") {
+TEST_CASE("scheduler: the phase of another strategy runs between the default ones, in its slot") {
   const sweep::Target target = fake_target();
   FakeSearches fake(target, 100);
   fake.cost_of_short_hunt = endless;
-  const auto other = std::make_shared<Stopwatch>(0.5);
+  const auto other = std::make_shared<Stopwatch>();
   CHECK(fake.sweep({}, {{}}, {sweep::rising_bounds(), other}).verdict == Verdict::holds);
-  CHECK(other->begun == doctest::Approx(17));
-  CHECK(other->granted == doctest::Approx(33));
+  CHECK(other->begun == doctest::Approx(15));
+  CHECK(other->granted == doctest::Approx(15));
   // A strategy that proves nothing cannot make the sweep hold.
   CHECK(FakeSearches(target, 100).sweep({}, {{}}, {other}).verdict == Verdict::incomplete);
 }

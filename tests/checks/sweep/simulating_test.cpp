@@ -55,7 +55,7 @@ struct SimulatedSweep {
     sweep::Strategies strategies = sweep::Offer().strategies();
     strategies.push_back(sweep::simulating(1, true));
     if (has_walks) strategies.push_back(sweep::recovering(1));
-    return fake.sweep({}, {{}}, strategies);
+    return fake.sweep(options, {{}}, strategies);
   }
 
   void plant(std::uint64_t run_number, const char* property, Harm harm, std::size_t line) {
@@ -67,6 +67,7 @@ struct SimulatedSweep {
   double seconds_of_run = 0.01, seconds_of_start = 0, first_run_at = 0;
   bool has_walks = false, is_lease = false, has_time_for_runs = true;
   int simulators = 0;
+  sweep::SweepOptions options;
   simulation::Tally tally;
   std::map<std::uint64_t, Cause> causes;
 };
@@ -77,6 +78,31 @@ TEST_CASE_FIXTURE(SimulatedSweep, "simulating: a small program that holds ends i
   CHECK(run().verdict == Verdict::holds);
   CHECK(tally.runs == 75);
   CHECK(fake.clock < 2);
+}
+
+TEST_CASE_FIXTURE(SimulatedSweep, "simulating: it comes first, and then a hunt shortens its run") {
+  causes[3] = {"election_safety"};
+  fake.cost_of_short_hunt = 1;
+  fake.bug = [](const Settings&, Method) { return "election_safety"; };
+  double named_at = -1;
+  options.on_violation = [&](auto&) { named_at = named_at < 0 ? fake.clock : named_at; };
+  const sweep::SweepResult result = run();
+  CHECK(named_at == doctest::Approx(3 * seconds_of_run));
+  REQUIRE(result.findings.size() == 1);
+  CHECK(result.findings[0].attempt.check.method == Method::hunt);
+}
+
+TEST_CASE_FIXTURE(SimulatedSweep, "simulating: a violation outlasts a restart and a signal") {
+  plant(3, "election_safety", Harm::two_leaders, 1);
+  SUBCASE("restart") {
+    fake.asks = [](const Settings& one) {
+      return one["max_cuts"] == 0 ? sweep::Assignments{{"max_cuts", "1"}} : sweep::Assignments();
+    };
+  }
+  SUBCASE("signal") {
+    options.on_violation = [&](auto&) { fake.signal = true; };
+  }
+  CHECK(run().verdict == Verdict::violated);
 }
 
 TEST_CASE_FIXTURE(SimulatedSweep, "simulating: hopeless proofs give it most of the time") {
