@@ -1,6 +1,7 @@
 """What Go's runtime gives to recovery: real time, `waits` and `abandons`."""
 import functools
 import json
+import math
 import os
 import re
 import subprocess
@@ -9,6 +10,7 @@ import unittest
 from running import HERE, result_of
 
 FOLDER = HERE / "real_time"
+HELLO = {"type": "hello", "nodes": ["n1", "n2", "n3"]}
 START = {"type": "start", "node": "n1", "disk": None}
 WAITS = {"type": "waits"}
 
@@ -34,13 +36,13 @@ def line_of(path, comment):
 
 def talk(command, case, *requests):
     """Returns the answers to the requests, which follow a start."""
-    lines = [{"type": "hello", "nodes": ["n1", "n2", "n3"]}, START, *requests]
+    lines = [HELLO, START, *requests]
     done = subprocess.run(command, input="".join(json.dumps(one) + "\n" for one in lines),
                           env={**os.environ, "CASE": case}, text=True, capture_output=True,
                           check=False, timeout=60)
     assert done.returncode == 0, done.stderr
     hello, _, *answers = map(json.loads, done.stdout.splitlines())
-    assert hello["waits"] and ("real_time" in hello) != ("tick" in hello)
+    assert hello["waits"]
     return answers
 
 
@@ -60,66 +62,82 @@ def seen(answer):
     return answer["view"]["seen"]
 
 
+def simulated(case, *events, seed=1):
+    """Returns the answers to a simulated start and to the events.
+
+    An event is a request, or a time in milliseconds up to which all timers fire. Each answer has
+    the latest view, and all messages that its event has sent.
+    """
+    with subprocess.Popen([go_program()], stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True,
+                          env={**os.environ, "CASE": case}) as program:
+        def ask(request, before):
+            print(json.dumps(request), file=program.stdin, flush=True)
+            answer = json.loads(program.stdout.readline())
+            return {"view": before.get("view"), **answer,
+                    "send": before.get("send", []) + answer.get("send", [])}
+
+        ask(HELLO, {})
+        answers = [ask({**START, "seed": seed, "now": 0}, {})]
+        for one in events:
+            answer = {**answers[-1], "send": []}
+            if isinstance(one, dict):
+                answer = ask(one, answer)
+            while isinstance(one, int) and answer.get("next", math.inf) <= one * 1000:
+                answer = ask({"type": "timer", "timer": answer["timer"], "now": answer["next"]},
+                             answer)
+            answers.append(answer)
+    return answers
+
+
 class Go(unittest.TestCase):
     CALL = {"type": "Serve", "value": 0, "service": "Node"}
     REPLY = {"type": "deliver", "src": "n2",
              "body": {"type": "ServeReply", "value": False, "in_reply_to": CALL}}
 
+    @staticmethod
+    def reply_to(call, body):
+        return {"type": "deliver", "src": call["dest"], "reply_to": call["id"], "body": body}
+
     def at(self, comment):
         return line_of(FOLDER / "go" / "node.go", comment)
 
     def test_timers_fire_at_their_times_and_a_little_late(self):
-        first, early, late = go("timers", real_time(), wait(49), wait(101))
-        self.assertEqual(first, {"view": {"role": "leader", "seen": []}, "inputs": ["write"],
-                                 "next": 50000, "longest": 80000})
+        first, early, late = simulated("timers", 49, 101)
+        self.assertEqual((first["next"], first["longest"]), (50000, 80000))
         self.assertEqual(seen(early), [])
         self.assertEqual(seen(late), ["true", "slow", "true"])
         self.assertAlmostEqual(late["next"], 150000, delta=3)
 
-    def test_overdue_timers_fire_at_once_but_long_ones_only_on_request(self):
-        *_, jumped, real, long = go("timers", *[event("heartbeat", replay=True)] * 400,
-                                    event("heartbeat"), real_time(),
-                                    {"type": "long_timers", "now": 0})
-        self.assertEqual(seen(real), seen(jumped) + ["slow"])
-        self.assertEqual(seen(long), seen(real) + ["long"])
+    def test_long_timers_fire_only_on_request(self):
+        _, before, long = simulated("timers", 101, {"type": "long_timers"})
+        self.assertEqual(seen(long), seen(before) + ["long"])
         self.assertEqual(long["fired"], [f"the timer of {self.at('long')} (300h0m0s)"])
 
-    def test_a_start_ends_real_time(self):
-        before, *_, after = go("timers", START, real_time(), wait(200), START)
+    def test_a_start_ends_a_simulation(self):
+        before, *_, after = go("timers", START, {**START, "seed": 1, "now": 200_000}, START)
         self.assertEqual(before, after)
 
     def test_a_step_says_that_it_abandons_a_call(self):
-        first, second, real = go("beats", event("heartbeat"), event("heartbeat"), real_time())
+        first, second = go("beats", event("heartbeat"), event("heartbeat"))
         self.assertNotIn("abandons", first)
         self.assertTrue(second["abandons"])
-        # Another history may lead to this state without that step, so the state alone counts.
-        self.assertNotIn("bound", real)
-
-    def test_a_refusal_fails_only_the_calls_to_one_peer(self):
-        _, refused, again = go("beats", event("heartbeat"), *[event("(refuse n3)")] * 2)
-        self.assertEqual(seen(refused), ["n3 the call has failed"])
-        self.assertIn("fail", refused["inputs"])
-        self.assertNotIn("choices", refused)
-        self.assertEqual(again["state"], refused["state"])
 
     def test_equal_calls_all_stay_open(self):
-        _, sent, replied, refused = go("beats", real_time(), wait(35), {**self.REPLY, "now": 36000},
-                                       event("(refuse n2)", now=37000))
+        _, sent = simulated("beats", 35)
         self.assertEqual(len(sent["send"]), 6)
-        self.assertEqual(seen(replied), ["n2 <nil>"])
-        self.assertEqual(seen(refused), ["n2 <nil>"] + ["n2 the call has failed"] * 2)
+        first, *others = (one for one in sent["send"] if one["dest"] == "n2")
+        *_, last = simulated("beats", 35, self.reply_to(first, {"value": False}),
+                             *(self.reply_to(one, None) for one in others))
+        self.assertEqual(seen(last), ["n2 <nil>"] + ["n2 the call has failed"] * 2)
 
     def test_a_deadline_ends_its_call(self):
-        late = "context deadline exceeded"
-        _, early, ended = go("deadline", real_time(), wait(29), wait(61))
-        self.assertEqual((seen(early), seen(ended)), ([], [late, late]))
-        _, after_pause = go("deadline", event("heartbeat"), real_time())
-        self.assertEqual(seen(after_pause), ["jump", late])
+        _, early, ended = simulated("deadline", 29, 61)
+        self.assertEqual((seen(early), seen(ended)), ([], ["context deadline exceeded"] * 2))
 
     def test_handlers_wait_in_any_number_and_do_not_starve(self):
-        call = {"type": "deliver", "src": "n3", "body": self.CALL, "now": 0}
-        *_, waits, freed = go("lock over call", real_time(), call, call, call, WAITS,
-                              {**self.REPLY, "now": 1})
+        calls = [{"type": "deliver", "src": "n3", "body": self.CALL, "id": k} for k in (1, 2, 3)]
+        *_, waits, freed = simulated("lock over call", *calls, WAITS,
+                                     self.reply_to({"dest": "n2", "id": 1}, {"value": False}))
         self.assertEqual(waits["waits"], [
             f"{self.at('handler')} waits for the lock that {self.at('call')} holds",
             f"{self.at('call')} waits for the reply to Serve from n2"])
@@ -133,23 +151,19 @@ class Go(unittest.TestCase):
                       go("timers", WAITS)[0]["waits"])
 
     def test_each_kind_of_draw_follows_the_seed(self):
-        one, same, other = (seen(go("draws", real_time(seed), wait(2))[1]) for seed in (1, 1, 2))
+        one, same, other = (seen(simulated("draws", 2, seed=seed)[1]) for seed in (1, 1, 2))
         self.assertEqual(one, same)
         self.assertEqual([a != b for a, b in zip(one, other)], [True] * 8)
 
-    def test_a_fixed_seed_goes_on_in_its_real_sequence(self):
-        self.assertEqual(seen(go("fixed seed", real_time(), wait(100))[1]), ["87ms"])  # after 5
-
-    def test_a_time_stamp_in_a_message_voids_the_run(self):
-        for answer in go("stamp", real_time(), wait(2), wait(3))[1:]:
-            self.assertIn("time stamp", answer["bound"])
+    def test_a_fixed_seed_gives_its_real_sequence(self):
+        self.assertEqual(seen(simulated("fixed seed", 100)[1]), ["87ms"])  # after 5
 
     def test_hot_loops_do_not_hang(self):
-        self.assertGreater(go("zero timers", real_time(), wait(50))[1]["next"], 50000)
-        self.assertIn("without waiting", go("calls itself", real_time(), wait(2))[1]["bound"])
+        self.assertGreater(simulated("zero timers", 50)[1]["next"], 50000)
+        self.assertIn("without waiting", simulated("calls itself", 2)[1]["bound"])
 
     def test_a_panic_ends_the_run(self):
-        self.assertIn("on purpose", go("panic", real_time(), wait(2))[1]["panic"])
+        self.assertIn("on purpose", simulated("panic", 2)[1]["panic"])
 
     def test_a_one_way_message_has_no_reply_and_no_open_call(self):
         (sent,) = go("one way", event("heartbeat"))
@@ -175,8 +189,8 @@ class Go(unittest.TestCase):
             self.assertEqual(seen(last), outcome)
 
     def test_a_leader_takes_a_write(self):
-        _, written = go("timers", real_time(), event("write", now=5))
-        self.assertEqual((seen(written), written["inputs"]), (["wa"], []))
+        first, written = simulated("timers", event("write", now=5))
+        self.assertEqual((first["inputs"], seen(written)), (["write"], ["wa"]))
 
 
 if __name__ == "__main__":

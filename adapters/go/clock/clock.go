@@ -5,9 +5,9 @@
 //   - jump: a timeout is a long pause, after which all timers are due. It has the fewest states.
 //   - exact: timers fire in their real order.
 //   - ticks: Scrutineer moves the clocks of the nodes and of their store in whole ticks.
-//   - real: Scrutineer names the time of each event, and stores no states.
+//   - real: in a simulation among peers, Scrutineer names the time of each event.
 //
-// The file simulated.go adapts the last two to a simulation.
+// The file simulated.go adapts ticks to a simulation beside a store.
 //
 // No other package can ask which one is in use. Whatever depends on that is a method of Clock.
 package clock
@@ -60,8 +60,6 @@ type driver interface {
 	// WithoutPauses runs f under a clock that never pauses the node. If this clock never does, it
 	// skips f, and returns false.
 	WithoutPauses(f func()) bool
-	// NewRealTime prepares the switch to real time, or says why that is impossible.
-	NewRealTime(random *rand.Rand) (RealTime, error)
 	// Simulate switches a new incarnation to the clock of a simulation. It returns nil if that
 	// clock has ticks instead of real timers.
 	Simulate(random *rand.Rand) RealTimers
@@ -165,7 +163,7 @@ func Current() Clock { return current }
 // Configure applies the settings of a hello.
 func Configure(chosen Settings) { use(selected.configured(chosen)) }
 
-// Restart drops all timers, ends real time, and sets the clock back to the epoch.
+// Restart drops all timers, ends a simulation, and sets the clock back to the epoch.
 func Restart() {
 	now, running = 0, running[:0]
 	switchTo(selected)

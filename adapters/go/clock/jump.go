@@ -41,10 +41,7 @@ func jumpOnce(r round) (hasEnded bool) {
 }
 
 // spare keeps the timer from becoming due in the next jump.
-func (t *Timer) spare() {
-	when := now + LongestTimer + t.length
-	t.when, t.spared = when, t.spared+when-t.when
-}
+func (t *Timer) spare() { t.when = now + LongestTimer + t.length }
 
 // withChosenFirst offers preemptions that let a longer timer fire before the shortest one.
 func withChosenFirst(timers []*Timer) []*Timer {

@@ -1,7 +1,6 @@
 package clock
 
 import (
-	"math/rand"
 	"reflect"
 	"time"
 	"unsafe"
@@ -30,7 +29,7 @@ func (local) configured(chosen Settings) Clock {
 }
 
 func (local) Announce(hello jsonbuf.Object) {
-	hello["reports_pauses"], hello["real_time"], hello["stays"] = true, true, true
+	hello["reports_pauses"], hello["stays"] = true, true
 }
 
 func (local) FirstEvent() string      { return "start" }
@@ -45,10 +44,6 @@ func (local) Offer(pending Pending) (inputs, due []string) {
 		inputs[0] = "heartbeat"
 	}
 	return append(append(inputs, pending.Optional...), pending.Resumes...), nil
-}
-
-func (local) NewRealTime(random *rand.Rand) (RealTime, error) {
-	return &real{Clock: selected, random: random}, nil
 }
 
 // HandlerSleep skips the sleep, which mostly imitates a slow network. But the handler may have read

@@ -1,7 +1,6 @@
 package clock
 
 import (
-	"fmt"
 	"math"
 	"math/rand"
 	"time"
@@ -10,71 +9,73 @@ import (
 	"scrutineer/step"
 )
 
-// RealTime drives the clock on which timers behave as on a real machine. The function `settle` runs
-// the goroutines that a timer has woken.
-type RealTime interface {
-	// Begin switches to this clock until the next restart. The node continues as after a pause.
-	Begin()
-	// PassUntil fires the timers up to this time since Begin.
-	PassUntil(elapsed time.Duration, settle func() bool)
-	// FireLongTimers fires the awaited timers that last over an hour, and returns their names.
+// RealTimers drives the clock of a simulation among peers. Scrutineer fires each awaited timer by a
+// request of its own. All times count from the epoch, which the nodes share.
+type RealTimers interface {
+	// Advance moves the clock, unless it is ahead, and fires the due timers that nothing waits for.
+	Advance(to time.Duration)
+	// Find returns the earliest awaited timer with this key, or nil.
+	Find(key int) *Timer
+	// Fire moves the clock on until the timer is due, and fires it.
+	Fire(t *Timer)
+	// FireLongTimers fires the awaited timers that last over an hour, and returns their names. Find
+	// and Outlook ignore these timers. `settle` runs the goroutines that a timer has woken.
 	FireLongTimers(settle func() bool) []string
-	// Outlook describes the timers that would let a goroutine run. The other timers need no request
-	// at their time, because PassUntil fires them before any code can notice.
+	// Outlook describes the timers that would let a goroutine run.
 	Outlook() Outlook
 }
 
 // An Outlook tells Scrutineer when the node needs its next request.
 type Outlook struct {
 	Timer   *Timer        // This timer fires next, unless it is nil.
-	Next    time.Duration // It fires this long after Begin.
+	Next    time.Duration // It fires this long after the epoch.
 	Longest time.Duration // Longest is the length of the longest timer, ignoring timers over an hour.
 }
 
-// real takes over from another clock in the middle of an incarnation. Nobody stores the states of
-// the rest of that run, so the previous clock still serves the methods that write states.
+// real is the clock on which timers behave as on a real machine. Nobody stores the states of a
+// simulation, so the selected clock still serves the methods that write states.
 type real struct {
 	Clock
-	begin  time.Duration
 	random *rand.Rand
 }
 
 // A real timer may always be late. Without this minimum, a loop could keep the clock from moving.
 const shortestTimer = 100 * time.Microsecond
 
-func (r *real) Begin() {
-	r.begin = now
+func (local) Simulate(random *rand.Rand) RealTimers {
+	r := &real{selected, random}
 	switchTo(r)
+	return r
+}
+
+func (*real) Advance(to time.Duration) {
+	advanceTo(to)
+	due := make([]*Timer, 0, 8)
 	for _, t := range running {
-		if t.length <= LongestTimer {
-			t.when -= t.spared
-		} else { // A jump represents a pause of any length, so it brings no long timer nearer.
-			t.Rewind()
+		if t.when < now && !t.IsAwaited() {
+			due = append(due, t)
 		}
-		if t.spared = 0; t.length < shortestTimer {
-			t.length = shortestTimer
+	}
+	for _, t := range due {
+		if t.isActive { // The end of a context stops the timers of its children.
+			t.Fire()
 		}
 	}
 }
 
-func (r *real) PassUntil(elapsed time.Duration, settle func() bool) {
-	const firingsMax = 200_000
-	end := r.begin + elapsed
-	for firings := 0; !step.IsVoid(); firings++ {
-		t := earliest()
-		if t == nil || t.when > end {
-			break
-		} else if firings == firingsMax {
-			step.Bound(fmt.Sprint(t, " fires too often to follow it in real time"))
+func (*real) Find(key int) (found *Timer) {
+	for _, t := range running {
+		isEarlier := found == nil || t.when < found.when
+		if isEarlier && t.length <= LongestTimer && t.IsAwaited() && t.Key() == key {
+			found = t
 		}
-		r.Fire(t)
-		settle()
 	}
-	advanceTo(end)
+	return found
 }
 
 // Fire is a little late, as each real timer is. Code may rely on that: time.Since(start) > timeout.
 func (r *real) Fire(t *Timer) {
+	r.Advance(t.when)
 	advanceTo(t.when + 1 + time.Duration(r.random.Intn(999)))
 	t.Fire()
 }
@@ -96,18 +97,25 @@ func (*real) FireLongTimers(settle func() bool) (fired []string) {
 	return fired
 }
 
-func (r *real) Outlook() Outlook { return r.outlookUpTo(math.MaxInt64) }
+func (r *real) WakeConstructor() bool {
+	t := outlookUpTo(math.MaxInt64).Timer
+	if t != nil {
+		r.Fire(t)
+	}
+	return t != nil
+}
 
-func (r *real) outlookUpTo(lengthMax time.Duration) (o Outlook) {
+func (*real) Outlook() Outlook { return outlookUpTo(LongestTimer) }
+
+func outlookUpTo(lengthMax time.Duration) (o Outlook) {
 	for _, t := range running {
-		when := t.when - r.begin
-		isNext := (o.Timer == nil || when < o.Next) && t.length <= lengthMax
+		isNext := (o.Timer == nil || t.when < o.Next) && t.length <= lengthMax
 		isLongest := t.length > o.Longest && t.length <= LongestTimer
 		if !isNext && !isLongest || !t.IsAwaited() {
 			continue
 		}
 		if isNext {
-			o.Timer, o.Next = t, when
+			o.Timer, o.Next = t, t.when
 		}
 		if isLongest {
 			o.Longest = t.length
@@ -119,7 +127,9 @@ func (r *real) outlookUpTo(lengthMax time.Duration) (o Outlook) {
 func (*real) HandlerSleep(length time.Duration, _ func() bool) time.Duration { return length }
 
 func (*real) CallEnd(done <-chan struct{}) <-chan struct{} { return done }
-func (r *real) SharedTime() time.Duration                  { return now - r.begin }
+func (*real) SharedTime() time.Duration                    { return now }
+func (*real) ForPeer(body []byte) ([]byte, error)          { return body, nil }
+func (*real) MoveOnDisk(disk string, _ Mover) string       { return disk }
 func (*real) timeLeft(t *Timer) time.Duration              { return t.when - now }
 
 func (*real) lengthOf(t *Timer, wanted time.Duration) (time.Duration, error) {

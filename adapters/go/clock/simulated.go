@@ -1,4 +1,4 @@
-// A simulation stores no states, so its clocks keep all timestamps as they are.
+// A simulation stores no states, so its clock keeps all timestamps as they are.
 
 package clock
 
@@ -10,70 +10,6 @@ import (
 
 	"scrutineer/trail"
 )
-
-// RealTimers drives the clock of a simulation among peers. Scrutineer fires each awaited timer by a
-// request of its own. All times count from the epoch, which the nodes share.
-type RealTimers interface {
-	// Advance moves the clock, unless it is ahead, and fires the due timers that nothing waits for.
-	Advance(to time.Duration)
-	// Find returns the earliest awaited timer with this key, or nil.
-	Find(key int) *Timer
-	// Fire moves the clock on until the timer is due, and fires it.
-	Fire(t *Timer)
-	// FireLongTimers is as in RealTime. Find and Outlook ignore these timers.
-	FireLongTimers(settle func() bool) []string
-	Outlook() Outlook
-}
-
-type simulatedReal struct{ real }
-
-func (local) Simulate(random *rand.Rand) RealTimers {
-	c := &simulatedReal{real{Clock: selected, random: random}}
-	switchTo(c)
-	return c
-}
-
-func (*simulatedReal) Advance(to time.Duration) {
-	advanceTo(to)
-	due := make([]*Timer, 0, 8)
-	for _, t := range running {
-		if t.when < now && !t.IsAwaited() {
-			due = append(due, t)
-		}
-	}
-	for _, t := range due {
-		if t.isActive { // The end of a context stops the timers of its children.
-			t.Fire()
-		}
-	}
-}
-
-func (*simulatedReal) Find(key int) (found *Timer) {
-	for _, t := range running {
-		isEarlier := found == nil || t.when < found.when
-		if isEarlier && t.length <= LongestTimer && t.IsAwaited() && t.Key() == key {
-			found = t
-		}
-	}
-	return found
-}
-
-func (c *simulatedReal) Fire(t *Timer) {
-	c.Advance(t.when)
-	c.real.Fire(t)
-}
-
-func (c *simulatedReal) WakeConstructor() bool {
-	t := c.real.Outlook().Timer
-	if t != nil {
-		c.Fire(t)
-	}
-	return t != nil
-}
-
-func (c *simulatedReal) Outlook() Outlook                     { return c.outlookUpTo(LongestTimer) }
-func (*simulatedReal) ForPeer(body []byte) ([]byte, error)    { return body, nil }
-func (*simulatedReal) MoveOnDisk(disk string, _ Mover) string { return disk }
 
 type simulatedTicks struct{ *ticks }
 

@@ -3,7 +3,6 @@ package clock
 import (
 	"errors"
 	"fmt"
-	"math/rand"
 	"time"
 
 	"scrutineer/choice"
@@ -132,10 +131,6 @@ func (*ticks) WakeConstructor() bool     { return false }
 func (*ticks) PassTime(Node)             {}
 func (*ticks) AfterExpiry(func() Node)   {}
 func (*ticks) WithoutPauses(func()) bool { return false }
-
-func (*ticks) NewRealTime(*rand.Rand) (RealTime, error) {
-	return nil, errors.New("a node beside a store has ticks, and no real time")
-}
 
 func (*ticks) HandlerSleep(length time.Duration, _ func() bool) time.Duration { return length }
 

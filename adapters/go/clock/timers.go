@@ -38,7 +38,6 @@ type Timer struct {
 	purpose      Purpose
 	site         *program.Site
 	when, length time.Duration
-	spared       time.Duration // The method spare has postponed the timer by this much.
 	isActive     bool
 }
 
@@ -78,7 +77,7 @@ func (t *Timer) Start(length time.Duration) error {
 	if length > century {
 		length = century
 	}
-	t.length, t.when, t.isActive, t.spared = length, now+length, true, 0
+	t.length, t.when, t.isActive = length, now+length, true
 	running = append(running, t)
 	return nil
 }

@@ -13,7 +13,6 @@ import (
 
 	"scrutineer/choice"
 	"scrutineer/clock"
-	"scrutineer/node"
 	"scrutineer/sched"
 	contexts "scrutineer/standin/context"
 	"scrutineer/step"
@@ -97,25 +96,4 @@ func Deadlines() (all []*clock.Timer) {
 		}
 	}
 	return all
-}
-
-// FailCallsTo lets all open calls to the named peer fail.
-func FailCallsTo(peer string) {
-	for _, c := range OpenCalls() {
-		if node.Name(c.peer) == peer {
-			endCall(c, nil)
-		}
-	}
-}
-
-// EnforceContexts makes the calls that are already open end with their contexts.
-func EnforceContexts() {
-	for _, c := range OpenCalls() {
-		if c.ended() != nil {
-			endCall(c, nil)
-		} else if c.context != nil {
-			sched.Outside(func() { c.end = c.context.Done() })
-			c.goroutine.WakeAt(c.end)
-		}
-	}
 }

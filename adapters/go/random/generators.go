@@ -32,8 +32,7 @@ type Generator struct {
 	steps    int                  // This many steps have drawn ids.
 	lastStep int                  // This step has drawn the latest id.
 
-	skipped   int           // Real code would have drawn this many numbers before Sample.
-	continued rand.Source64 // This source continues after the skipped numbers.
+	sampled rand.Source64 // After Sample, all draws come from this source.
 }
 
 // Global is the generator behind the functions of math/rand.
@@ -72,12 +71,6 @@ func IsUnpredictable(seed uint64, use Use) bool {
 }
 
 func (g *Generator) isPredictable() bool { return g != nil && (g.seed != "" || g.Own != nil) }
-
-func (g *Generator) countSkipped(numbers int) {
-	if g != nil && !sched.IsOutside() {
-		g.skipped += numbers
-	}
-}
 
 // real returns the source for the next id.
 func (g *Generator) real() rand.Source64 {

@@ -65,11 +65,6 @@ func (Shared) Seed(int64) {}
 type repeatable struct{}
 
 func (repeatable) below(d Draw, n uint64, real func(rand.Source64) uint64) uint64 {
-	d.From.countSkipped(1)
-	return d.belowByUse(n, real)
-}
-
-func (d Draw) belowByUse(n uint64, real func(rand.Source64) uint64) uint64 {
 	n = d.valuesBelow(n)
 	isID, isLetter, isShown := d.isID(n), d.isLetter(), d.isShown()
 	switch {
@@ -97,9 +92,8 @@ func (d Draw) belowByUse(n uint64, real func(rand.Source64) uint64) uint64 {
 	return value
 }
 
-func (repeatable) fraction(d Draw, middle float64, real func(rand.Source64) float64) float64 {
+func (r repeatable) fraction(d Draw, middle float64, real func(rand.Source64) float64) float64 {
 	const parts = 1e15 // The text of the fraction then has the digits of its token.
-	d.From.countSkipped(1)
 	switch value, isExplored := currentJitter().fraction(d); {
 	case isExplored:
 		return value
@@ -110,12 +104,10 @@ func (repeatable) fraction(d Draw, middle float64, real func(rand.Source64) floa
 	case d.From.isPredictable():
 		return real(d.From.real())
 	}
-	return float64(d.belowByUse(parts, nil)) / parts
+	return float64(r.below(d, parts, nil)) / parts
 }
 
 func (repeatable) fill(d Draw, bytes []byte) {
-	const bytesPerNumber = 7
-	d.From.countSkipped((len(bytes) + bytesPerNumber - 1) / bytesPerNumber)
 	switch {
 	case d.has(ForTime) && !d.has(ForText):
 		currentJitter().refuse(d, "comes from random bytes")
@@ -132,7 +124,6 @@ func (repeatable) fill(d Draw, bytes []byte) {
 // unbounded returns the mean. The real function rejects some numbers, so it might loop for ever on
 // a fixed source.
 func (repeatable) unbounded(d Draw, mean float64, _ func(*rand.Rand) float64) float64 {
-	d.From.countSkipped(1)
 	currentJitter().refuse(d, "has no bound")
 	sched.MeetFixed(choice.RandomNumber)
 	return mean
@@ -141,7 +132,6 @@ func (repeatable) unbounded(d Draw, mean float64, _ func(*rand.Rand) float64) fl
 // rawSource cannot distinguish an id from a timeout. So only the lowest bits depend on the seed or,
 // if that is unpredictable, on the node.
 func (repeatable) rawSource(g *Generator) rand.Source64 {
-	g.countSkipped(1)
 	sched.MeetFixed(choice.RandomNumber)
 	currentJitter().noteFixedDraw()
 	if g == nil || g.seed == "" {

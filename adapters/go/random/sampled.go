@@ -48,19 +48,17 @@ func (s sampled) unbounded(d Draw, _ float64, real func(*rand.Rand) float64) flo
 	return real(rand.New(s.rawSource(d.From)))
 }
 
-// rawSource lets a generator with a fixed seed continue where the real one would be by now.
+// rawSource lets a generator with a fixed seed give its real sequence.
 func (s sampled) rawSource(g *Generator) rand.Source64 {
 	switch {
 	case !g.isPredictable():
 		return s.source
 	case g.Own != nil:
 		return g.real()
-	case g.continued == nil:
-		for g.continued = g.start(); g.skipped > 0; g.skipped-- {
-			g.continued.Int63()
-		}
+	case g.sampled == nil:
+		g.sampled = g.start()
 	}
-	return g.continued
+	return g.sampled
 }
 
 func (s sampled) entropy(uint64) uint64 { return s.source.Uint64() }

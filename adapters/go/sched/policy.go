@@ -3,7 +3,7 @@ package sched
 import "scrutineer/state"
 
 // A policy decides the orders that Go leaves open, and what happens when goroutines pile up. A
-// search uses `canonical`, a run in real time uses `fair`, and a simulation uses `seeded`.
+// search uses `canonical`, and a simulation uses `seeded`.
 type policy interface {
 	// next returns the goroutine that runs next, or nil if all wait.
 	next() *Goroutine
@@ -35,7 +35,7 @@ type policy interface {
 func (g *Goroutine) Drop(why string) bool { return live.policy.drop(g, why) }
 
 // Remark reports something that real code does too, though hardly on purpose. Unlike step.Bound, it
-// does not make a run in real time or a simulation void.
+// does not make a simulation void.
 func Remark(text string) { live.policy.remark(text) }
 
 // isHidden reports whether the goroutine formats a line that only a trace may show. That must not

@@ -4,17 +4,21 @@
 package sched
 
 import (
+	"fmt"
 	"math/rand"
 
 	"scrutineer/program"
+	"scrutineer/state"
+	"scrutineer/step"
 )
 
-// seeded is the policy of a simulation. It is like fair, but runs goroutines in a random order.
-type seeded struct{ fair }
+// seeded is the policy of a simulation. The order of goroutines, selects and maps is random.
+// Waiters are served in the order in which they came, so none starves. No goroutine is dropped.
+type seeded struct{ random *rand.Rand }
 
 // ScheduleRandomly uses that policy until the next restart. Steps need the option SkipsChoices.
 func ScheduleRandomly(source *rand.Rand) {
-	live.policy, live.skipsVariables = seeded{fair{source}}, true
+	live.policy, live.skipsVariables = seeded{source}, true
 }
 
 func (s seeded) next() (chosen *Goroutine) {
@@ -29,7 +33,55 @@ func (s seeded) next() (chosen *Goroutine) {
 	return chosen
 }
 
-func (seeded) hidesPrinting() bool { return true }
+func (seeded) first(among candidates) *Goroutine { return longestWaiting(among.has) }
+
+func (s seeded) selectCase(ready int) int {
+	if me == outside || me.isHidden() { // A view must not use up random numbers.
+		return 0
+	}
+	return s.random.Intn(ready)
+}
+
+func (s seeded) orderEntries(all []state.Entry) {
+	if me != outside && !me.isHidden() {
+		s.random.Shuffle(len(all), func(i, j int) { all[i], all[j] = all[j], all[i] })
+	}
+}
+
+// isPromised gives a lock to the goroutine that has waited longest, as Go does after 1 ms.
+func (seeded) isPromised(m *RWMutex, reads bool) bool {
+	next := longestWaiting(func(g *Goroutine) bool { return g.lock == m && !(reads && g.reads) })
+	return next != nil && next.ticket < me.ticket
+}
+
+// wakeWaiters wakes only the first waiter if that is a writer, because thousands may wait.
+func (seeded) wakeWaiters(m *RWMutex) {
+	next := longestWaiting(func(g *Goroutine) bool { return g.lock == m })
+	if next != nil && !next.reads {
+		next.Wake("")
+	} else {
+		WakeAll(&m.point)
+	}
+}
+
+// cutsEndlessStep makes a run void that would use up the processor or the memory.
+func (seeded) cutsEndlessStep(g *Goroutine, switches int) bool {
+	const iterationsMax, goroutinesMax = 5_000_000, 10_000
+	switch {
+	case switches >= live.switchesMax || live.iterations > iterationsMax:
+		step.Bound(g.Where() + " runs again and again without waiting, so no time can pass")
+	case len(live.all) > goroutinesMax:
+		step.Bound(fmt.Sprintf("more than %d goroutines pile up", goroutinesMax))
+	default:
+		return false
+	}
+	return true
+}
+
+func (seeded) hidesPrinting() bool          { return true }
+func (seeded) prune(int)                    {}
+func (seeded) drop(*Goroutine, string) bool { return false }
+func (seeded) remark(string)                {}
 
 // A Preemption stops at most one goroutine in one step.
 type Preemption struct {

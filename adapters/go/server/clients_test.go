@@ -157,10 +157,11 @@ func TestAnExitKeepsTheEarlierReplies(t *testing.T) {
 	}
 }
 
-func TestClientsWorkInRealTime(t *testing.T) {
+func TestClientsWorkInASimulation(t *testing.T) {
 	f := withClients(t, func(*register) error { sched.Sleep(time.Second); return nil })
-	expect(t, f.ask(start, `"type":"real_time","seed":1`, put(1, "a")+`,"now":0`)["clients"], "true")
-	expect(t, f.ask(`"type":"wait","now":2000000`)["replies"], `[{"client":1}]`)
+	waiting := f.ask(seededStart, put(1, "a")+`,"now":0`)
+	expect(t, waiting["clients"], "true")
+	expect(t, f.ask(nextTimer(waiting))["replies"], `[{"client":1}]`)
 	expect(t, f.ask(`"type":"wait","now":3000000`)["replies"], "")
 }
 

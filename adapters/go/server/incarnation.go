@@ -5,7 +5,6 @@ package server
 import (
 	"time"
 
-	"scrutineer/choice"
 	"scrutineer/clock"
 	"scrutineer/console"
 	"scrutineer/crash"
@@ -166,10 +165,6 @@ func (s *server) runEvent(r *request) (handler *sched.Goroutine) {
 	case datastore.TakeInput(r.Name):
 	case r.signal() != "":
 		sched.Raise(r.signal())
-	case r.refusedPeer() != "":
-		network.FailCallsTo(r.refusedPeer())
-		sched.Settle()
-		step.Current.Choices.Counts = choice.Counts{} // This input offers no preemptions.
 	default:
 		live.take(r.Name)
 		s.refuseInertCluster()

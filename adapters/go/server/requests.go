@@ -28,12 +28,12 @@ type request struct {
 	Stay                        bool
 	Debug                       int // The header cli/launch/debugger.h explains the values.
 	Seed                        *int64
-	Now                         *int64 // Now gives the real time in microseconds.
 
 	// Only a simulation has these members.
 	ID, Timer, Thread, Preempt int
 	ReplyTo                    int    `json:"reply_to"`
 	OneIn                      int    `json:"one_in"`
+	Now                        *int64 // Among peers, this is the time in microseconds.
 	Ticks                      *int64 // Beside a store, the cluster has had this many ticks.
 	MayCrash                   bool   `json:"may_crash"`
 
@@ -62,10 +62,8 @@ func (s *server) parse(line []byte) *request {
 	if r.Type == "start" && r.Seed != nil || r.Type != "start" && s.isSimulation {
 		return r
 	}
-	// A request of real time hardly ever recurs, so it would only fill the cache.
-	if r.prepareForSearch(); r.Now == nil && r.Type != "real_time" {
-		s.parsed[string(line)] = r
-	}
+	r.prepareForSearch()
+	s.parsed[string(line)] = r
 	return r
 }
 
@@ -171,15 +169,6 @@ func (r *request) signal() string {
 		return ""
 	}
 	return strings.Trim(r.Name, "()")
-}
-
-// refusedPeer returns "n2" for the input "(refuse n2)", and "" for other inputs.
-func (r *request) refusedPeer() string {
-	const prefix = "(refuse "
-	if !strings.HasPrefix(r.Name, prefix) {
-		return ""
-	}
-	return strings.TrimSuffix(r.Name[len(prefix):], ")")
 }
 
 // after extends the hash of a history by this request.

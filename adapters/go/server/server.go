@@ -43,7 +43,7 @@ type server struct {
 	adapter Adapter
 	session
 	// respond answers events. It depends on whether the process is a node or the store now, and on
-	// whether it serves a search, real time or a simulation.
+	// whether it serves a search or a simulation.
 	respond      func(*request) []byte
 	isSimulation bool // The last start had a seed.
 	isNode       bool // The last start was not the store's.
@@ -127,8 +127,6 @@ func (s *server) answer(r *request) []byte {
 		return s.waits()
 	case node.Intrusion != "":
 		return append(appendRefusal([]byte("{")), '}')
-	case r.Type == "real_time":
-		return s.beginRealTime(r)
 	case r.Type == "start":
 		s.chooseParty(r)
 	}

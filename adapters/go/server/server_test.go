@@ -115,15 +115,6 @@ func TestAStepThatNeedsAPauseSaysSo(t *testing.T) {
 	expectPart(t, answer["pause"], "with exact timers")
 }
 
-func TestRealTimeFiresTimersAtTheirTimeUntilTheNextStart(t *testing.T) {
-	f := newFixture(t, "", (*candidate).run)
-	first := f.ask(start)
-	expect(t, f.ask(`"type":"real_time","seed":1`)["next"], "1000000")
-	expectPart(t, f.ask(`"type":"time","now":999999`)["view"], `"term":0`)
-	expectPart(t, f.ask(`"type":"time","now":2500000`)["view"], `"term":2`)
-	expect(t, f.ask(start), first)
-}
-
 func TestAnInertClusterIsRefused(t *testing.T) {
 	for active, isRefused := range map[int]bool{-1: true, 1: false, 4: false} {
 		f := newFixture(t, "", func(c *candidate) {

@@ -121,8 +121,6 @@ func (m *simulation) runEvent(r *request) {
 	case datastore.TakeInput(r.Name):
 	case r.signal() != "":
 		sched.Raise(r.signal())
-	case r.refusedPeer() != "":
-		network.FailCallsTo(r.refusedPeer())
 	default:
 		live.take(r.Name)
 	}

@@ -4,6 +4,7 @@ package server
 
 import (
 	"math/rand"
+	"strconv"
 	"time"
 
 	"scrutineer/clock"
@@ -75,6 +76,17 @@ func (t *realTiming) appendTimes(text []byte, r *request) []byte {
 	}
 	if o := t.timers.Outlook(); o.Timer != nil && !step.IsVoid() {
 		text = jsonbuf.Positive(appendOutlook(text, o), "timer", o.Timer.Key())
+	}
+	return text
+}
+
+func appendOutlook(text []byte, o clock.Outlook) []byte {
+	add := func(name string, length time.Duration) {
+		microseconds := int64((length + time.Microsecond - 1) / time.Microsecond)
+		text = strconv.AppendInt(jsonbuf.Key(append(text, ','), name), microseconds, 10)
+	}
+	if add("next", o.Next); o.Longest > 0 {
+		add("longest", o.Longest)
 	}
 	return text
 }

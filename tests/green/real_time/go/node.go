@@ -1,4 +1,4 @@
-// Package timed has small behaviours for real time. A test finds a line by its comment.
+// Package timed has small behaviours with timers. A test finds a line by its comment.
 package timed
 
 import (
@@ -66,7 +66,6 @@ var cases = map[string]func(*Node){
 		}
 	},
 	"deadline": func(n *Node) {
-		time.AfterFunc(time.Second, func() { n.note("jump") })
 		for {
 			ctx, cancel := context.WithTimeout(context.Background(), 30*ms)
 			n.get(ctx)
@@ -138,10 +137,6 @@ var cases = map[string]func(*Node){
 	"panic": func(n *Node) {
 		time.Sleep(ms)
 		panic("on purpose")
-	},
-	"stamp": func(n *Node) {
-		time.Sleep(ms)
-		_ = n.call(1, time.Now().UnixNano())
 	},
 	"zero timers": func(n *Node) {
 		time.Sleep(ms)

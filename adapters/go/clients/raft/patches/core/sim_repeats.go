@@ -12,14 +12,13 @@ import (
 	"time"
 
 	"scrutineer/clients/raft/view"
-	"scrutineer/clock"
 	"scrutineer/node"
 )
 
 // oneMoreFailure counts only to 1 in a search. A higher count only lengthens the wait before the
 // next attempt.
 func oneMoreFailure(count uint64) uint64 {
-	if node.Current.IsSimulated || clock.Current().SharedTime() > 0 {
+	if node.Current.IsSimulated {
 		return count + 1
 	}
 	return 1
