@@ -1,4 +1,4 @@
-"""What Go's runtime gives to recovery: real time, `waits` and `abandons`."""
+"""What Go's runtime gives to recovery: a simulation's timers, `waits` and `abandons`."""
 import functools
 import json
 import math
@@ -9,7 +9,7 @@ import unittest
 
 from running import HERE, result_of
 
-FOLDER = HERE / "real_time"
+FOLDER = HERE / "timers"
 HELLO = {"type": "hello", "nodes": ["n1", "n2", "n3"]}
 START = {"type": "start", "node": "n1", "disk": None}
 WAITS = {"type": "waits"}
@@ -17,14 +17,6 @@ WAITS = {"type": "waits"}
 
 def event(name, **members):
     return {"type": "input", "name": name, **members}
-
-
-def real_time(seed=1):
-    return {"type": "real_time", "seed": seed}
-
-
-def wait(milliseconds):
-    return {"type": "wait", "now": milliseconds * 1000}
 
 
 def line_of(path, comment):
@@ -49,7 +41,7 @@ def talk(command, case, *requests):
 @functools.cache
 def go_program():
     """Builds the package once."""
-    result = result_of("check", "--go", FOLDER / "go", "--property", "no_panic", "--set",
+    result = result_of("check", "--go", FOLDER, "--property", "no_panic", "--set",
                        "max_writes=0", CASE="fixed seed")
     return re.search(r'the program is ([^"]+)', json.dumps(result))[1]
 
@@ -99,7 +91,7 @@ class Go(unittest.TestCase):
         return {"type": "deliver", "src": call["dest"], "reply_to": call["id"], "body": body}
 
     def at(self, comment):
-        return line_of(FOLDER / "go" / "node.go", comment)
+        return line_of(FOLDER / "node.go", comment)
 
     def test_timers_fire_at_their_times_and_a_little_late(self):
         first, early, late = simulated("timers", 49, 101)
