@@ -8,7 +8,7 @@ import unittest
 
 from nodes import command_of, tool
 from projects import HERE, INCIDENT, edit, pom, snapshot, write
-from running import ROOT, expect, folder_of, only_with_all, run
+from running import expect, folder_of, only_with_all, run
 
 RULE, NODE, ADAPTER = ((HERE / "rule" / f"{name}.java").read_text()
                        for name in ("Rule", "Node", "ScrutineerAdapter"))
