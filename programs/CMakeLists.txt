@@ -7,8 +7,7 @@ target_sources(scrutineer_nodes PRIVATE
   checked_program.cpp
   clients/history.cpp clients/waiting_clients.cpp
   directed/directed_hunt.cpp directed/director.cpp directed/script.cpp
-  properties/client_properties.cpp properties/lease_properties.cpp properties/logs.cpp
-  properties/session_properties.cpp properties/view_properties.cpp
+  properties/property_list.cpp properties/view_properties.cpp
   rules/announcements.cpp rules/ballots.cpp rules/calls.cpp rules/client_rules.cpp
   rules/first_walks.cpp
   rules/handler_calls.cpp rules/outcomes.cpp rules/rules.cpp rules/service.cpp

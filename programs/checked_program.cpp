@@ -13,7 +13,6 @@
 #include "explorer/activity.h"
 #include "explorer/checkpoint/checkpoint.h"
 #include "model/user_text.h"
-#include "programs/properties/lease_properties.h"
 #include "programs/properties/view_properties.h"
 #include "programs/spot_checks/spot_checks.h"
 #include "properties/ready_premises.h"
@@ -259,7 +258,7 @@ ServedProtocol CheckedProgram::served(const std::shared_ptr<CheckedProgram>& pro
     };
   }
   served.is_default = [program](const Settings& values, std::string_view name) {
-    return is_default_property(program->rules(values)->words(), values, name);
+    return default_properties(program->rules(values)->words(), values).contains(name);
   };
   served.own_remark_subjects = [program] {
     std::vector<std::string> names = {"max_inputs", "leave_out", "view",    "bound",

@@ -26,8 +26,6 @@
 #include <array>
 #include <atomic>
 #include <cstdint>
-#include <functional>
-#include <utility>
 #include <vector>
 
 #include "model/kit/machine.h"
@@ -41,10 +39,8 @@ class WorldView {
  public:
   /// How nodes are read. Immutable; any thread.
   struct Reader {
-    /// `its_server_in` reads the nodes of another protocol than Raft's; their marks are not read.
-    Reader(const Settings& its_settings, const kit::Extent& extent,
-           std::function<Server(kit::Value)> its_server_in = nullptr)
-        : settings(its_settings), codec(extent), server_in(std::move(its_server_in)) {
+    Reader(const Settings& its_settings, const kit::Extent& extent)
+        : settings(its_settings), codec(extent) {
       static std::atomic<std::uint64_t> last{0};
       number = ++last;
       (void)member(0);  // whose table has to be there before a search takes all memory
@@ -58,23 +54,18 @@ class WorldView {
       };
       thread_local Zeroed<Known, 4096> all;
       Known& known = all[(node * 0x9e3779b97f4a7c15ULL) >> 52U];
-      if (known.number != number || known.node != node) {
-        known = {number, node,
-                 server_in ? mitigations::Member{server_in(node), {}, {}, 0} : codec.member(node)};
-      }
+      if (known.number != number || known.node != node) known = {number, node, codec.member(node)};
       return known.member;
     }
 
     Settings settings;
     Codec codec;
-    std::function<Server(kit::Value)> server_in;
     std::uint64_t number;  // in all of the program
   };
 
   WorldView(const kit::Cluster& cluster, const Reader& reader)
       : cluster_(cluster), reader_(reader) {
     for (ServerId i = 1; i <= servers(); ++i) members_[at(i)] = reader.member(cluster.node[at(i)]);
-    if (reader.server_in) return;
     for (const kit::Value mark : cluster.marks) decided_.push_back(reader.codec.decided(mark));
   }
 

@@ -5,8 +5,7 @@
 
 #include "explorer/paths/shortening.h"
 #include "programs/directed/director.h"
-#include "programs/properties/client_properties.h"
-#include "programs/properties/lease_properties.h"
+#include "programs/properties/property_list.h"
 #include "properties/cluster_view.h"
 #include "traces/judge.h"
 

@@ -6,12 +6,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "model/raft/world_view.h"
 #include "model/user_text.h"
-#include "programs/properties/client_properties.h"
-#include "programs/properties/lease_properties.h"
-#include "programs/properties/session_properties.h"
-#include "properties/raft/property_list.h"
 #include "properties/ready_premises.h"
 
 namespace scrutineer::node {
@@ -20,177 +15,169 @@ namespace {
 using kit::Cluster;
 using ClusterProperty = Property<Cluster>;
 
-// The logs in a state of a search.
-class SearchedLogs final : public Logs {
+// Finds the members of the view once, and not in each state.
+struct ViewPlaces {
+  std::shared_ptr<const Rules> rules;
+  const kit::FieldPlace* term = rules->member("term");
+  const kit::FieldPlace* vote = rules->member("voted_for");
+  const kit::FieldPlace* log = rules->member("log");
+  const kit::FieldPlace* commit = rules->member("commit");
+  const kit::FieldPlace* start = rules->words().compacts() ? rules->member("log_start") : nullptr;
+};
+
+class SearchedFacts final : public Facts {
  public:
-  SearchedLogs(const Rules& rules, const Cluster& state) : rules_(rules), state_(state) {
-    for (const kit::Value mark : state.marks) {
-      const auto numbers = kit::numbers_in(rules.mark_fields(), mark);
-      decided.push_back({numbers[0], numbers[1], numbers[2]});
-    }
-  }
+  SearchedFacts(const ViewPlaces& places, const Cluster& state) : places_(places), state_(state) {}
 
   [[nodiscard]] int servers() const override { return rules_.servers(); }
   [[nodiscard]] bool is_up(ServerId i) const override { return rules_.is_up(state_.node[at(i)]); }
-  [[nodiscard]] bool leads(ServerId i) const override { return rules_.leads(state_.node[at(i)]); }
-  [[nodiscard]] std::uint64_t term(ServerId i) const override { return number(i, "term"); }
-  [[nodiscard]] const std::vector<LogEntry>& log(ServerId i) const override {
-    return log_of(number(i, "log"), rules_.words().is_literal);
+  [[nodiscard]] bool has_panic() const override {
+    return std::ranges::any_of(state_.node,
+                               [&](kit::Value one) { return rules_.has_panicked(one); });
   }
-  [[nodiscard]] std::uint64_t commit(ServerId i) const override { return count_in(i, "commit"); }
-  [[nodiscard]] std::uint64_t start(ServerId i) const override {
-    return compacts_ ? count_in(i, "log_start") : 0;
+  [[nodiscard]] bool is_cut(ServerId from, ServerId to) const override {
+    return state_.cut.contains(from, to);
+  }
+  [[nodiscard]] bool leads(ServerId i) const override { return rules_.leads(state_.node[at(i)]); }
+  [[nodiscard]] std::uint64_t term(ServerId i) const override { return number(i, places_.term); }
+  [[nodiscard]] ServerId voted_for(ServerId i) const override {
+    return static_cast<ServerId>(number(i, places_.vote));
+  }
+  [[nodiscard]] std::uint64_t commit(ServerId i) const override { return count(i, places_.commit); }
+  [[nodiscard]] const std::vector<LogEntry>& log(ServerId i) const override {
+    return log_of(number(i, places_.log), rules_.words().is_literal);
+  }
+  [[nodiscard]] std::uint64_t start(ServerId i) const override { return count(i, places_.start); }
+  [[nodiscard]] std::int64_t store(std::string_view member) const override {
+    return number_at_store(rules_, state_.service[0], member);
+  }
+  // If the bounds allow no operation, the rules have no history.
+  [[nodiscard]] RegisterFlags clients() const override {
+    RegisterFlags flags;
+    if (const ClientRules* const own = rules_.clients())
+      flags = own->flags_in(state_.service[own->service]);
+    flags.trials = with_needless_trials(flags.trials, rules_.words());
+    return flags;
+  }
+  [[nodiscard]] int most_leaders_of_a_term() const override {
+    std::ptrdiff_t most = 0;
+    for (unsigned k = 0, terms = rules_.records(); k < terms; ++k) {
+      const auto has_led = [&](std::uint32_t records) { return ((records >> k) & 1U) != 0; };
+      most = std::max(most, std::ranges::count_if(state_.records, has_led));
+    }
+    return static_cast<int>(most);
+  }
+  [[nodiscard]] ServerSet past_leaders() const override {
+    return ServerSet::from_mask(state_.seen);
+  }
+  [[nodiscard]] const std::vector<Decided>& decided() const override {
+    for (const kit::Value mark : std::span(state_.marks).subspan(decided_.size())) {
+      const auto numbers = kit::numbers_in(rules_.mark_fields(), mark);
+      decided_.push_back({numbers[0], numbers[1], numbers[2]});
+    }
+    return decided_;
+  }
+  [[nodiscard]] std::optional<Ballot> announced(ServerId i) const override {
+    const kit::FieldPlace* const field = rules_.announced_field();
+    return field == nullptr ? std::nullopt : std::optional(Ballot::of(number(i, field)));
   }
 
  private:
-  [[nodiscard]] std::uint64_t number(ServerId i, std::string_view member) const {
-    return rules_.member(member)->number_in(state_.node[at(i)]);
+  [[nodiscard]] std::uint64_t number(ServerId i, const kit::FieldPlace* field) const {
+    return field == nullptr ? 0 : field->number_in(state_.node[at(i)]);
   }
-  [[nodiscard]] std::uint64_t count_in(ServerId i, std::string_view member) const {
-    return static_cast<std::uint64_t>(
-        scrutineer::count_in(rules_.member(member), state_.node[at(i)]));
+  [[nodiscard]] std::uint64_t count(ServerId i, const kit::FieldPlace* field) const {
+    return static_cast<std::uint64_t>(scrutineer::count_in(field, state_.node[at(i)]));
   }
 
-  const Rules& rules_;
+  const ViewPlaces& places_;
+  const Rules& rules_ = *places_.rules;
   const Cluster& state_;
-  bool compacts_ = rules_.words().compacts();
+  mutable std::vector<Decided> decided_;  // Most properties never ask for these.
 };
 
-// The order matters: `possible` takes the first reachability property that is not a default as its
-// usual goal.
-const std::vector<Offered> offered = {
-    {no_panic, Harm::panic, true},
-    {"election_safety", Harm::two_leaders, true},
-    {"single_leader", Harm::two_leaders},
-    {"leader_has_quorum", Harm::broken_rule, false, true},
-    {"term_monotonic", Harm::broken_rule, true},
-    {"vote_once", Harm::broken_rule, true},
-    {.name = "leader_elected", .is_default = true},
-    {"two_leaders_at_most", Harm::two_leaders},
-    {.name = "leader_followed", .counts_majority = true},
-    {"log_matching", Harm::broken_rule, true, false, do_logs_match},
-    {"leader_completeness", Harm::lost_data, true, false, are_leaders_complete},
-    {"state_machine_safety", Harm::lost_data, true, false, is_data_the_same},
-    {"committed_stays", Harm::lost_data, true, true, does_committed_stay},
-    {"leader_append_only", Harm::broken_rule, true, false, nullptr, do_leaders_only_append},
-    {"commit_monotonic", Harm::broken_rule, true, false, nullptr, do_commits_stay},
-    {.name = "entry_decided", .holds = [](const Logs& all) { return !all.decided.empty(); }}};
-
-// Returns null for other properties, such as one that the user has written.
-const raft::PropertyText* text_named(std::string_view name) {
-  if (is_client_property(name)) return nullptr;  // The Raft model has a namesake.
-  static const std::vector<raft::PropertyText> own = {
-      {.name = no_panic,
-       .sentence = "no node panics, ends or hangs",
-       .source = "the node program's own assertions",
-       .reads = {"panic"}},
-      {.name = "commit_monotonic",
-       .kind = PropertyKind::step_invariant,
-       .sentence = "a commit index falls only at a crash",
-       .source = "Raft paper, Figure 2",
-       .reads = {"commit", "up"}}};
-  for (const auto list : {std::span(own), raft::property_texts(), raft::witness_texts()}) {
-    const auto found = std::ranges::find(list, name, &raft::PropertyText::name);
-    if (found != list.end()) return &*found;
+std::string obstacle_to_row(const Vocabulary& words, const PropertyRow& row) {
+  static const std::map<std::string_view, std::vector<std::string>> made_of = {
+      {"elected", {"role", "term"}},
+      {"decided", {"log", "commit"}},
+      {"past_leaders", {"role"}},
+      {"up", {}},
+      {"cut", {}},
+      {"panic", {}},
+      {"announced", {}},
+      {"sessions", {}},
+      {"clients", {}}};
+  if (row.does_read("clients") && !words.has_clients)
+    return "the adapter's node has no put and get";
+  if (row.needs_store() && !words.has_service) return "the program has no service";
+  if (row.does_read("sessions") && !has_sessions(words))
+    return "the service's view has no n1_ttl, so its nodes have no sessions";
+  for (const std::string_view member : row.store_reads) {
+    if (!words.service_members.contains(std::string(member)))
+      return fmt::format("the service's view has no {}", member);
   }
-  return nullptr;
-}
-
-// Lets Raft's property functions read a node program. A server that is down appears as a follower.
-std::shared_ptr<const raft::WorldView::Reader> reader_of(
-    const std::shared_ptr<const Rules>& rules) {
-  const auto server_in = [rules](kit::Value node) {
-    const auto number = [&](std::string_view name) {
-      const kit::FieldPlace* const field = rules->member(name);
-      std::uint64_t value = field == nullptr ? 0 : field->number_in(node);
-      // The properties only compare terms, so a simulation's large terms become their ranks.
-      if (const std::vector<int>& terms = rules->words().terms; name == "term" && !terms.empty())
-        value = static_cast<std::uint64_t>(std::ranges::find(terms, static_cast<int>(value)) -
-                                           terms.begin());
-      return static_cast<std::uint8_t>(std::min<std::uint64_t>(value, 255));
-    };
-    return raft::Server{rules->leads(node) ? raft::Role::leader : raft::Role::follower,
-                        number("term"),
-                        number("voted_for"),
-                        {},
-                        rules->is_up(node)};
-  };
-  // The record of term 0, if there is one, appears as an extra term after the last.
-  const int terms = std::max(rules->extent().terms, static_cast<int>(rules->records()));
-  return std::make_shared<const raft::WorldView::Reader>(
-      raft::Settings{}, kit::Extent{rules->servers(), terms}, server_in);
-}
-
-// Makes a step invariant about terms and votes ignore a node that has lost only an unannounced
-// ballot (`programs/rules/ballots.h`).
-void allow_unannounced_losses(const std::shared_ptr<const Rules>& rules,
-                              ClusterProperty& property) {
-  property.reads.push_back(rules->announced_field()->name);
-  if (rules->words().has("voted_for")) property.reads.emplace_back("voted_for");
-  property.holds_on_step = [rules, holds = property.holds_on_step](Cluster before,
-                                                                   const Cluster& after) {
-    for (ServerId i = 1; i <= rules->servers(); ++i) {
-      if (rules->loses_unannounced_ballot(before.node[at(i)], after.node[at(i)]))
-        before.node[at(i)] = after.node[at(i)];
+  for (const std::string_view read : row.reads) {
+    const auto parts = made_of.find(read);
+    for (const std::string& member :
+         parts == made_of.end() ? std::vector{std::string(read)} : parts->second) {
+      if (!words.has(member)) return "the view has no " + member;
     }
-    return holds(before, after);
-  };
-}
-
-// If `rules` is null, the property can be listed but not evaluated.
-ClusterProperty view_property(const Offered& one, const std::shared_ptr<const Rules>& rules) {
-  raft::PropertyText const& text = *text_named(one.name);
-  const bool is_own = one.holds != nullptr || one.holds_on_step != nullptr || one.name == no_panic;
-  ClusterProperty property = raft::property_of(text, rules && !is_own ? reader_of(rules) : nullptr);
-  if (property.holds_on_step || one.holds_on_step != nullptr) property.reads.emplace_back("up");
-  property.judges_nodes_alone = property.kind == PropertyKind::step_invariant;
-  if (rules == nullptr) return property;
-  if (rules->words().compacts() && std::ranges::count(property.reads, "log") > 0) {
-    property.reads.emplace_back("log_start");
   }
-  if (one.holds != nullptr) {
-    property.holds = [rules, one](const Cluster& state) {
-      return one.holds(SearchedLogs(*rules, state));
-    };
-  } else if (one.holds_on_step != nullptr) {
-    property.holds_on_step = [rules, one](const Cluster& before, const Cluster& after) {
-      return one.holds_on_step(SearchedLogs(*rules, before), SearchedLogs(*rules, after));
-    };
-  } else if (is_own) {
-    property.holds = [rules](const Cluster& state) {
-      return std::ranges::none_of(state.node,
-                                  [&](kit::Value node) { return rules->has_panicked(node); });
-    };
-  } else if (property.holds_on_step && rules->words().keeps_announced) {
-    allow_unannounced_losses(rules, property);
+  const bool is_off = row.counts_majority && words.has("members");
+  return is_off ? "it counts a majority of all servers, and the view has members" : "";
+}
+
+// Returns the fields of a state that have the row's facts. An empty list means all of them.
+std::vector<std::string_view> fields_read_by(const PropertyRow& row, const Rules& rules) {
+  if (row.does_read("past_leaders")) return {};
+  if (row.does_read("clients") && rules.clients() == nullptr) return {"up"};
+  const Vocabulary& words = rules.words();
+  std::vector<std::string_view> fields = row.store_reads;
+  for (const std::string_view fact : row.reads) {
+    if (fact == "clients") {
+      std::ranges::copy(rules.clients()->flag_names(), std::back_inserter(fields));
+    } else if (fact == "sessions") {
+      for (ServerId i = 1; i <= rules.servers(); ++i) fields.push_back(session_member(i));
+      if (words.service_members.contains(std::string(late_revocations)))
+        fields.push_back(late_revocations);
+    } else if (fact != "announced") {
+      fields.push_back(fact);
+    } else if (words.keeps_announced) {
+      fields.push_back(rules.announced_field()->name);
+      if (words.has("voted_for")) fields.emplace_back("voted_for");
+    }
+    if (fact == "log" && words.compacts()) fields.emplace_back("log_start");
   }
-  return property;
+  return fields;
 }
 
-void add_witnesses(const std::shared_ptr<const Rules>& rules, std::vector<ClusterProperty>& all) {
-  for (const Offered& one : offered) {
-    const std::string_view name = text_named(one.name)->premise;
-    if (name.empty()) continue;
-    ClusterProperty& witness = all.emplace_back(view_property({name}, rules));
-    witness.premise_of = one.name;
-    if (rules == nullptr || obstacle_to(rules->words(), name).empty()) continue;
-    witness.holds = [](const Cluster&) { return true; };
-    witness.reads = {"up"};
+// The result can be listed, but not evaluated.
+ClusterProperty listed_property(const PropertyRow& row) {
+  ClusterProperty one;
+  std::tie(one.name, one.kind, one.sentence, one.source, one.premise_of) =
+      std::tie(row.name, row.kind, row.sentence, row.source, row.premise_of);
+  one.reads = row.reads;
+  one.is_symmetric = !row.does_read("sessions") && !row.does_read("past_leaders");
+  one.stops_search = !row.is_companion && row.premise_of.empty();
+  one.judges_nodes_alone = row.judges_nodes_alone;
+  return one;
+}
+
+ClusterProperty searched_property(const PropertyRow& row,
+                                  const std::shared_ptr<const Rules>& rules) {
+  ClusterProperty one = listed_property(row);
+  one.reads = fields_read_by(row, *rules);
+  const ViewPlaces places{rules};
+  if (row.holds != nullptr) {
+    one.holds = [&row, places](const Cluster& state) {
+      return row.holds(SearchedFacts(places, state));
+    };
+  } else {
+    one.holds_on_step = [&row, places](const Cluster& before, const Cluster& after) {
+      return row.holds_on_step(SearchedFacts(places, before), SearchedFacts(places, after));
+    };
   }
-}
-
-std::vector<ClusterProperty> with_leases(std::vector<ClusterProperty> all,
-                                         const std::shared_ptr<const Rules>& rules,
-                                         bool are_premises) {
-  std::ranges::move(lease_properties(rules, are_premises), std::back_inserter(all));
-  return all;
-}
-
-std::vector<ClusterProperty> with_clients(std::vector<ClusterProperty> all,
-                                          const std::shared_ptr<const Rules>& rules,
-                                          bool are_premises) {
-  std::ranges::move(client_properties(rules, are_premises), std::back_inserter(all));
-  return all;
+  return one;
 }
 
 // Refuses a log that seems to begin with a dummy entry. Its `commit` would be an index, and reading
@@ -218,19 +205,6 @@ void require_no_dummy(const Rules& rules, std::string_view property) {
 
 }  // namespace
 
-const Offered* offered_property(std::string_view name) {
-  const auto one = std::ranges::find(offered, name, &Offered::name);
-  return one == offered.end() ? nullptr : &*one;
-}
-
-Harm harm_of(std::string_view name) {
-  if (name == fencing || name == no_lost_write) return Harm::lost_data;
-  if (name == linearizable) return Harm::stale_read;
-  if (name == single_session_leader) return Harm::two_leaders;
-  const Offered* const one = offered_property(name);
-  return one == nullptr ? Harm::broken_rule : one->harm;
-}
-
 void classify(Cause& cause, bool has_time_fault, bool has_failed_call) {
   cause.harm = cause.symptom == separate_clusters ? Harm::two_leaders : harm_of(cause.property);
   if (cause.property != without_terms) return;
@@ -249,64 +223,66 @@ bool is_election_without_terms(const Vocabulary& words) {
 
 std::vector<ClusterProperty> listed_view_properties(bool has_service, bool has_clients) {
   std::vector<ClusterProperty> all;
-  for (const Offered& one : offered) all.push_back(view_property(one, nullptr));
-  add_witnesses(nullptr, all);
-  if (has_service) all = with_leases(with_leases(std::move(all), nullptr, false), nullptr, true);
-  if (has_clients) all = with_clients(with_clients(std::move(all), nullptr, false), nullptr, true);
+  for (const PropertyRow& row : property_rows()) {
+    if ((has_service || !row.needs_store()) && (has_clients || !row.does_read("clients")))
+      all.push_back(listed_property(row));
+  }
   return all;
 }
 
 std::vector<ClusterProperty> view_properties(const std::shared_ptr<const Rules>& rules) {
   std::vector<ClusterProperty> all;
-  for (const Offered& one : offered) {
-    if (obstacle_to(rules->words(), one.name).empty()) all.push_back(view_property(one, rules));
+  for (const PropertyRow& row : property_rows()) {
+    if (row.premise_of.empty() && obstacle_to_row(rules->words(), row).empty())
+      all.push_back(searched_property(row, rules));
   }
-  return with_clients(with_leases(std::move(all), rules, false), rules, false);
+  return all;
 }
 
 std::vector<ClusterProperty> view_witnesses(const std::shared_ptr<const Rules>& rules) {
   std::vector<ClusterProperty> all;
-  add_witnesses(rules, all);
-  return with_clients(with_leases(std::move(all), rules, true), rules, true);
+  for (const PropertyRow& row : property_rows()) {
+    if (row.premise_of.empty()) continue;
+    if (obstacle_to_row(rules->words(), row).empty()) {
+      all.push_back(searched_property(row, rules));
+    } else if (!row.needs_store() && !row.does_read("clients")) {
+      all.emplace_back(listed_property(row)).holds = [](const Cluster&) { return true; };
+      all.back().reads = {"up"};
+    }
+  }
+  return all;
 }
 
 std::string obstacle_to(const Vocabulary& words, std::string_view name) {
-  static const std::map<std::string_view, std::vector<std::string>> made_of = {
-      {"elected", {"role", "term"}},
-      {"decided", {"log", "commit"}},
-      {"up", {}},
-      {"cut", {}},
-      {"panic", {}}};
-  if (is_client_property(name)) return client_obstacle_in(words);
-  const raft::PropertyText* const text = text_named(name);
-  if (text == nullptr) return lease_obstacle_to(words, name);
-  for (const std::string_view read : text->reads) {
-    const auto parts = made_of.find(read);
-    for (const std::string& member :
-         parts == made_of.end() ? std::vector{std::string(read)} : parts->second) {
-      if (!words.has(member)) return "the view has no " + member;
-    }
-  }
-  const Offered* const one = offered_property(name);
-  const bool is_off = one != nullptr && one->counts_majority && words.has("members");
-  return is_off ? "it counts a majority of all servers, and the view has members" : "";
-}
-
-bool is_default_property(const Vocabulary& words, const Settings& values, std::string_view name) {
-  return default_properties(words, values).contains(name);
+  const PropertyRow* const row = property_row(name);
+  return row == nullptr ? "" : obstacle_to_row(words, *row);
 }
 
 std::set<std::string_view> default_properties(const Vocabulary& words, const Settings& values) {
+  const DefaultFor own = words.has_service ? DefaultFor::leases : DefaultFor::peers;
   std::set<std::string_view> names;
-  for (const Offered& one : offered) {
-    if (one.is_default || (one.name == "entry_decided" && values["max_entries"] > 0)) {
-      names.insert(one.name);
-    }
+  for (const PropertyRow& row : property_rows()) {
+    if (row.default_for != own && row.default_for != DefaultFor::all) continue;
+    const bool needs_entry = row.kind == PropertyKind::reachable && row.does_read("decided");
+    if ((!needs_entry || values["max_entries"] > 0) && obstacle_to_row(words, row).empty())
+      names.insert(row.name);
   }
-  if (words.has_service) names = {no_panic, without_terms, handover, fencing};
-  names.insert(linearizable);
-  std::erase_if(names, [&](std::string_view name) { return !obstacle_to(words, name).empty(); });
   return names;
+}
+
+bool has_sessions(const Vocabulary& words) {
+  return words.service_members.contains(std::string(session_member(1)));
+}
+
+std::int64_t number_at_store(const Rules& rules, kit::Value store, std::string_view member) {
+  const auto fields = rules.services()[0].fields;
+  const auto field = std::ranges::find(fields, member, &kit::FieldPlace::name);
+  return scrutineer::count_in(field == fields.end() ? nullptr : &*field, store);
+}
+
+Trials with_needless_trials(Trials trials, const Vocabulary& words) {
+  trials.has_read_in_later_term |= !words.has("term") || words.has_service;
+  return trials;
 }
 
 std::vector<std::pair<std::string, std::string_view>> near_misses(const Vocabulary& words) {
@@ -348,10 +324,8 @@ void require_in_view(const Rules& rules, const PropertyChoice& choice) {
   for (const LivenessQuestion& one : choice.liveness) names.emplace_back(one.goal);
   for (const std::string_view name : names) {
     const std::string why = obstacle_to(rules.words(), name);
-    const raft::PropertyText* const text = text_named(name);
-    if (why.empty() && text != nullptr && std::ranges::count(text->reads, "decided") > 0) {
-      require_no_dummy(rules, name);
-    }
+    const PropertyRow* const row = property_row(name);
+    if (why.empty() && row != nullptr && row->does_read("decided")) require_no_dummy(rules, name);
     if (why.empty()) continue;
     throw UnavailableProperty(fmt::format(
         "{} cannot be asked of this node program: {}; accepted: another --property, or a question",

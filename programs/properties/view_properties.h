@@ -1,8 +1,4 @@
-// The built-in properties of a node program: `no_panic`, and each Raft property whose members the
-// view has. `lease_properties.h` and `client_properties.h` add more for a service and for clients.
-//
-// The election properties reuse the functions of the built-in Raft model. The log properties reuse
-// only its texts, because real code has any number of entries with any values.
+// Fits the built-in properties (`property_list.h`) to a program's view, and hands them to a search.
 #pragma once
 
 #include <memory>
@@ -14,32 +10,13 @@
 
 #include "checks/subject/cause.h"
 #include "model/settings.h"
-#include "programs/properties/logs.h"
+#include "programs/properties/property_list.h"
 #include "programs/rules/rules.h"
 #include "properties/property.h"
 #include "properties/property_choice.h"
 
 namespace scrutineer::node {
 
-inline constexpr std::string_view no_panic = "no_panic";
-inline constexpr std::string_view someone_elected = "leader_elected";
-/// This property replaces election safety if the view has no term.
-inline constexpr std::string_view without_terms = "single_leader";
-
-/// A built-in property. Without a function, it is `no_panic` or a property of the Raft model.
-struct Offered {
-  std::string_view name;
-  Harm harm = Harm::broken_rule;
-  bool is_default = false;
-  bool counts_majority = false;
-  bool (*holds)(const Logs&) = nullptr;
-  bool (*holds_on_step)(const Logs&, const Logs&) = nullptr;
-};
-
-/// Returns null for a property of leases or clients, and for one that the user has written.
-[[nodiscard]] const Offered* offered_property(std::string_view name);
-/// Returns what a violation of this invariant does.
-[[nodiscard]] Harm harm_of(std::string_view name);
 /// Sets the harm and the symptom of a violated invariant. `has_time_fault` says that the run of a
 /// lease has a slow call, a pause or a slow clock.
 void classify(Cause& cause, bool has_time_fault, bool has_failed_call);
@@ -60,12 +37,17 @@ inline constexpr std::string_view warning_without_terms =
 [[nodiscard]] std::vector<Property<kit::Cluster>> view_witnesses(
     const std::shared_ptr<const Rules>& rules);
 
-[[nodiscard]] bool is_default_property(const Vocabulary& words, const Settings& values,
-                                       std::string_view name);
 [[nodiscard]] std::set<std::string_view> default_properties(const Vocabulary& words,
                                                             const Settings& values);
 /// Says why the view cannot express this property or premise; empty if it can.
 [[nodiscard]] std::string obstacle_to(const Vocabulary& words, std::string_view name);
+/// Returns whether the store's view has `n1_ttl` and so on: the ticks left of each session.
+[[nodiscard]] bool has_sessions(const Vocabulary& words);
+/// Returns a number of the store's view in this value of the store, or 0.
+[[nodiscard]] std::int64_t number_at_store(const Rules& rules, kit::Value store,
+                                           std::string_view member);
+/// Only peers count their elections in terms, so other programs need no read in a later one.
+[[nodiscard]] Trials with_needless_trials(Trials trials, const Vocabulary& words);
 /// Finds misnamed members of the view. Returns pairs such as ("currentTerm", "term") if the view
 /// lacks the second name.
 [[nodiscard]] std::vector<std::pair<std::string, std::string_view>> near_misses(

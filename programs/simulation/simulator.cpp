@@ -7,8 +7,6 @@
 #include <fmt/format.h>
 
 #include "explorer/walks/numbered_runs.h"
-#include "programs/properties/client_properties.h"
-#include "programs/properties/lease_properties.h"
 #include "programs/properties/view_properties.h"
 #include "programs/simulation/findings/setback_story.h"
 #include "programs/simulation/findings/setbacks.h"
@@ -236,7 +234,12 @@ class ProgramSimulator final : public Simulator {
   // A refusal often ends just the runs in which an operation meets a fault.
   [[nodiscard]] std::string missing_evidence(std::string_view property) const {
     if (!refusal_.empty()) return "a run was refused: " + refusal_;
-    if (std::string lack = node::lack_in(trials_, rules_->words()); !lack.empty()) return lack;
+    Snapshot all_runs(setup_.servers);
+    all_runs.flags.trials = node::with_needless_trials(trials_, rules_->words());
+    for (const node::PropertyRow& row : node::property_rows()) {
+      if (row.premise_of == node::linearizable && !row.holds(all_runs))
+        return fmt::format("there is no run in which {}", row.sentence);
+    }
     if (!has_read_after_overwrite_ && setup_.puts_max > 1)
       return "there is no run in which two puts are acknowledged, and a later get succeeds";
     if (property == node::no_lost_write && decided_reads_ <= undecided_reads_)
@@ -273,8 +276,11 @@ class ProgramSimulator final : public Simulator {
     std::ranges::stable_sort(
         all, {}, [&](const Violation& one) { return std::pair(one.steps, harm_of(one)); });
     for (const Violation& one : all) {
-      const bool is_own = node::offered_property(setup_.watched[one.property].name) == nullptr;
-      if (worse.empty() || is_own || harm_of(one) < harm_of(worse.back())) worse.push_back(one);
+      // A property of the user or of the store does not follow from the rules among nodes.
+      const node::PropertyRow* const row = node::property_row(setup_.watched[one.property].name);
+      if (worse.empty() || row == nullptr || row->needs_store() ||
+          harm_of(one) < harm_of(worse.back()))
+        worse.push_back(one);
     }
     for (auto one = worse.rbegin(); one != worse.rend(); ++one) {
       const Violation& first = all[0];

@@ -11,8 +11,6 @@
 #include "model/packed/known.h"
 #include "programs/cache/coverage.h"
 #include "programs/directed/directed_hunt.h"
-#include "programs/properties/client_properties.h"
-#include "programs/properties/lease_properties.h"
 #include "programs/properties/view_properties.h"
 #include "programs/recovery/program_nodes.h"
 #include "programs/simulation/simulator.h"

@@ -8,7 +8,6 @@
 #include "checks/vacuity/small_searches.h"
 #include "model/user_text.h"
 #include "programs/checked_program.h"
-#include "programs/properties/lease_properties.h"
 #include "programs/properties/view_properties.h"
 #include "properties/lua/question_text.h"
 #include "traces/text/amounts.h"

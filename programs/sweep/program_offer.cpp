@@ -11,8 +11,6 @@
 #include "checks/sweep/refining.h"
 #include "model/user_text.h"
 #include "programs/directed/directed_hunt.h"
-#include "programs/properties/client_properties.h"
-#include "programs/properties/lease_properties.h"
 #include "programs/properties/view_properties.h"
 #include "programs/sweep/margins.h"
 #include "programs/sweep/time_axes.h"

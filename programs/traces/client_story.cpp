@@ -6,7 +6,7 @@
 #include <nlohmann/json.hpp>
 
 #include "model/user_text.h"
-#include "programs/properties/client_properties.h"
+#include "programs/properties/property_list.h"
 #include "programs/wire/plain_text.h"
 #include "programs/wire/sites.h"
 #include "traces/explain/wording.h"

@@ -11,8 +11,6 @@
 
 #include "model/user_text.h"
 #include "programs/postgres/labels.h"
-#include "programs/properties/lease_properties.h"
-#include "programs/properties/session_properties.h"
 #include "programs/properties/view_properties.h"
 #include "programs/wire/sites.h"
 #include "properties/ready_premises.h"
@@ -459,7 +457,7 @@ class LeaseStory {
   }
 
   [[nodiscard]] bool has_session(std::size_t k, ServerId i) const {
-    return session_ticks(rules_, world(k).service[0], i) > 0;
+    return number_at_store(rules_, world(k).service[0], session_member(i)) > 0;
   }
 
   Sentences sessions_proof() {
@@ -485,7 +483,7 @@ class LeaseStory {
           "Sessions have this overlap by design: the session of n{} expired at {}, and a client "
           "learns of that only later. So the leader's writes need fencing.",
           i, end)));
-      const bool can_fence = lease_obstacle_to(rules_.words(), fencing).empty();
+      const bool can_fence = obstacle_to(rules_.words(), fencing).empty();
       return proof.push_back(
           {fmt::format(
                "To accept only this overlap, sweep with --property {}{}", single_session_leader,

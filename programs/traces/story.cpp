@@ -10,7 +10,7 @@
 
 #include "checks/subject/cause.h"
 #include "model/user_text.h"
-#include "programs/properties/client_properties.h"
+#include "programs/properties/property_list.h"
 #include "programs/traces/blame.h"
 #include "programs/traces/client_story.h"
 #include "programs/traces/input_words.h"

@@ -5,42 +5,12 @@
 namespace scrutineer::raft {
 namespace {
 
-// This names the leader that came to power without votes, often some steps before a second leader
-// makes the fault an incident.
-bool have_leaders_quorums(const WorldView& state) {
-  return !any_server(state, [&](ServerId leader) {
-    const int term = state.term(leader);
-    const auto supports = [&](ServerId j) {
-      return state.term(j) > term || (state.term(j) == term && state.voted_for(j) == leader);
-    };
-    return state.role(leader) == Role::leader &&
-           count_servers(state, supports) < state.servers() / 2 + 1;
-  });
-}
-
-// A term that goes back lets a server vote twice in what is one term to everybody else.
 bool do_terms_rise(const WorldView& before, const WorldView& after) {
-  return !any_server(before, [&](ServerId i) { return after.term(i) < before.term(i); });
+  return !any_server(before, [&](ServerId i) { return lowers_term(before, after, i); });
 }
 
-// Forgetting a vote counts as a change: the next request could be granted. A server that forgets
-// the term with the vote changes no vote in any single step; term_monotonic catches that.
 bool do_votes_stay(const WorldView& before, const WorldView& after) {
-  return !any_server(before, [&](ServerId i) {
-    return before.voted_for(i) != no_server && after.term(i) == before.term(i) &&
-           after.voted_for(i) != before.voted_for(i);
-  });
-}
-
-// A leader can do its work if it and a majority hear each other, and none of them has a later term.
-bool is_leader_followed(const WorldView& state) {
-  return any_server(state, [&](ServerId i) {
-    const auto follows = [&](ServerId j) {
-      const bool hears = j == i || (!state.is_cut(i, j) && !state.is_cut(j, i));
-      return state.is_up(j) && hears && state.term(j) <= state.term(i);
-    };
-    return state.role(i) == Role::leader && 2 * count_servers(state, follows) > state.servers();
-  });
+  return !any_server(before, [&](ServerId i) { return changes_vote(before, after, i); });
 }
 
 // `stale_leader_goes` asks this of one leader, not of all at once: one may go as the next becomes

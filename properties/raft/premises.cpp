@@ -14,26 +14,6 @@
 namespace scrutineer::raft {
 namespace {
 
-bool have_two_stood(const WorldView& state) {
-  for (int t = 1; t <= state.max_term(); ++t) {
-    const auto has_stood = [&](ServerId i) {
-      return state.term(i) == t && state.voted_for(i) == i;
-    };
-    if (count_servers(state, has_stood) >= 2) return true;
-  }
-  return false;
-}
-
-bool has_any_term(const WorldView& state) {
-  return any_server(state, [&](ServerId i) { return state.term(i) > 0; });
-}
-
-bool has_any_vote(const WorldView& state) {
-  return any_server(state, [&](ServerId i) {
-    return state.voted_for(i) != no_server && state.voted_for(i) != i;
-  });
-}
-
 bool is_timeout_cut(const WorldView& state) {
   return any_server(state, [&](ServerId i) {
     const auto is_trusted = [&](ServerId leader) {

@@ -1,43 +1,16 @@
 #include "programs/simulation/cluster/property_watch.h"
 
 #include <algorithm>
+#include <charconv>
 
 #include <fmt/format.h>
-#include <boost/container/static_vector.hpp>
 
 #include "explorer/paths/shortening.h"
-#include "model/raft/world_view.h"
-#include "programs/properties/client_properties.h"
-#include "programs/properties/lease_properties.h"
-#include "programs/properties/view_properties.h"
-#include "properties/raft/property_list.h"
+#include "programs/properties/property_list.h"
+#include "programs/wire/json_text.h"
 
 namespace scrutineer::simulation {
 namespace {
-
-// A step involves the terms of all nodes, and the earlier term of one node.
-constexpr int ranks_max = servers_max + 1;
-
-// A node of `Snapshot::ranked` has its ballot above two flags.
-constexpr kit::Value up_flag = 1, leader_flag = 2, ballot_unit = 4;
-
-raft::Server server_in(kit::Value node) {
-  const node::Ballot ballot = node::Ballot::of(node / ballot_unit);
-  return {(node & leader_flag) != 0 ? raft::Role::leader : raft::Role::follower,
-          static_cast<std::uint8_t>(ballot.term),
-          static_cast<std::uint8_t>(ballot.vote),
-          {},
-          (node & up_flag) != 0};
-}
-
-const kit::Cluster& ranked_in(const Snapshot& snapshot) { return snapshot.ranked; }
-
-WatchedProperty of_raft(std::string_view name, int servers) {
-  const auto reader = std::make_shared<const raft::WorldView::Reader>(
-      raft::Settings{}, kit::Extent{servers, ranks_max}, server_in);
-  const auto text = std::ranges::find(raft::property_texts(), name, &raft::PropertyText::name);
-  return rebound<Snapshot>(std::vector{raft::property_of(*text, reader)}, &ranked_in)[0];
-}
 
 kit::Value value_of(const node::Rules& rules, ServerId party, std::string_view view, bool is_up) {
   const node::Answer answer =
@@ -45,16 +18,6 @@ kit::Value value_of(const node::Rules& rules, ServerId party, std::string_view v
   if (!answer.fault.empty()) throw kit::RuleFault(answer.fault);
   if (const auto value = rules.value_showing(party, answer, is_up)) return *value;
   throw kit::RuleFault(fmt::format("a property of yours does not know the role {}", answer.role));
-}
-
-// The properties of leases read so little that their values soon repeat.
-kit::Cluster lease_values_in(const Snapshot& snapshot, const node::Rules& rules) {
-  kit::Cluster cluster;
-  cluster.seen = static_cast<std::uint8_t>(snapshot.have_led.mask());
-  if (const std::uint64_t term = snapshot.of(no_server).write_term; term > 0)
-    cluster.service[0] =
-        value_of(rules, no_server, fmt::format(R"({{"write_term":{}}})", term), true);
-  return cluster;
 }
 
 kit::Cluster all_values_in(const Snapshot& snapshot, const node::Rules& rules) {
@@ -74,27 +37,24 @@ bool reads_history(const Property<kit::Cluster>& property, const node::Rules& ru
 
 }  // namespace
 
+std::int64_t Snapshot::store(std::string_view member) const {
+  const std::string_view text =
+      node::member_in(node::parts_of(of(no_server).text), fmt::format(R"("{}")", member));
+  std::int64_t number = 0;
+  (void)std::from_chars(text.begin(), text.end(), number);
+  return number;
+}
+
 std::optional<WatchedProperty> watched_form(const Property<kit::Cluster>& property,
                                             const std::shared_ptr<const node::Rules>& rules) {
-  const bool is_of_lease = node::is_lease_property(property.name);
-  WatchedProperty one = rebound<Snapshot>(std::vector{property}, [=](const Snapshot& snapshot) {
-    return (is_of_lease ? lease_values_in : all_values_in)(snapshot, *rules);
+  WatchedProperty one = rebound<Snapshot>(std::vector{property}, [rules](const Snapshot& snapshot) {
+    return all_values_in(snapshot, *rules);
   })[0];
-  const node::Offered* const offered = node::offered_property(property.name);
-  if (property.name == node::linearizable) {
-    one.holds = [](const Snapshot& snapshot) { return snapshot.clients.is_linearizable; };
-  } else if (property.name == node::no_lost_write) {
-    one.holds = [](const Snapshot& snapshot) { return !snapshot.clients.has_lost_write; };
-  } else if (offered == nullptr) {
-    if (property.reads_messages || reads_history(property, *rules)) return std::nullopt;
-  } else if (offered->harm == Harm::panic) {
-    one.holds = [](const Snapshot& snapshot) { return !snapshot.has_panic; };
-  } else if (offered->holds != nullptr || offered->holds_on_step != nullptr) {
-    one.holds = offered->holds;
-    one.holds_on_step = offered->holds_on_step;
-  } else {
-    one = of_raft(property.name, rules->servers());
-    one.stops_search = property.stops_search;
+  if (const node::PropertyRow* const row = node::property_row(property.name)) {
+    one.holds = row->holds;
+    one.holds_on_step = row->holds_on_step;
+  } else if (property.reads_messages || reads_history(property, *rules)) {
+    return std::nullopt;
   }
   return one;
 }
@@ -102,16 +62,14 @@ std::optional<WatchedProperty> watched_form(const Property<kit::Cluster>& proper
 std::vector<std::size_t> PropertyWatch::see(const Change& change, bool evaluates) {
   const ServerId i = change.party;
   const bool is_first = now_.views[at(i)] == nullptr;
-  now_.views[at(i)] = &change.view;
-  before_.views = now_.views;
+  // Copying the commits into the room that the last copy has left needs no allocation.
+  before_ = now_;
   before_.views[at(i)] = &change.view_before;
-  before_.ballots = now_.ballots;
-  before_.up = now_.up;
-  now_.has_panic |= change.has_panicked;
+  now_.views[at(i)] = &change.view;
+  now_.has_panicked |= change.has_panicked;
   if (i != no_server) update_history(change);
   if (!evaluates) return {};
 
-  rank_terms();
   std::vector<std::size_t> decided;
   for (std::size_t p = 0; p < properties_.size(); ++p) {
     if (is_decided_[p] || !is_decided(properties_[p], is_first ? nullptr : &before_, now_))
@@ -123,7 +81,7 @@ std::vector<std::size_t> PropertyWatch::see(const Change& change, bool evaluates
 }
 
 std::vector<std::size_t> PropertyWatch::see(const node::RegisterFlags& clients) {
-  now_.clients = clients;
+  now_.flags = clients;
   std::vector<std::size_t> decided;
   for (std::size_t p = 0; p < properties_.size(); ++p) {
     if (is_decided_[p] || !node::is_client_property(properties_[p].name)) continue;
@@ -135,61 +93,29 @@ std::vector<std::size_t> PropertyWatch::see(const node::RegisterFlags& clients) 
 
 void PropertyWatch::update_history(const Change& change) {
   const ServerId i = change.party;
-  if (change.is_up) {
-    now_.up.insert(i);
-  } else {
+  if (!change.is_up) {
     now_.up.erase(i);
-    if (change.has_sent) announce(i, now_.ballots[at(i)]);
+    if (change.has_sent) announce(i, change.view_before.ballot());
+    return;
   }
-  const node::Ballot& ballot = now_.ballots[at(i)] = change.view.ballot();
-  // A crash may take back a ballot that no other node has heard of (`programs/rules/ballots.h`).
-  if (before_.is_up(i) != change.is_up && ballot.may_follow(announced_[at(i)]))
-    before_.ballots[at(i)] = ballot;
-  if (!change.is_up) return;
-
+  now_.up.insert(i);
+  const node::Ballot ballot = change.view.ballot();
   if (now_.leads(i)) {
     announce(i, ballot);
     elected_[ballot.term].insert(i);
     now_.have_led.insert(i);
+    now_.most_leaders = std::max(now_.most_leaders, elected_[ballot.term].size());
   }
   const auto decide = [&](const node::LogEntry& one, std::uint64_t index) {
-    const auto is_known = [&](const node::Logs::Decided& other) {
+    const auto is_known = [&](const node::Facts::Decided& other) {
       return other.index == index && other.entry == one.entry && other.by <= ballot.term;
     };
-    if (std::ranges::none_of(now_.decided, is_known))
-      now_.decided.push_back({one.entry, index, ballot.term});
+    if (std::ranges::none_of(now_.commits, is_known))
+      now_.commits.push_back({one.entry, index, ballot.term});
   };
   node::for_each_new_commit(
       before_.is_up(i) ? change.view_before.log_view() : node::LogView(), change.view.log_view(),
       before_.leads(i) && now_.leads(i) && before_.term(i) == ballot.term, decide);
-}
-
-// The Raft model has room for a few small terms, but its properties only compare them.
-void PropertyWatch::rank_terms() {
-  boost::container::static_vector<std::uint64_t, ranks_max> terms;
-  for (ServerId i = 1; i <= now_.size; ++i) {
-    for (const std::uint64_t term : {now_.ballots[at(i)].term, before_.ballots[at(i)].term}) {
-      if (std::ranges::count(terms, term) == 0) terms.push_back(term);
-    }
-  }
-  const auto rank_of = [&](std::uint64_t term) {
-    return static_cast<unsigned>(
-        std::ranges::count_if(terms, [&](auto other) { return other < term; }));
-  };
-  for (Snapshot* const one : {&before_, &now_}) {
-    for (ServerId i = 1; i <= now_.size; ++i) {
-      const node::Ballot ballot{rank_of(one->ballots[at(i)].term), one->ballots[at(i)].vote};
-      one->ranked.node[at(i)] = ballot.number() * ballot_unit + (one->leads(i) ? leader_flag : 0) +
-                                (one->is_up(i) ? up_flag : 0);
-    }
-  }
-  now_.ranked.records = {};
-  for (const std::uint64_t term : terms) {
-    const auto leaders = elected_.find(term);
-    for (ServerId i = 1; i <= now_.size && leaders != elected_.end(); ++i) {
-      if (leaders->second.contains(i)) now_.ranked.records[at(i)] |= 1U << rank_of(term);
-    }
-  }
 }
 
 }  // namespace scrutineer::simulation

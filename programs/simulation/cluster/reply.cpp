@@ -49,7 +49,7 @@ std::uint64_t number_in(std::string_view value, std::string_view name) {
   const auto [end, error] = std::from_chars(value.begin(), value.end(), number);
   if (error == std::errc() && end == value.end()) return std::min(number, number_max);
   throw kit::Refusal(
-      fmt::format("the node program's answer in real time is wrong: {} is {}; accepted: a whole "
+      fmt::format("the node program's answer in a simulation is wrong: {} is {}; accepted: a whole "
                   "number from 0 on",
                   name, node::quoted_line(value)));
 }
@@ -78,8 +78,6 @@ View View::of(std::string_view text) {
   for (const std::string_view one : parts_of(member_in(members, R"("log")")))
     view.log.push_back(entry_in(one));
   view.log_start = count(R"("log_start")");
-  const std::string_view written = member_in(members, R"("write_term")");
-  (void)std::from_chars(written.begin(), written.end(), view.write_term);
   view.has_term = !member_in(members, R"("term")").empty();
   view.has_members = !member_in(members, R"("members")").empty();
   view.status = {recovery::role_of(view.role, is_leader_word(view.role)), count(R"("term")"),

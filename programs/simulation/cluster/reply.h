@@ -26,7 +26,6 @@ struct View {
   ServerId vote = no_server;
   std::vector<node::LogEntry> log = {};  // An entry has a hash in place of its datum.
   std::uint64_t log_start = 0;
-  std::uint64_t write_term = 0;
   bool has_term = false, has_members = false;
 
   [[nodiscard]] static View of(std::string_view text);

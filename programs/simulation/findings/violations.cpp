@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "programs/properties/client_properties.h"
+#include "programs/properties/property_list.h"
 #include "programs/simulation/findings/shrinking.h"
 #include "programs/simulation/findings/wrong_reads.h"
 

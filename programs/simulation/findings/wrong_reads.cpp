@@ -4,7 +4,7 @@
 
 #include <fmt/format.h>
 
-#include "programs/properties/client_properties.h"
+#include "programs/properties/property_list.h"
 #include "programs/simulation/findings/shrinking.h"
 #include "programs/simulation/runs/last_reads.h"
 #include "programs/simulation/runs/peer_faults.h"
