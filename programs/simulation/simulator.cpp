@@ -422,7 +422,7 @@ class ProgramSimulator final : public Simulator {
 std::unique_ptr<Simulator> make_simulator(node::CheckedProgram& program, const Check& check,
                                           SubjectMaker subject_of, std::vector<Remark> remarks,
                                           LatestRemarks latest_remarks) {
-  SCRUTINEER_REQUIRES(program.has_simulation());
+  SCRUTINEER_REQUIRES(program.has_simulation() && program.is_live());
   return std::make_unique<ProgramSimulator>(program, check, std::move(subject_of),
                                             std::move(remarks), std::move(latest_remarks));
 }

@@ -24,7 +24,7 @@ namespace scrutineer::simulation {
 using LatestRemarks = std::function<std::vector<Remark>()>;
 
 /// The program must be the check's, and must outlive the result. The tally begins with `remarks`.
-/// REQUIRES: it has a simulation.
+/// REQUIRES: it is live, and has a simulation.
 [[nodiscard]] std::unique_ptr<Simulator> make_simulator(node::CheckedProgram& program,
                                                         const Check& check, SubjectMaker subject_of,
                                                         std::vector<Remark> remarks,

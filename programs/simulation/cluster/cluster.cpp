@@ -93,6 +93,7 @@ std::vector<std::string> waits_after(const Setup& setup, const node::Transition&
 }
 
 void Cluster::stop(ServerId i) {
+  has_stopped_node_ = true;
   leave_bounds();
   parties_[at(i)].is_up = false;
   parties_[at(i)].pending.slots.assign(calls().slots(), {});

@@ -105,6 +105,8 @@ class Cluster {
   [[nodiscard]] std::vector<ServerId> leaders() const;
   [[nodiscard]] std::uint64_t top_term() const;
   [[nodiscard]] bool is_within_bounds() const { return is_within_bounds_; }
+  /// Returns whether `events` and `steps` have all that has happened.
+  [[nodiscard]] bool can_become_trace() const { return records_ && !has_stopped_node_; }
   [[nodiscard]] bool is_over() const { return has_panic || !void_reason.empty(); }
   /// Once a rule about terms or logs is broken, a stuck cluster is only a consequence.
   [[nodiscard]] bool is_damaged() const {
@@ -194,6 +196,7 @@ class Cluster {
   std::uint64_t delivery_ = 0;  // The current step delivers a message of this kind.
   ServerId last_leader_ = no_server;
   bool is_within_bounds_ = true;
+  bool has_stopped_node_ = false;
 };
 
 /// Returns what a node waits for in a state of a search.

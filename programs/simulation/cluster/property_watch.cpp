@@ -62,6 +62,7 @@ std::optional<WatchedProperty> watched_form(const Property<kit::Cluster>& proper
 std::vector<std::size_t> PropertyWatch::see(const Change& change, bool evaluates) {
   const ServerId i = change.party;
   const bool is_first = now_.views[at(i)] == nullptr;
+  SCRUTINEER_REQUIRES(is_first || now_.views[at(i)] == &change.view);
   // Copying the commits into the room that the last copy has left needs no allocation.
   before_ = now_;
   before_.views[at(i)] = &change.view_before;

@@ -10,6 +10,7 @@
 #include <string>
 #include <vector>
 
+#include "model/contract.h"
 #include "model/kit/step_variants.h"
 #include "model/servers.h"
 #include "programs/clients/waiting_clients.h"
@@ -75,8 +76,8 @@ struct Step {
   [[nodiscard]] bool is_at_store() const {
     return kind == Kind::serve || kind == Kind::close || kind == Kind::cut;
   }
-  /// REQUIRES: `is_of_client`.
   [[nodiscard]] node::ClientCall call() const {
+    SCRUTINEER_REQUIRES(is_of_client());
     if (kind == Kind::put) return node::ClientCall::put;
     return kind == Kind::get ? node::ClientCall::get : node::ClientCall::last_get;
   }

@@ -181,6 +181,7 @@ class Recording::Writer {
 
 Recording::Recording(const Cluster& cluster, const node::Vocabulary& words)
     : setup_(cluster.setup) {
+  SCRUTINEER_REQUIRES(cluster.can_become_trace());
   nlohmann::json greeting = node::object_in(setup_.program.greeting());
   greeting.erase("reads");  // In a simulation, any call may become an orphan.
   greeting_ = node::text_of_json(greeting);

@@ -16,7 +16,7 @@ namespace scrutineer::simulation {
 
 class Recording {
  public:
-  /// REQUIRES: the cluster has recorded its events. `words` are the live program's.
+  /// REQUIRES: the cluster can become a trace. `words` are the live program's.
   Recording(const Cluster& cluster, const node::Vocabulary& words);
 
   /// Returns a program that knows only this run.

@@ -157,6 +157,7 @@ Script Script::of_json(const std::string& text, int servers, bool is_lease) {
 
 // If a timer comes later than it did, all later steps keep their distance from it.
 void replay(Cluster& cluster, const Steps& steps, FunctionRef<bool()> is_enough) {
+  SCRUTINEER_REQUIRES(cluster.steps.empty());
   Time shift{};
   for (auto one = steps.begin(); one != steps.end() && !cluster.is_over() && !is_enough(); ++one) {
     Step step = *one;

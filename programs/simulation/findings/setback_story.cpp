@@ -134,6 +134,7 @@ Clue watch_stuck_cluster(const Context& context, Cluster& cluster, const Conditi
 
 std::optional<Found> explained_setback(const Context& context, const Script& script,
                                        const Recovery& failure, bool is_last_fatal) {
+  SCRUTINEER_REQUIRES(failure.has_failed() && failure.is_thorough);
   const Conditions& conditions = script.conditions;
   Cluster cluster(context.setup, {}, Use::confirmation);
   replay(cluster, script.steps);

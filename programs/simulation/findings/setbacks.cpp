@@ -139,6 +139,7 @@ SetbackResult confirm_setback(const Context& context, const Script& script) {
 
 SetbackResult examine_setback(const Context& context, const RunRecord& run,
                               const std::set<std::uint64_t>& known) {
+  SCRUTINEER_REQUIRES(run.recovery && run.recovery->has_failed());
   // A cluster may also get stuck by chance just after the faults, as in a split vote.
   constexpr std::size_t later_steps = 400;
   // The budget grows with the cost of a trial, or slow code would get few.

@@ -32,7 +32,7 @@ enum class TimeNeeds : std::uint8_t { none, pauses, pauses_and_clocks };
 /// The functions throw what a cluster throws.
 class Tracer {
  public:
-  /// REQUIRES: the cluster has recorded its events, and has taken only the script's steps so far.
+  /// REQUIRES: the cluster can become a trace. Its steps so far replace those of the script.
   Tracer(const Context& context, const Cluster& cluster, Script script,
          TimeNeeds time = TimeNeeds::pauses);
 

@@ -164,6 +164,9 @@ TracedViolation examine_wrong_read(const Context& context, const Knowledge& know
 
 TracedViolation trace_wrong_read(const Context& context, const Cluster& cluster,
                                  std::size_t property, bool has_right_time) {
+  SCRUTINEER_REQUIRES(std::ranges::any_of(cluster.violations, [&](const Violation& one) {
+    return one.property == property && one.steps == cluster.steps.size();
+  }));
   const Setup& setup = context.setup;
   if (!std::ranges::all_of(cluster.results, [&](const Cluster::Result& one) {
         return cluster.clients.history.is_known(one.value);

@@ -23,6 +23,7 @@ class Chance {
 
   template <class List = std::initializer_list<int>>
   [[nodiscard]] auto one_of(const List& all) {
+    SCRUTINEER_REQUIRES(all.begin() != all.end());
     return *std::next(all.begin(), below(static_cast<int>(all.size())));
   }
 

@@ -23,6 +23,7 @@ void count_faults(const Step& step, FaultCounts& counts) {
 }  // namespace
 
 void Driver::start_all() {
+  SCRUTINEER_REQUIRES(cluster.steps.empty());
   for (ServerId i = setup.is_lease ? no_server : 1; i <= setup.servers; ++i)
     (void)take({Kind::start, i});
 }
@@ -46,6 +47,7 @@ void Driver::end_faults(const Conditions& conditions) {
 }
 
 void Driver::impose(const Conditions& conditions) {
+  SCRUTINEER_REQUIRES(is_fault_free);
   conditions_ = conditions;
   for (ServerId i = 1; i <= setup.servers; ++i) {
     if (conditions.down.contains(i)) cluster.stop(i);
@@ -105,8 +107,14 @@ ServerId Driver::likely_leader(int odds) {
 }
 
 std::unique_ptr<Driver> fault_free_driver(Cluster& cluster, Time election, std::uint64_t seed) {
-  if (cluster.setup.is_lease) return std::make_unique<LeaseDriver>(cluster, election, seed);
-  return std::make_unique<PeerDriver>(cluster, election, seed);
+  std::unique_ptr<Driver> driver;
+  if (cluster.setup.is_lease) {
+    driver = std::make_unique<LeaseDriver>(cluster, election, seed);
+  } else {
+    driver = std::make_unique<PeerDriver>(cluster, election, seed);
+  }
+  driver->is_fault_free = true;
+  return driver;
 }
 
 FaultCounts faults_in(const Cluster& cluster) {

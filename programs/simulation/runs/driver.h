@@ -46,6 +46,7 @@ class Driver {
   const Setup& setup = cluster.setup;
   const Time election;
   Chance chance;
+  bool is_fault_free = false;  // Only `fault_free_driver` sets this.
 
  protected:
   /// Takes a step now, if it is possible.

@@ -87,6 +87,9 @@ class LastReader {
 
 }  // namespace
 
-LastReads take_last_reads(Driver& driver, Wait wait) { return LastReader(driver, wait).run(); }
+LastReads take_last_reads(Driver& driver, Wait wait) {
+  SCRUTINEER_REQUIRES(driver.is_fault_free);
+  return LastReader(driver, wait).run();
+}
 
 }  // namespace scrutineer::simulation

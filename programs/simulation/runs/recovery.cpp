@@ -202,7 +202,9 @@ ServerId spinning_node(const Driver& driver, const recovery::Demand& demand) {
 }
 
 Recovery await_recovery(Driver& driver, const recovery::Demand& demand, const Patience& patience) {
+  SCRUTINEER_REQUIRES(driver.is_fault_free);
   Recovery result = Waiter(driver, demand, patience).run();
+  result.is_thorough = patience.is_thorough;
   if (!patience.is_thorough || !result.has_failed() || driver.setup.is_lease) return result;
   // The user may have disabled a timer by making it very long, although recovery depends on it.
   std::vector<std::string> fired;

@@ -28,6 +28,7 @@ struct Patience {
 
 struct Recovery : recovery::RunOutcome {
   bool is_recovered = false;
+  bool is_thorough = false;  // See Patience.
   /// Hashes the roles and the kinds of message of a cluster that has not recovered.
   std::uint64_t stuck_state = 0;
   bool has_lasting_overlap = false;  // Two nodes lead for ever, and the demand allows that.
