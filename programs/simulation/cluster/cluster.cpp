@@ -409,7 +409,7 @@ void Cluster::lose_messages_of(ServerId i) {
 void Cluster::go_down(const Step& step, std::string_view disk, bool has_sent) {
   const ServerId i = step.node;
   Party& party = parties_[at(i)];
-  party.is_up = false;
+  party.is_up = party.has_led = false;
   party.disk = disk.empty() ? "null" : disk;
   has_lost_state |= party.disk == "null";
   party.next_timer.reset();
@@ -447,6 +447,7 @@ void Cluster::note_status(ServerId i) {
   changed_at = now;
   if (!leads(i)) return;
   party.leads_since = now;
+  party.has_led = true;
   ++elections;
   if (last_leader_ != no_server && last_leader_ != i) ++leader_changes;
   last_leader_ = i;

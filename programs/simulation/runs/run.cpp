@@ -168,9 +168,20 @@ class Runner {
     return down;
   }
 
+  // A deposed leader keeps traces of its office, such as open calls or a stopped timer, and a view
+  // shows none of them. Any other node could hide that by winning the election.
+  [[nodiscard]] ServerSet deposed_majority() const {
+    const int majority = setup_.servers - spare_nodes();
+    ServerSet deposed;
+    for (ServerId i = 1; i <= setup_.servers && deposed.size() < majority; ++i) {
+      if (cluster_[i].has_led && !cluster_.leads(i)) deposed.insert(i);
+    }
+    return deposed.size() == majority && !setup_.is_lease ? deposed : ServerSet();
+  }
+
   [[nodiscard]] Conditions usual_conditions(ServerSet spared) {
-    const ServerSet down = draw_down(spared);
-    return {{down, !down.is_empty() && !setup_.is_lease && chance_.percent(30)}};
+    const ServerSet down = draw_down(spared.is_empty() ? deposed_majority() : spared);
+    return {{down, !down.is_empty() && !setup_.is_lease && chance_.percent(50)}};
   }
 
   [[nodiscard]] Conditions harsh_conditions(ServerSet spared) {
