@@ -48,7 +48,7 @@ struct Party {
   std::string panic, last_exit;
   Spins spins;
   Time leads_since{};
-  bool has_led = false;  // The node has led since its last start.
+  bool has_led = false;           // The node has led since its last start.
   std::uint64_t last_change = 0;  // The last step that changed the view had this signature.
 
   /// Returns whether a tick now would be a pause.
