@@ -236,10 +236,10 @@ class Walker {
         preempted_in_[at(i)] = has_chance(chance::held_from_before) ? before : status(walk_.end, i);
       return;
     }
-    for (const kit::StepVariant variant :
-         {kit::StepVariant::none, kit::StepVariant::failed_write, kit::StepVariant::failed_dial}) {
-      if (has_chance(profile_.failure_inside_step()) && take_variant(step, variant)) return;
-    }
+    const auto fails = [&](kit::StepVariant variant) {
+      return has_chance(profile_.failure_inside_step()) && take_variant(step, variant);
+    };
+    if (fails(kit::StepVariant::none) || std::ranges::any_of(kit::step_failures, fails)) return;
     (void)take(step);
   }
 

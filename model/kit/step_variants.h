@@ -5,6 +5,7 @@
 #include <array>
 #include <cstddef>
 #include <cstdint>
+#include <span>
 #include <string_view>
 
 namespace scrutineer::kit {
@@ -14,10 +15,13 @@ enum class StepVariant : std::uint8_t { delay, failed_write, failed_dial, none }
 
 inline constexpr std::array step_variants = {StepVariant::delay, StepVariant::failed_write,
                                              StepVariant::failed_dial};
+/// In these, an operation of the node fails.
+inline constexpr std::span step_failures = std::span(step_variants).subspan<1>();
 
 struct StepVariantText {
   std::string_view budget;  // among the budgets of inputs; no input has such a name
   std::string_view action;  // what the names of its actions begin with
+  const char* operation;    // what fails, as the wire has it in `faults` and `fail`
 };
 
 /// One value for each kind of step variant.
@@ -33,8 +37,12 @@ struct ByStepVariant {
 };
 
 inline constexpr ByStepVariant<StepVariantText> step_variant_texts = {
-    {{{"(delays)", "DelayIn"},
-      {"(write_failures)", "WriteFailsIn"},
-      {"(dial_failures)", "DialFailsIn"}}}};
+    {{{"(delays)", "DelayIn", ""},
+      {"(write_failures)", "WriteFailsIn", "write"},
+      {"(dial_failures)", "DialFailsIn", "dial"}}}};
+
+[[nodiscard]] constexpr const char* operation_of(StepVariant one) {
+  return step_variant_texts[one].operation;
+}
 
 }  // namespace scrutineer::kit

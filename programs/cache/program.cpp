@@ -81,7 +81,7 @@ std::string history_text(std::span<const Request> requests) {
     if (one.choice > 0 && one.step_variant == kit::StepVariant::delay) {
       text += fmt::format(" with choice {}", one.choice);
     } else if (one.choice > 0) {
-      text += fmt::format(" in which {} {} fails", fault_names[one.step_variant], one.choice);
+      text += fmt::format(" in which {} {} fails", kit::operation_of(one.step_variant), one.choice);
     }
     if (one.taken != 0) text += fmt::format(" with the tokens {} taken", one.taken_numbers());
     if (times > 1) text += fmt::format(" {} times", times);

@@ -65,7 +65,7 @@ void Rules::require_words(const Transition& transition, AddWords add) const {
 // lengthen each trace (see `begins_down`), so we use them only if one changes the result.
 bool Rules::asks_for_choices_of_start(const Transition& start, Choices& known) const {
   constexpr kit::StepVariant delay = kit::StepVariant::delay;
-  const std::size_t count = std::min(start.answer->choices[delay], choices_max[delay]);
+  const std::size_t count = std::min(start.answer->choices[delay], choices_max(delay));
   if (count <= known.of_start || !bounds_.cluster.allows(delay) || !program_->is_live() ||
       !program_->dialect.has_events) {
     return false;

@@ -436,11 +436,11 @@ std::string Rules::bound_in(const Answer& answer) const {
   std::string all = answer.bound;
   const auto add = [&](const std::string& text) { all += all.empty() ? text : "; " + text; };
   for (const kit::StepVariant one : kit::step_variants) {
-    if (answer.choices[one] <= choices_max[one] || !bounds_.cluster.allows(one)) continue;
+    if (answer.choices[one] <= choices_max(one) || !bounds_.cluster.allows(one)) continue;
     add(one == kit::StepVariant::delay
-            ? fmt::format("a step has only its first {} choices", choices_max[one])
-            : fmt::format("only the first {} {}s of a step can fail", choices_max[one],
-                          fault_names[one]));
+            ? fmt::format("a step has only its first {} choices", choices_max(one))
+            : fmt::format("only the first {} {}s of a step can fail", choices_max(one),
+                          kit::operation_of(one)));
   }
   if (!answer.exit.empty() && !answer.sent.empty() &&
       bounds_.cluster.are_messages_lost_in_crash()) {

@@ -35,10 +35,9 @@ std::string Vocabulary::text() const {
                                 leads_in_term_0);
   const Choices& delays = choices[kit::StepVariant::delay];
   if (!delays.of_inputs.empty()) all += fmt::format(" {}", delays.of_inputs);
-  for (const kit::StepVariant one :
-       {kit::StepVariant::failed_write, kit::StepVariant::failed_dial}) {
+  for (const kit::StepVariant one : kit::step_failures) {
     if (choices[one] == Choices()) continue;
-    all += fmt::format(" {} {} {} {}", fault_names[one], choices[one].of_inputs,
+    all += fmt::format(" {} {} {} {}", kit::operation_of(one), choices[one].of_inputs,
                        choices[one].of_reply, choices[one].of_start);
   }
   if (delays.of_start > 0) all += fmt::format(" start {}", delays.of_start);
@@ -66,7 +65,7 @@ void Vocabulary::add_choices(const Transition& transition, const kit::Bounds& bo
     std::size_t& most = is_start            ? known.of_start
                         : request.call != 0 ? known.of_reply
                                             : known.of_inputs[input];
-    most = std::max(most, std::min(transition.answer->choices[one], choices_max[one]));
+    most = std::max(most, std::min(transition.answer->choices[one], choices_max(one)));
   }
 }
 

@@ -45,7 +45,7 @@ std::uint64_t hash_of_kind(const Transition& transition, const Outline& outline)
   const std::uint64_t term = outline.term.value_or(before.term);
   const bool is_older = term<before.term, is_newer = term> before.term;
   const std::string step_variant = fmt::format("{}{}", transition.request.choice > 0,
-                                               fault_names[transition.request.step_variant]);
+                                               kit::operation_of(transition.request.step_variant));
   std::set<std::string> sent;
   for (const Sent& one : after.sent) sent.insert(one.type);
   return kit::hash_of_text(fmt::format("{} {} {} {} {} {} {} {} {} {}", before.role,

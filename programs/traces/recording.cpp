@@ -25,11 +25,10 @@ json words_json(const Vocabulary& words, bool is_timed) {
   const Choices& delays = words.choices[kit::StepVariant::delay];
   if (!delays.of_inputs.empty()) all["choices"] = delays.of_inputs;
   if (delays.of_start > 0) all["start_choices"] = delays.of_start;
-  for (const kit::StepVariant one :
-       {kit::StepVariant::failed_write, kit::StepVariant::failed_dial}) {
+  for (const kit::StepVariant one : kit::step_failures) {
     const Choices& some = words.choices[one];
     if (some == Choices()) continue;
-    all["faults"][fault_names[one]] = {
+    all["faults"][kit::operation_of(one)] = {
         {"inputs", some.of_inputs}, {"reply", some.of_reply}, {"start", some.of_start}};
   }
   if (words.keeps_announced) all["keeps_announced"] = true;
@@ -61,9 +60,8 @@ Vocabulary words_in(const json& all) {
   Choices& delays = words.choices[kit::StepVariant::delay];
   delays.of_inputs = all.value("choices", delays.of_inputs);
   delays.of_start = all.value("start_choices", delays.of_start);
-  for (const kit::StepVariant one :
-       {kit::StepVariant::failed_write, kit::StepVariant::failed_dial}) {
-    const json some = all.value("faults", json::object()).value(fault_names[one], json());
+  for (const kit::StepVariant one : kit::step_failures) {
+    const json some = all.value("faults", json::object()).value(kit::operation_of(one), json());
     if (!some.is_null())
       words.choices[one] = {some.at("inputs"), some.at("reply"), some.at("start")};
   }
@@ -80,7 +78,7 @@ Vocabulary words_in(const json& all) {
   for (const kit::StepVariant one : kit::step_variants) {
     std::size_t choices = std::max(words.choices[one].of_reply, words.choices[one].of_start);
     for (const auto& [name, most] : words.choices[one].of_inputs) choices = std::max(choices, most);
-    if (choices > choices_max[one]) throw std::invalid_argument("it has too many choices");
+    if (choices > choices_max(one)) throw std::invalid_argument("it has too many choices");
   }
   if (words.calls.size() > Vocabulary::calls_max)
     throw std::invalid_argument("it has too many calls");

@@ -23,7 +23,7 @@ std::string Request::line(bool is_replay, std::string_view text) const {
   if (choice > 0) {
     end.insert(0, step_variant == kit::StepVariant::delay
                       ? fmt::format(R"(,"choice":{})", choice)
-                      : fmt::format(R"(,"fail":"{}","at":{})", fault_names[step_variant], choice));
+                      : fmt::format(R"(,"fail":"{}","at":{})", kit::operation_of(step_variant), choice));
   }
   if (taken != 0) end.insert(0, fmt::format(R"(,"taken":[{}])", fmt::join(taken_numbers(), ",")));
   if (caller != Caller::waits)
@@ -51,7 +51,7 @@ Request Request::of(const json& all) {
   if (all.at("type") == "tick") return {Kind::tick};
   Request request{.kind = Kind::input, .choice = all.value("choice", std::size_t{0})};
   for (const kit::StepVariant one : kit::step_variants) {
-    if (member_of(all, "fail") != fault_names[one]) continue;
+    if (member_of(all, "fail") != kit::operation_of(one)) continue;
     request.step_variant = one;
     request.choice = all.at("at");
   }

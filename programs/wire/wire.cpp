@@ -126,9 +126,8 @@ DrawnToken token_in(const json& one) {
 void read_events(const json& all, const Dialect& dialect, Answer& answer) {
   const json& faults = member_of(all, "faults");
   if (!faults.is_null() && !faults.is_object()) reject("faults", faults, R"({"write": NUMBER})");
-  for (const kit::StepVariant one :
-       {kit::StepVariant::failed_write, kit::StepVariant::failed_dial}) {
-    answer.choices[one] = count_in(member_of(faults, fault_names[one]), "a member of faults");
+  for (const kit::StepVariant one : kit::step_failures) {
+    answer.choices[one] = count_in(member_of(faults, kit::operation_of(one)), "a member of faults");
   }
   for (const std::string& name : names_in(all, "signals")) {
     answer.signals.insert(input_of_signal(name));
@@ -146,7 +145,7 @@ std::string events_text(const Answer& answer) {
   std::string text;
   for (const kit::StepVariant one : kit::step_variants) {
     if (answer.choices[one] > 0)
-      text += fmt::format(" {}?{}", fault_names[one], answer.choices[one]);
+      text += fmt::format(" {}?{}", kit::operation_of(one), answer.choices[one]);
   }
   for (const DrawnToken& one : answer.tokens) text += fmt::format(" #{}", one.number);
   if (!answer.signals.empty()) text += fmt::format(" {}", answer.signals);
@@ -156,7 +155,7 @@ std::string events_text(const Answer& answer) {
 void add_events(const Answer& answer, json& part) {
   for (const kit::StepVariant one : kit::step_variants) {
     if (answer.choices[one] == 0) continue;
-    (one == kit::StepVariant::delay ? part["choices"] : part["faults"][fault_names[one]]) =
+    (one == kit::StepVariant::delay ? part["choices"] : part["faults"][kit::operation_of(one)]) =
         answer.choices[one];
   }
   for (const std::string& input : answer.signals) {

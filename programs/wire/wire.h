@@ -124,10 +124,9 @@ struct CrashPoint {
 };
 inline constexpr std::size_t crash_points_max = 15;
 /// A search tries at most this many variants of each kind for one step.
-inline constexpr kit::ByStepVariant<std::size_t> choices_max = {{32, 8, 8}};
-/// The wire uses these names for failures, as members of `faults` and as values of `fail`.
-inline constexpr kit::ByStepVariant<const char*> fault_names = {{"", "write", "dial"}};
-
+[[nodiscard]] constexpr std::size_t choices_max(kit::StepVariant one) {
+  return one == kit::StepVariant::delay ? 32 : 8;
+}
 /// A unique value that a step has generated (`programs/cache/tokens.h`).
 struct DrawnToken {
   std::size_t number = 0;

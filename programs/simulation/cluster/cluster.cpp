@@ -245,7 +245,7 @@ void Cluster::apply(Step& step, ServerId i, const Reply& reply) {
   if (ends_run(step, i, reply)) return;
   Twist& twist = step.twist;
   if (twist.failure != kit::StepVariant::none) {
-    const std::string name = fmt::format("\"{}\"", node::fault_names[twist.failure]);
+    const std::string name = fmt::format("\"{}\"", kit::operation_of(twist.failure));
     if (number_in(member_in(parts_of(reply.faults), name), "faults") < twist.failure_at)
       std::tie(twist.failure, twist.failure_at) = std::pair(kit::StepVariant::none, 0U);
   }

@@ -166,7 +166,7 @@ std::string Cluster::request_of(const Step& step) const {
   if (twist.preempt != 0)
     fmt::format_to(out, R"(,"preempt":{},"one_in":{})", twist.preempt, twist.one_in);
   if (twist.failure != kit::StepVariant::none)
-    fmt::format_to(out, R"(,"fail":"{}","at":{})", node::fault_names[twist.failure],
+    fmt::format_to(out, R"(,"fail":"{}","at":{})", kit::operation_of(twist.failure),
                    twist.failure_at);
   if (twist.has_crash_point || step.kind == Kind::crash) text += R"(,"may_crash":true)";
   text += "}\n";

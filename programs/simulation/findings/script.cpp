@@ -16,8 +16,6 @@ constexpr auto claim_names =
 constexpr auto kind_names = std::to_array<std::string_view>(
     {"start", "crash", "timer", "input", "resume", "deliver", "fail", "serve", "drop", "tick",
      "lose", "put", "get", "last get", "close", "break"});
-constexpr std::array step_failures = {kit::StepVariant::failed_write,
-                                      kit::StepVariant::failed_dial};
 
 // Calls visit(name, member) for each plain number of a step. The file leaves out a 0.
 void for_each_number(auto& step, const auto& visit) {
@@ -41,7 +39,7 @@ nlohmann::json step_json(const Step& step) {
   if (!step.input.empty()) json["input"] = step.input;
   if (!step.late.is_empty()) json["late"] = step.late.mask();
   if (step.twist.failure_at > 0)
-    json[node::fault_names[step.twist.failure]] = step.twist.failure_at;
+    json[kit::operation_of(step.twist.failure)] = step.twist.failure_at;
   if (step.twist.has_crash_point) json["crash_point"] = true;
   if (step.is_copy) json["copy"] = true;
   return json;
@@ -78,8 +76,8 @@ Step step_at(const JsonPlace& place, int servers) {
   if (step.kind == Kind::input || step.kind == Kind::cut)
     step.input = place.member("input").string();
   step.late = servers_at(place.member("late"), servers);
-  for (const kit::StepVariant one : step_failures) {
-    if (const auto k = number_at(place.member(node::fault_names[one]), number_max); k > 0)
+  for (const kit::StepVariant one : kit::step_failures) {
+    if (const auto k = number_at(place.member(kit::operation_of(one)), number_max); k > 0)
       std::tie(step.twist.failure, step.twist.failure_at) =
           std::pair(one, static_cast<std::uint32_t>(k));
   }

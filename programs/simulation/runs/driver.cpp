@@ -14,8 +14,8 @@ using Kind = Step::Kind;
 void count_faults(const Step& step, FaultCounts& counts) {
   if (step.kind == Kind::crash || step.twist.has_crash_point) ++counts[Fault::crash];
   if (step.twist.preempt != 0) ++counts[Fault::preemption];
-  if (step.twist.failure == kit::StepVariant::failed_write) ++counts[Fault::failed_write];
-  if (step.twist.failure == kit::StepVariant::failed_dial) ++counts[Fault::failed_dial];
+  if (step.twist.failure != kit::StepVariant::none)
+    ++counts[kit::step_variant_faults[step.twist.failure]];
   if (step.input.starts_with("(SIG")) ++counts[Fault::signal];
   if (step.kind == Kind::cut) ++counts[Fault::broken_connection];
 }
