@@ -157,8 +157,12 @@ std::string ProcessPool::greet(Process& process, const std::string& hello, Purpo
     import_time_ =
         std::chrono::floor<std::chrono::seconds>(std::chrono::steady_clock::now() - begin);
   if (response.lines.empty()) {
-    const std::string_view hint =
-        response.has_hung ? " (does it flush its output after each line?)" : "";
+    std::string_view hint = response.has_hung ? " (does it flush its output after each line?)" : "";
+    if (command.code.language == "go") {
+      hint =
+          " (if the init of a dependency opens a file or starts a server, name that package with "
+          "//scrutineer:rewrite)";
+    }
     const std::string name =
         loads_code(command) ? command.code.path : fmt::to_string(fmt::join(command.words, " "));
     throw kit::Refusal(fmt::format("the node program '{}' {} when it was started{}{}", name,

@@ -21,9 +21,10 @@ std::string Request::line(bool is_replay, std::string_view text) const {
   if (text.empty()) text = kit::datum_of(what).json;
   std::string end = is_replay ? R"(,"replay":true})" : "}";
   if (choice > 0) {
-    end.insert(0, step_variant == kit::StepVariant::delay
-                      ? fmt::format(R"(,"choice":{})", choice)
-                      : fmt::format(R"(,"fail":"{}","at":{})", kit::operation_of(step_variant), choice));
+    end.insert(
+        0, step_variant == kit::StepVariant::delay
+               ? fmt::format(R"(,"choice":{})", choice)
+               : fmt::format(R"(,"fail":"{}","at":{})", kit::operation_of(step_variant), choice));
   }
   if (taken != 0) end.insert(0, fmt::format(R"(,"taken":[{}])", fmt::join(taken_numbers(), ",")));
   if (caller != Caller::waits)

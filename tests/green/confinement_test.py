@@ -167,6 +167,7 @@ class Go(ConfinementCase):
                         ("dial", "import", "example.org/driver tries to connect")])])
         expect(self.check("go", "lookup", GODEBUG="netdns=go"), 65,
                "example.org/driver tries to look up the name")
+        expect(self.check("go", "log", "import"), 65, "with //scrutineer:rewrite")
         expect(self.check("go", "cgo", "import"), 0, "HOLDS")
         self.assertEqual(self.traces(), [])
 

@@ -23,6 +23,10 @@ func Touch(when string) {
 		C.touch_the_world()
 	case "shell":
 		C.system(C.CString(os.Getenv("DRIVER")))
+	case "log":
+		if _, err := os.Create(os.Getenv("STRAY_FILE")); err != nil {
+			panic(err)
+		}
 	default:
 		dial()
 	}
