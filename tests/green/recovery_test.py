@@ -67,6 +67,11 @@ class Recovery(unittest.TestCase):
                 expect(run("show", trace), 0, *words)
                 expect(run("replay", trace, *program), 0, "so recovers is violated")
 
+    def test_a_leader_that_only_a_reply_deposes_is_met_within_the_usual_runs(self):
+        program, _ = self.planted("timer-not-rearmed")
+        for seed in range(1, 4 if RUNS_ALL else 2):
+            expect(run("check", *program, "--property", "recovers", "--seed", seed), 1, "stays ")
+
     def test_a_situation_of_code_with_a_simulation_is_a_run(self):
         words = ["check", "--go", INCIDENT / "correct", "--property", "recovers"]
         result = result_of(*words, "--situations", 40)

@@ -96,6 +96,7 @@ class PeerFaults final : PeerDriver {
       ends_at_wrong_read = setup.asks_last_reads && chance.percent(70);
       if (chance.percent(50)) form_cluster();
     }
+    if (blocks_calls_) flaps_ = setup.servers - 1;
     const Time begin = cluster.now;
     if (profile_.has_slow_clock && spend(Fault::slow_clock)) {
       const ServerId i = any_node();
@@ -119,6 +120,7 @@ class PeerFaults final : PeerDriver {
   struct Cut {
     Time until{};
     bool keeps_messages = false;  // They arrive when the cut heals.
+    bool spares_replies = false;
   };
   // These faults wait for a step that can have them.
   struct Armed {
@@ -257,7 +259,7 @@ class PeerFaults final : PeerDriver {
     const Cut& cut = cluster.now < lost_kinds_.until && is_picked(kinds_salt_)
                          ? lost_kinds_
                          : cuts_[at(one.from)][at(one.to)];
-    if (cluster.now < cut.until)
+    if (cluster.now < cut.until && !(cut.spares_replies && one.reply_to))
       return cut.keeps_messages ? after(cut.until - cluster.now, again) : lose(message);
     const bool is_unlucky = chance.percent(profile_.loss) ||
                             (is_picked(profile_.salt) && chance.percent(profile_.loss_of_kinds)) ||
@@ -295,6 +297,7 @@ class PeerFaults final : PeerDriver {
       if (!cluster.leads(leader) || setup.servers < 2) return;
       if (cluster[leader].takes_clients && chance.percent(40)) return outlast_lease(leader);
       if (!spend(Fault::partition)) return;
+      if (blocks_calls_) return block_calls_to(leader);
       heal();
       const bool may_jump = may(Fault::clock_jump);
       const Cut cut{cluster.now + (may_jump ? some_time(20, 100) : some_time(200, 400)),
@@ -304,6 +307,13 @@ class PeerFaults final : PeerDriver {
       }
       time_out_early(other_than(leader));
     });
+  }
+
+  // As behind a firewall, the leader can call others, but nobody can call it. So it learns of its
+  // successor from a reply alone, which takes other code than a call does.
+  void block_calls_to(ServerId leader) {
+    for (auto& from : cuts_) from[at(leader)] = {.until = Time::max(), .spares_replies = true};
+    time_out_early(other_than(leader));
   }
 
   // The leader still trusts its lease while its successor takes writes.
@@ -473,6 +483,7 @@ class PeerFaults final : PeerDriver {
   const Avoided& avoided_;
   Workload workload_;
   const PeerProfile profile_{chance, election};
+  const bool blocks_calls_ = profile_.salt / 2 % 8 == 0 && !setup.bounds.has_queues();
   std::array<std::array<Cut, servers_max + 1>, servers_max + 1> cuts_{};
   Cut lost_kinds_;
   std::uint32_t kinds_salt_ = 0;
