@@ -63,8 +63,7 @@ std::optional<CheckOutcome> Subject::follow(const Settings& values, const Proper
     if (auto fallen = fall_along(*model(values, one), one, schedule))
       outcome.properties.push_back(*std::move(fallen));
   }
-  // Only a simulation decides whether such code recovers, and it cannot take a search's steps.
-  if (schedule.sequel && choice.recovery() != nullptr && !has_simulator()) {
+  if (schedule.sequel && choice.recovery() != nullptr) {
     if (auto answer = setback_after(model(values), *choice.recovery(), schedule))
       add_answer(outcome, std::move(answer));
   }

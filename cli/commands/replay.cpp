@@ -61,6 +61,9 @@ class ReplayCommand : public Command {
       streams.out << replay_json(name, replay);
     } else if (is_contradiction) {
       throw ConfigurationError(fmt::format("{}: {}", name, replay.fault->text));
+    } else if (trace.sequel && !replay.sequel && !replay.fault) {
+      streams.out << fmt::format("{} replays: {}; what follows them is not decided again\n",
+                                 printable(name), steps_text(replay.steps));
     } else {
       streams.out << fmt::format("{}{}\n", printable(name) + (replay.fault ? ": " : " "),
                                  replay_text(replay));
@@ -91,8 +94,7 @@ class ReplayCommand : public Command {
         simulated ? simulation::departure_from(recorded_run(trace), simulated->script,
                                                live.program(), values)
                   : node::departure_from(recorded_run(trace), *live.program().program_for(values));
-    // A simulation cannot go on from the steps of a search.
-    if (!departure && trace.sequel && trace.sequel->setback && (simulated || !live.has_simulator()))
+    if (!departure && trace.sequel && trace.sequel->setback)
       return ask_for_recovery(live, values, trace, replay);
     replay.sequel.reset();
     if (!departure) return;
@@ -120,6 +122,8 @@ class ReplayCommand : public Command {
       why = error.what();
     }
     if (!why) return;
+    // The trace may rest on real timers, and a simulation cannot go on from a search's steps.
+    if (!trace.node_program->simulated_run() && live.has_simulator()) return replay.sequel.reset();
     replay.fault = {ReplayFaultKind::claim,
                     std::nullopt,
                     "every step is legal, but " + denial_text(*trace.sequel, *why),

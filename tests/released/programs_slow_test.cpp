@@ -88,6 +88,11 @@ TEST_CASE("released: a gate for Go passes, and a kept finding fails until its fi
   CHECK(status_of("scrutineer suite kept/gate.toml --strict") == 3);
   (void)copy.run(R"(sed -i 's/if granted /if granted \&\& n.term == term /' tutorial/election.go)");
   CHECK(status_of("scrutineer suite kept/gate.toml --strict") == 0);
+
+  // A random walk has found this one, and it fails by its own step.
+  std::ofstream(copy.path("stuck.toml")) << "[[run]]\ntrace = 'go-stuck.json'\ngo = 'stuck'\n";
+  CHECK(status_of("scrutineer suite stuck.toml | grep 'recovers in 1 step'") == 0);
+  CHECK(status_of("scrutineer replay go-stuck.json --go stuck | grep 'recovers is violated'") == 0);
 }
 
 // In the trace, a crash takes back a term that no other node has heard of.
