@@ -314,15 +314,17 @@ class SweepCommand final : public Command {
       progress.clear();
       report(printable(line) + "\n", check, streams);
     };
-    const auto found = [say](const CheckedProperty& one, std::string_view sought) {
+    // A simulation and a search may both find the violation, and it is named once.
+    const auto found = [say, named = std::make_shared<std::set<std::string>>()](
+                           const CheckedProperty& one, std::string_view sought) {
+      if (!named->insert(one.name).second) return false;
       say(fmt::format("found        {} is violated in {}; looking for {}", one.name,
                       length_text(one), sought));
+      return true;
     };
-    options_.on_violation = [found,
-                             named = std::set<std::string>()](const sweep::Attempt& one) mutable {
+    options_.on_violation = [found](const sweep::Attempt& one) {
       // Recovery has already shrunk its own run.
-      if (!one.violated()->liveness && named.insert(one.violated()->name).second)
-        found(*one.violated(), "a simpler run");
+      if (!one.violated()->liveness) found(*one.violated(), "a simpler run");
     };
     options_.on_postponed = [say] {
       say("found        a violation after a restart without a disk; looking for one without a "
@@ -334,13 +336,11 @@ class SweepCommand final : public Command {
       if (reports_findings_last_) {
         if (!std::exchange(is_first, false)) {
           if (one.cause) say("also found   " + cause_text(*one.cause));
-        } else if (seeks_margins) {
-          found(one.property(), "margins and other causes (Ctrl-C skips them)");
-        } else if (one.property().liveness || one.attempt.check.method == Method::simulate) {
-          found(one.property(), "other causes (Ctrl-C skips them)");
-        } else {
-          say("going on     to look for other causes (Ctrl-C skips them)");
+          return;
         }
+        const std::string sought =
+            fmt::format("{}other causes (Ctrl-C skips them)", seeks_margins ? "margins and " : "");
+        if (!found(one.property(), sought)) say("going on     to look for " + sought);
         return;
       }
       progress.clear();
