@@ -139,7 +139,10 @@ class Prover {
     if (!is_open_to_search(table_, result) || has_proof(table_, result.bounds)) return false;
     if (std::ranges::any_of(too_large_, is_inside) || is_hopeless()) return false;
     const Seconds before = timed_out_slices_[result.bounds];
+    // Once the verdict has its proofs, more runs find more bugs than ever larger proofs do.
+    const bool has_runs_to_come = !table_.simulations.empty() && has_enough_proofs(table_);
     const Seconds left = scheduler_.left_until(end_) -
+                         phase_ * (has_runs_to_come ? schedule::some : 0) -
                          validation_time_ * static_cast<double>(waiting_proofs().size());
     const Seconds slice =
         std::min(std::max(phase_ * share_of(result.bounds), schedule::growth * before), left);

@@ -127,7 +127,8 @@ void RealSearches::validate(Attempt& attempt) {
 
 Searches::Simulating RealSearches::simulating(const BoundsPlan::Simulation& plan,
                                               std::uint64_t seed, bool asks_recovery) {
-  limit_preparation(time_left() * schedule::report.share);
+  // The first walks only tell a simulation which members the view has.
+  limit_preparation(time_left() * schedule::little * schedule::little);
   Check check = target.check_with(plan.settings);
   check.method = Method::simulate;
   check.simulation.seed = seed;

@@ -23,7 +23,7 @@ using simulation::Tally;
 constexpr std::uint64_t events_of_block = 300;
 constexpr std::uint64_t blocks_min = 25;
 constexpr std::uint64_t endless = 1'000'000;  // With this factor, only the time ends the patience.
-constexpr std::uint64_t thorough_factor = 3;  // It applies with --continue, and without proofs.
+constexpr std::uint64_t thorough_factor = 3;  // It applies with --continue, and in the end.
 constexpr std::uint64_t runs_min = 100;       // The report warns if the time allows fewer.
 // These runs have each likely form of a long outage, so a slow lease gets more time for them. Other
 // code gets that time only until its runs have tested something.
@@ -145,7 +145,8 @@ class Simulating final : public Strategy {
     };
     const auto again = [this](Scheduler& scheduler, ResultTable& table, const Deadline& end) {
       const bool lacks_proof = !scheduler.has_finding() && table.has_partly_searched_bounds();
-      go_on(scheduler, table, end, lacks_proof && !table.plan.has_margins ? endless : 1, true);
+      const std::uint64_t patience = lacks_proof ? endless : thorough_factor;
+      go_on(scheduler, table, end, table.plan.has_margins ? 1 : patience, true);
     };
     return {{schedule::first_runs, first},
             {schedule::after_hunts, after_hunts},

@@ -76,8 +76,8 @@ struct SimulatedSweep {
 
 TEST_CASE_FIXTURE(SimulatedSweep, "simulating: a small program that holds ends in seconds") {
   CHECK(run().verdict == Verdict::holds);
-  CHECK(tally.runs == 75);
-  CHECK(fake.clock < 2);
+  CHECK(tally.runs == 3 * 75);
+  CHECK(fake.clock < 4);
 }
 
 TEST_CASE_FIXTURE(SimulatedSweep, "simulating: it comes first, and then a hunt shortens its run") {
@@ -103,6 +103,12 @@ TEST_CASE_FIXTURE(SimulatedSweep, "simulating: a violation outlasts a restart an
     options.on_violation = [&](auto&) { fake.signal = true; };
   }
   CHECK(run().verdict == Verdict::violated);
+}
+
+TEST_CASE_FIXTURE(SimulatedSweep, "simulating: proofs that the verdict can spare leave it time") {
+  fake.cost_of_proof = [](const Settings& one) { return one["max_term"] > 2 ? 1e6 : 0.01; };
+  CHECK(run().verdict == Verdict::holds);
+  CHECK(static_cast<double>(tally.runs) * seconds_of_run > 25);
 }
 
 TEST_CASE_FIXTURE(SimulatedSweep, "simulating: hopeless proofs give it most of the time") {
