@@ -59,9 +59,11 @@ class SetbackShrinker {
   Script script;
   bool is_known = false;
 
-  // Each trial gives the cluster this span to recover in.
+  // Each trial gives the cluster this span to recover in. Long trials follow short ones whose
+  // result was not confirmed, so they are as strict as that confirmation.
   void run(int span, std::uint64_t budget) try {
     span_ = span;
+    if (span == Patience().span && !context_.setup.is_lease) runs_ = confirming_runs;
     ease_conditions();
     script.steps =
         shrunk(script.steps, context_.setup.parties(), true, budget, [&](const Steps& fewer) {
@@ -116,7 +118,7 @@ class SetbackShrinker {
   const std::set<std::uint64_t>& known_;
   std::string_view symptom_;
   const bool is_unsteady_;
-  const int runs_ = trial_size(context_.setup).runs;
+  int runs_ = trial_size(context_.setup).runs;
   int span_ = 0;
 };
 
