@@ -138,10 +138,15 @@ class Simulating final : public Strategy {
   [[nodiscard]] std::vector<Phase> phases() override {
     const auto first = [this](Scheduler& scheduler, ResultTable& table, const Deadline& end) {
       has_hunted_ = false;
-      simulate(scheduler, table, end);
+      go_on(scheduler, table, end, 1);
     };
     const auto after_hunts = [this](Scheduler& scheduler, ResultTable& table, const Deadline& end) {
-      if (take_waiting(scheduler, table)) simulate(scheduler, table, end);
+      const bool was_interrupted = take_waiting(scheduler, table);
+      if (table.plan.lacks_terms) {  // No proof can make this sweep hold.
+        go_on(scheduler, table, scheduler.within_share({}, schedule::some), thorough_factor);
+      } else if (was_interrupted || table.simulations.empty()) {
+        go_on(scheduler, table, end, 1);
+      }
     };
     const auto again = [this](Scheduler& scheduler, ResultTable& table, const Deadline& end) {
       const bool lacks_proof = !scheduler.has_finding() && table.has_partly_searched_bounds();
@@ -192,12 +197,6 @@ class Simulating final : public Strategy {
     Found found;
     Finding finding;
   };
-
-  // No proof can make a sweep without terms hold, so its runs get more time.
-  void simulate(Scheduler& scheduler, ResultTable& table, const Deadline& end) {
-    if (!table.plan.lacks_terms) return go_on(scheduler, table, end, 1);
-    go_on(scheduler, table, scheduler.within_share({}, schedule::half), thorough_factor);
-  }
 
   // Makes new sessions for a new table, which also happens when the sweep restarts. But a lease
   // restarts only for the sake of its searches, and often too late to repeat its runs.
@@ -261,7 +260,8 @@ class Simulating final : public Strategy {
     Searches& searches = scheduler.searches;
     if (!session.running) begin(scheduler, table, session);
     Deadline last = end;
-    if (session.lacks_first_run())
+    // A slow first run must leave the short hunts their turn.
+    if (session.lacks_first_run() && (has_hunted_ || table.plan.has_margins))
       last = scheduler.within_share({}, schedule::half).not_before(end.end());
     simulation::Effort effort{.deadline = searches.deadline.not_after(last.end()),
                               .of_finding = searches.deadline};

@@ -18,6 +18,7 @@ struct SimulatedSweep {
 
     std::optional<simulation::Found> go_on(const simulation::Effort& effort) override {
       simulation::Tally& sum = owner.tally;
+      if (owner.has_endless_run) owner.fake.clock += effort.deadline.left(owner.fake.now()).count();
       while (owner.has_time_for_runs && effort.goes_on(sum) &&
              effort.deadline.left(owner.fake.now()) > sweep::Seconds()) {
         owner.fake.clock += owner.seconds_of_run;
@@ -65,7 +66,7 @@ struct SimulatedSweep {
   const sweep::Target target = fake_target();
   FakeSearches fake{target, seconds_of_sweep};
   double seconds_of_run = 0.01, seconds_of_start = 0, first_run_at = 0;
-  bool has_walks = false, is_lease = false, has_time_for_runs = true;
+  bool has_walks = false, is_lease = false, has_time_for_runs = true, has_endless_run = false;
   int simulators = 0;
   sweep::SweepOptions options;
   simulation::Tally tally;
@@ -109,6 +110,14 @@ TEST_CASE_FIXTURE(SimulatedSweep, "simulating: proofs that the verdict can spare
   fake.cost_of_proof = [](const Settings& one) { return one["max_term"] > 2 ? 1e6 : 0.01; };
   CHECK(run().verdict == Verdict::holds);
   CHECK(static_cast<double>(tally.runs) * seconds_of_run > 25);
+}
+
+TEST_CASE_FIXTURE(SimulatedSweep, "simulating: a slow first run leaves the hunts their turn") {
+  seconds_of_start = 0.4 * seconds_of_sweep;
+  has_endless_run = true;
+  fake.bug = [](const Settings&, Method) { return "election_safety"; };
+  CHECK(run().verdict == Verdict::violated);
+  CHECK(fake.calls.at(0).begin == doctest::Approx(60));
 }
 
 TEST_CASE_FIXTURE(SimulatedSweep, "simulating: hopeless proofs give it most of the time") {
