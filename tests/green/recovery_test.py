@@ -117,7 +117,9 @@ class Recovery(unittest.TestCase):
         code = pathlib.Path(shutil.copytree(HERE / "recovery" / "candidate-never-retries",
                                             self.folder / "code"))
         trace, gate, source = self.folder / "t.json", self.folder / "gate.toml", code / "elect.go"
+        # Its timers are not random, so a node that hears nothing would always time out first.
         sweep = ["sweep", "--go", code, "--servers", 3, "--max-term", 2,
+                 *sets(lasting_cuts="false"),
                  *sets(max_crashes=0, max_preemptions=0, max_dial_failures=0)]
         result = result_of(*sweep, "--trace", trace)
         self.assertEqual([one["property"] for one in result["findings"]], ["recovers"])
