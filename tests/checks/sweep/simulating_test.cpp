@@ -117,7 +117,8 @@ TEST_CASE_FIXTURE(SimulatedSweep, "simulating: a slow first run leaves the hunts
   has_endless_run = true;
   fake.bug = [](const Settings&, Method) { return "election_safety"; };
   CHECK(run().verdict == Verdict::violated);
-  CHECK(fake.calls.at(0).begin == doctest::Approx(60));
+  // The later phases keep their shares, which add up to 54 %.
+  CHECK(fake.calls.at(0).begin == doctest::Approx(46));
 }
 
 TEST_CASE_FIXTURE(SimulatedSweep, "simulating: hopeless proofs give it most of the time") {
