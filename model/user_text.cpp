@@ -75,13 +75,13 @@ std::string letters_of(std::string_view name) {
   return letters;
 }
 
-// Any other word beside "leader" may deny it: "not_leader", "PreLeader", "leaderless".
 bool speaks_of_full_disk(std::string_view message) {
   constexpr std::array<std::string_view, 4> phrases = {
       "No space left on device", "Disk quota exceeded", "File too large", "Check free disk space"};
   return std::ranges::any_of(phrases, [&](auto one) { return message.find(one) != message.npos; });
 }
 
+// Any other word beside "leader" may deny it: "not_leader", "PreLeader", "leaderless".
 bool is_leader_word(std::string_view role) {
   constexpr std::array<std::string_view, 11> fillers = {
       "state", "role", "raft", "node", "server", "status", "type", "peer", "member", "mode", "is"};
