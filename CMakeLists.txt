@@ -264,13 +264,14 @@ add_part(reading each_state)   # runs for each line of a log
 add_part(analyses each_case)   # of safety, of progress and of logs
 add_part(nodes each_case)      # JSON, for each call of a node program
 add_part(simulation each_case)
+add_part(stores each_case)
 add_part(postgres each_case)
 add_part(models each_case)
 add_part(words each_run)       # reports, traces and files
 
 # PostgreSQL loads this library, so it must have none of our flags, such as a sanitizer.
-set(clock ${PROJECT_SOURCE_DIR}/programs/postgres/clock_library.cpp)
-set(embed_clock ${PROJECT_SOURCE_DIR}/programs/postgres/embed_clock.cmake)
+set(clock ${PROJECT_SOURCE_DIR}/programs/stores/postgres/clock_library.cpp)
+set(embed_clock ${PROJECT_SOURCE_DIR}/programs/stores/postgres/embed_clock.cmake)
 add_custom_command(
   OUTPUT clock_bytes.cpp
   COMMAND ${CMAKE_CXX_COMPILER} -std=c++20 -Os -s -shared -fPIC -Wl,--as-needed -o clock.so ${clock}

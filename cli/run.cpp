@@ -28,7 +28,7 @@
 #include "explorer/deadline.h"
 #include "model/kit/condition.h"
 #include "model/user_text.h"
-#include "programs/postgres/surroundings.h"
+#include "programs/stores/postgres/surroundings.h"
 #include "programs/wire/plain_text.h"
 
 namespace scrutineer::cli {

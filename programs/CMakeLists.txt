@@ -19,12 +19,14 @@ target_sources(scrutineer_nodes PRIVATE
   wire/replies.cpp wire/request.cpp wire/sites.cpp wire/sorted_text.cpp
   wire/spawn.cpp wire/wire.cpp)
 
+target_sources(scrutineer_stores PRIVATE stores/party.cpp stores/store_list.cpp)
+
 target_sources(scrutineer_postgres PRIVATE
-  postgres/connection.cpp postgres/contents.cpp postgres/database.cpp postgres/engine.cpp
-  postgres/failures.cpp postgres/journal.cpp postgres/labels.cpp postgres/migrations.cpp
-  postgres/observation.cpp postgres/party.cpp postgres/replay.cpp postgres/schemas.cpp
-  postgres/scripts.cpp postgres/server.cpp postgres/stalls.cpp postgres/statements.cpp
-  postgres/store.cpp postgres/ties.cpp postgres/values.cpp postgres/views.cpp)
+  stores/postgres/connection.cpp stores/postgres/contents.cpp stores/postgres/database.cpp stores/postgres/engine.cpp
+  stores/postgres/failures.cpp stores/postgres/journal.cpp stores/postgres/labels.cpp stores/postgres/migrations.cpp
+  stores/postgres/observation.cpp stores/postgres/provider.cpp stores/postgres/replay.cpp stores/postgres/schemas.cpp
+  stores/postgres/scripts.cpp stores/postgres/server.cpp stores/postgres/stalls.cpp stores/postgres/statements.cpp
+  stores/postgres/step.cpp stores/postgres/ties.cpp stores/postgres/values.cpp stores/postgres/views.cpp)
 
 target_sources(scrutineer_simulation PRIVATE
   recovery/program_nodes.cpp

@@ -119,6 +119,12 @@ add_executable(scrutineer_exhausted EXCLUDE_FROM_ALL exhausted_program.cpp)
 target_link_libraries(scrutineer_exhausted PRIVATE scrutineer_cli scrutineer_warnings)
 target_compile_options(scrutineer_exhausted PRIVATE -O0)
 
+if(long_names)
+  add_executable(scrutineer_store store_program.cpp)
+  target_link_libraries(scrutineer_store PRIVATE scrutineer_library scrutineer_needs)
+  target_compile_options(scrutineer_store PRIVATE -O0)
+endif()
+
 # The program as SCRUTINEER_MPI builds it: the linker prefers this transport to that of the library.
 if(MPI_FOUND AND long_names)
   add_executable(scrutineer_mpi ../cli/main.cpp ../cli/launch/mpi.cpp ${parts})

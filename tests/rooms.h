@@ -26,7 +26,7 @@ inline constexpr auto rooms = std::to_array<std::string_view>({
     "checks/subject", "checks/safety", "checks/cover", "checks/liveness", "checks/recovery",
         "checks/vacuity", "checks/report", "checks", "checks/suite", "checks/forecast",
         "checks/sweep", "checks/protocols",
-    "programs/confinement", "programs/wire", "programs/postgres", "programs/clients",
+    "programs/confinement", "programs/wire", "programs/stores", "programs/clients",
         "programs/cache", "programs/spot_checks", "programs/rules", "programs/properties", "programs",
         "programs/traces", "programs/simulation", "programs/adapter", "programs/recovery",
         "programs/directed", "programs/sweep", "programs/subject",

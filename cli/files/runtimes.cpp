@@ -22,7 +22,7 @@
 #include "model/kit/fields.h"
 #include "model/user_text.h"
 #include "programs/confinement/confinement.h"
-#include "programs/postgres/migrations.h"
+#include "programs/stores/postgres/migrations.h"
 
 namespace scrutineer::cli {
 namespace {

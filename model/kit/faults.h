@@ -36,6 +36,7 @@ enum class Fault : std::uint8_t {
   failed_dial,
   power_loss,
   store_error,
+  store_restart,
 };
 
 /// What a program must have for a search to cause the fault.
@@ -148,11 +149,13 @@ inline constexpr auto faults = std::to_array<FaultRow>({
      .key = "power_loss",
      .advice = "a power loss drops what is not synced. Sync each file, and its folder after a "
                "rename, before the node acts on it; or, to accept that risk"},
-    {.fault = Fault::store_error, .name = "an error of the server", .needs = Needs::own_switch,
+    {.fault = Fault::store_error, .name = "an error of the server",
+     .plural = "errors of the server", .needs = Needs::own_switch,
      .comes_with = Fault::failed_call,
      .key = "store_errors",
      .advice = "a store may answer with an error of its own, such as READONLY or 429. Handle it as "
                "a failed call; or, if your store never does"},
+    {Fault::store_restart, "a restart of the store", "restarts of the store"},
 });
 // clang-format on
 

@@ -53,7 +53,7 @@ bool loads_code(const Command& command) {
 }  // namespace
 
 ProcessPool::ProcessPool(Command its_command)
-    : command(std::move(its_command)), postgres(folder_of_adapter(command)) {}
+    : command(std::move(its_command)), stores(folder_of_adapter(command)) {}
 
 void require_no_more(Process& process, const Process::Response& response, std::size_t count,
                      milliseconds wait) {
@@ -183,8 +183,9 @@ std::string ProcessPool::greet(Process& process, const std::string& hello, Purpo
   }
   require_no_more(process, response, 1);
   has_store_ = Environment::of(answer).has_service();
-  if (Environment::of(answer).has_connections)
-    process.store = std::make_shared<postgres::Party>(postgres, hello, response.lines[0]);
+  std::shared_ptr<stores::Party> party;
+  if (!Environment::of(answer).hosted.empty() && !process.has_sockets)
+    process.store = party = std::make_shared<stores::Party>(stores, hello, response.lines[0]);
   process.greeting = hello;
   process.reader = 0;
   process.position.reset();
@@ -195,10 +196,11 @@ std::string ProcessPool::greet(Process& process, const std::string& hello, Purpo
     caveats_[hello].warnings = texts_in(answer, "warns");
     caveats_[hello].relies_on = texts_in(answer, "relies_on");
   }
-  if (process.store) {
-    std::ranges::move(process.store->assumptions(),
+  if (party) {
+    std::ranges::move(party->provider.assumptions(party->options),
                       std::back_inserter(caveats_[hello].assumptions));
-    std::ranges::move(process.store->warnings(), std::back_inserter(caveats_[hello].warnings));
+    std::ranges::move(party->provider.warnings(party->options),
+                      std::back_inserter(caveats_[hello].warnings));
   }
   return response.lines[0];
 }

@@ -16,7 +16,7 @@
 #include <vector>
 
 #include "programs/cache/store_writes.h"
-#include "programs/postgres/party.h"
+#include "programs/stores/party.h"
 #include "programs/wire/child.h"
 #include "programs/wire/overtime.h"
 
@@ -60,7 +60,7 @@ class ProcessPool {
 
   const Command command;
   Overtime overtime;
-  postgres::Host postgres;  // It starts no server unless the program asks for one.
+  stores::Host stores;
   StoreWrites store_writes;
   // Only the thread that reads the settings may write the following members.
   std::string first_greeting;

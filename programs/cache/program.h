@@ -222,7 +222,7 @@ class Program {
     return is_live() ? pool_->caveats(hello) : ProcessPool::Caveats();
   }
   [[nodiscard]] std::vector<std::string> failing_statements() const {
-    return is_live() ? pool_->postgres.failing_statements(hello) : std::vector<std::string>();
+    return is_live() ? pool_->stores.failing_calls(hello) : std::vector<std::string>();
   }
   /// Returns "" unless the calls so far may write beside the lease, and `fencing` is off.
   [[nodiscard]] std::string warning_on_fencing() const {

@@ -2,7 +2,7 @@
 
 #include <re2/re2.h>
 
-#include "programs/postgres/scripts.h"
+#include "programs/stores/postgres/scripts.h"
 #include "programs/wire/reading.h"
 
 namespace scrutineer::node {

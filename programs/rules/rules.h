@@ -60,7 +60,7 @@ struct Meaning {
     answer,
     close,
     cut,
-    stall  // Like `serve`, but PostgreSQL may stop half way (`programs/postgres/stalls.h`).
+    stall  // Like `serve`, but PostgreSQL may stop half way (`programs/stores/postgres/stalls.h`).
   };
   Step step = Step::input;
   std::string name = {};  // The program's own name for the input.

@@ -117,7 +117,7 @@ class ProgramOffer : public sweep::Offer {
   }
 
   [[nodiscard]] std::vector<std::string> warnings(const Check& check) const override {
-    std::vector<std::string> all = program_->pool().postgres.failing_statements("");
+    std::vector<std::string> all = program_->pool().stores.failing_calls("");
     if (std::string text = program_of(check).warning_on_fencing(); !text.empty())
       all.push_back(std::move(text));
     return all;

@@ -10,8 +10,8 @@
 #include <nlohmann/json.hpp>
 
 #include "model/user_text.h"
-#include "programs/postgres/labels.h"
 #include "programs/properties/view_properties.h"
+#include "programs/stores/postgres/labels.h"
 #include "programs/wire/sites.h"
 #include "properties/ready_premises.h"
 #include "traces/explain/wording.h"

@@ -53,7 +53,8 @@ void keep_end(std::string& log) { log.erase(0, log.size() - std::min(log.size(),
 
 }  // namespace
 
-Process::Process(const Command& command) : confinement_(command.confinement) {
+Process::Process(const Command& command)
+    : has_sockets(command.has_sockets), confinement_(command.confinement) {
   try {
     spawn(command);
   } catch (const std::system_error& error) {

@@ -13,6 +13,7 @@
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <string>
 #include <string_view>
@@ -25,13 +26,10 @@
 #include "model/function_ref.h"
 #include "programs/wire/language.h"
 
-namespace scrutineer::postgres {
-class Party;
-}  // namespace scrutineer::postgres
-
 namespace scrutineer::node {
 
 class Confinement;
+class StoreEnd;
 
 /// WorkStopped reports this moment if a limit ends a build, a `hello` or the first walks.
 inline constexpr const char* before_ready = "before the node program was ready";
@@ -46,6 +44,11 @@ struct Command {
   std::chrono::milliseconds timeout{2000};  // This limit applies to each step.
   Code code = {};
   std::shared_ptr<Confinement> confinement = {};  // Tools and hand-written programs have none.
+  /// The process runs whole clients on simulated sockets. It gets the variable SCRUTINEER_SOCKETS.
+  bool has_sockets = false;
+  /// If a program with whole clients needs a build of its own, this makes it and returns its words.
+  /// It throws like the first build.
+  std::shared_ptr<const std::function<std::vector<std::string>()>> build_for_sockets = {};
 
   auto operator<=>(const Command&) const = default;
 };
@@ -89,6 +92,7 @@ class Process {
   /// Returns the tail of what the program has written to standard error since the last call.
   [[nodiscard]] std::string take_log();
 
+  const bool has_sockets;    // See `Command`.
   int exit_status = -1;      // It is -1 until the process exits by itself.
   std::string greeting;      // The last `hello` request that the process answered.
   bool has_stepped = false;  // True after the first request for a step.
@@ -100,7 +104,7 @@ class Process {
   /// The node's current state, in a form that the claim's user chooses. Empty means unknown.
   std::any position;
   /// If set, this answers the requests to the store in place of the program.
-  std::shared_ptr<postgres::Party> store;
+  std::shared_ptr<StoreEnd> store;
 
  private:
   void spawn(const Command& command);
@@ -117,6 +121,18 @@ class Process {
   pid_t program_ = 0;
   std::string unread_;
   std::string log_;
+};
+
+/// The store's end of the wire, if Scrutineer itself plays the store.
+class StoreEnd {
+ public:
+  using AskProcess = FunctionRef<Process::Response(std::string_view, std::size_t)>;
+
+  virtual ~StoreEnd() = default;
+  /// Answers the store's lines of the text, and passes the others on in one piece. `heed_limits`
+  /// may throw. REQUIRES: each line ends in a newline.
+  [[nodiscard]] virtual Process::Response ask(std::string_view text, AskProcess ask_process,
+                                              FunctionRef<void()> heed_limits) = 0;
 };
 
 }  // namespace scrutineer::node

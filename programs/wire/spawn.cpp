@@ -27,6 +27,8 @@ int spawn_with(pid_t& started, Command command, const posix_spawn_file_actions_t
   std::vector<char*> variables;
   for (char** one = environ; *one != nullptr; ++one) variables.push_back(*one);
   for (std::string& one : kept_variables) variables.push_back(one.data());
+  std::string sockets = "SCRUTINEER_SOCKETS=1";
+  if (command.has_sockets) variables.push_back(sockets.data());
   int error = 0;
   const auto spawn = [&] {
     variables.push_back(nullptr);

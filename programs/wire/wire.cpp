@@ -311,7 +311,11 @@ Environment Environment::of(const json& greeting) {
   if (ages.is_number()) all.age_max = ages;
   if (member_of(greeting, "events") != true) return all;
   all.reads = texts_in(greeting, "reads");
-  all.has_connections = member_of(greeting, "postgres").is_object();
+  for (const char* name : hosted_stores) {
+    if (member_of(greeting, name).is_object()) all.hosted = name;
+  }
+  all.has_sockets = !all.hosted.empty() && member_of(greeting, "sockets") == true;
+  all.has_connections = all.hosted == "postgres";
   if (all.has_connections) all.age_max = exact_ages;
   return all;
 }

@@ -5,6 +5,7 @@
 // values have the same number exactly if they are equal, whatever the order of their members.
 #pragma once
 
+#include <array>
 #include <compare>
 #include <cstdint>
 #include <map>
@@ -38,6 +39,10 @@ void leave_out(nlohmann::json& value, const std::set<std::string>& names);
 /// Returns the beginning of a line, quoted and safe to print.
 [[nodiscard]] std::string quoted_line(std::string_view line);
 
+/// An answer to hello with an object of such a name lets Scrutineer play that store.
+inline constexpr std::array<const char*, 4> hosted_stores = {"postgres", "redis", "kubernetes",
+                                                             "etcd"};
+
 /// The service and the clock that a program declares in its answer to hello. The service has the
 /// number `no_server`.
 struct Environment {
@@ -48,6 +53,8 @@ struct Environment {
   std::vector<std::string> reads = {};  // The types of read-only calls, which never become orphans.
   /// Scrutineer plays the store on PostgreSQL, and each name of a call is a connection.
   bool has_connections = false;
+  std::string hosted = {};   // Scrutineer plays this store, which is one of `hosted_stores`.
+  bool has_sockets = false;  // A simulation runs whole clients of that store, on real timers.
 
   /// No call reaches this age under finite `max_delay` and `max_drift`, so this cap loses nothing.
   static constexpr int exact_ages = 511;

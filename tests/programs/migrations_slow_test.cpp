@@ -2,7 +2,7 @@
 #include <doctest/doctest.h>
 
 #include "model/kit/condition.h"
-#include "programs/postgres/migrations.h"
+#include "programs/stores/postgres/migrations.h"
 #include "tests/programs/played_database.h"
 
 namespace scrutineer::test::of_postgres {

@@ -6,7 +6,7 @@
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
 
-#include "programs/postgres/party.h"
+#include "programs/stores/party.h"
 #include "tests/skipping.h"
 
 namespace scrutineer::test::of_postgres {
@@ -14,8 +14,8 @@ namespace scrutineer::test::of_postgres {
 using nlohmann::json;
 
 // All cases share one server.
-inline postgres::Host& shared_host() {
-  static postgres::Host host("");
+inline stores::Host& shared_host() {
+  static stores::Host host("");
   return host;
 }
 
@@ -69,10 +69,12 @@ class PlayedDatabase {
 
   [[nodiscard]] std::string due() const { return last.value("due", json::array()).dump(); }
   [[nodiscard]] std::vector<std::string> failing() const {
-    return shared_host().failing_statements(hello_);
+    return shared_host().failing_calls(hello_);
   }
 
-  [[nodiscard]] std::string warnings() const { return json(party_.warnings()).dump(); }
+  [[nodiscard]] std::string warnings() const {
+    return json(party_.provider.warnings(party_.options)).dump();
+  }
 
   json last;
 
@@ -84,7 +86,7 @@ class PlayedDatabase {
 
   static inline int count = 0;
   std::string hello_;
-  postgres::Party party_;
+  stores::Party party_;
   std::map<std::string, json> sessions_;
 };
 

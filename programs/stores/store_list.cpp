@@ -1,0 +1,19 @@
+// The list of stores. `node::hosted_stores` has their names for the wire.
+#include "model/contract.h"
+#include "programs/stores/postgres/provider.h"
+#include "programs/stores/store.h"
+
+namespace scrutineer::stores {
+
+std::unique_ptr<Provider> provider_of(std::string_view name, const std::filesystem::path& folder) {
+  // ---- redis
+
+  // ---- kubernetes
+
+  // ---- etcd
+
+  SCRUTINEER_REQUIRES(name == "postgres");
+  return postgres::make_provider(folder);
+}
+
+}  // namespace scrutineer::stores
