@@ -52,6 +52,7 @@ foreach(name edit bsd md tinfo)  # what libedit needs comes with it
   list(APPEND EDIT_LIBRARIES ${${name}_library})
 endforeach()
 find_path(PEGTL_INCLUDE_DIR tao/pegtl.hpp REQUIRED)
+find_path(PROTOZERO_INCLUDE_DIR protozero/pbf_reader.hpp REQUIRED)
 find_path(LUA_INCLUDE_DIR lua.hpp PATH_SUFFIXES lua5.4 REQUIRED)
 find_library(LUA_LIBRARY NAMES liblua5.4.a lua5.4 REQUIRED)
 find_path(RE2_INCLUDE_DIR re2/re2.h REQUIRED)
@@ -191,7 +192,7 @@ target_include_directories(scrutineer_needs INTERFACE ${PROJECT_SOURCE_DIR})
 target_include_directories(scrutineer_needs SYSTEM INTERFACE
   ${CLI11_INCLUDE_DIR} ${EDIT_INCLUDE_DIR} ${LUA_INCLUDE_DIR} ${PEGTL_INCLUDE_DIR}
   ${RE2_INCLUDE_DIR} ${SECCOMP_INCLUDE_DIR} ${TOMLPLUSPLUS_INCLUDE_DIR} ${ZLIB_INCLUDE_DIR}
-  ${ZSTD_INCLUDE_DIR})
+  ${PROTOZERO_INCLUDE_DIR} ${ZSTD_INCLUDE_DIR})
 target_compile_definitions(scrutineer_needs INTERFACE SCRUTINEER_VERSION="${PROJECT_VERSION}")
 target_link_libraries(scrutineer_needs INTERFACE
   Boost::headers TBB::tbb fmt::fmt nlohmann_json::nlohmann_json scrutineer_warnings)
