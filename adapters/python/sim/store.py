@@ -36,6 +36,7 @@ class Store:
     settings: Json = {}
     # If set, Scrutineer itself plays the store, and these members of `hello` describe it.
     hosted: Json = {}
+    has_sockets = False  # Simulations run the unpatched clients of such a store.
     shows_terms = False  # The view of such a store has `term` and `write_term`.
     lacked_methods = ""  # A refusal also lists the calls of methods that match this pattern.
 

@@ -1,15 +1,19 @@
 """Lists the versions of Python and of libraries that the runtime is tested with.
 
 A new major version may retry, time out or schedule in a way that our stand-ins hide, so a verdict
-on it could be wrong. It is refused unless the user accepts that with a setting.
+on it could be wrong. It is refused unless the user accepts that with a setting. A simulation that
+runs whole clients patches none, so it takes any version of them.
 """
+import importlib.util
 import re
 import sys
+from collections.abc import Callable
 from typing import NamedTuple
 
 from wire import Json
 
-from .base.failures import refuse
+from .base.failures import Failure, refuse
+from .base.patching import RUNS_WHOLE_CLIENTS
 
 SETTING = "untested_versions"
 SETTINGS: Json = {SETTING: {
@@ -33,6 +37,21 @@ TESTED = {
 }
 in_use = {"Python": "{}.{}.{}".format(*sys.version_info)}
 store_classes: dict[str, type] = {}
+failed_patches: dict[type, str] = {}  # Each class of stores has the reason.
+
+
+def patch_client(package: str, store_class: type, patch: Callable[[], None]) -> None:
+    """Runs `patch`, which imports what it needs, if this process searches and has the package.
+
+    If the patch does not fit the installed version, only searches are refused.
+    """
+    if RUNS_WHOLE_CLIENTS or not (package in sys.modules or importlib.util.find_spec(package)):
+        return
+    try:
+        patch()
+    except (SystemExit, ImportError, AttributeError) as error:
+        Failure.answer = None
+        failed_patches[store_class] = f"{package} cannot be patched for a search ({error})"
 
 
 def uses(name: str, version: str, store_class: type = object) -> None:
@@ -45,6 +64,8 @@ def forget_unused(store: object) -> None:
     for name, kind in store_classes.items():
         if not isinstance(store, kind):
             del in_use[name]
+    for kind in [one for one in failed_patches if not isinstance(store, one)]:
+        del failed_patches[kind]
 
 
 def parts_of(version: str) -> list[int]:
@@ -66,7 +87,10 @@ def warnings(settings: Json) -> list[str]:
     return [f"{text}, so the verdict may be wrong" for text in untested() if settings[SETTING]]
 
 
-def require_tested(settings: Json) -> None:
+def require_tested(settings: Json, may_run_whole_clients: bool) -> None:
     """A start calls this, because the first hello comes without the user's settings."""
     if not settings[SETTING] and (texts := untested()):
-        refuse("; ".join(texts), f"install a tested version, or go on with --set {SETTING}=true")
+        refuse("; ".join(texts), f"install a tested version, or go on with --set {SETTING}=true",
+               search_only=may_run_whole_clients and not texts[0].startswith("Python"))
+    for text in failed_patches.values():
+        refuse(text, "install a tested version", search_only=may_run_whole_clients)

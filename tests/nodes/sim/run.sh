@@ -19,6 +19,7 @@ case $name in
   obstacles) need_python eventlet gevent ;;
   web) need_tools etcd && need_python etcd etcd3 etcd3gw kubernetes aiohttp httpx ;;
   *stores) need_python redis fakeredis lupa kubernetes ;;
+  whole_clients) need_tools redis-server && need_python redis requests httpx aiohttp ;;
   *) need_python ;;
 esac
 python=${PYTHON:-/usr/bin/python3}

@@ -9,7 +9,8 @@ import greenlet
 
 import wire
 
-from .places import is_in_adapter, line_of, lines_in, owner_of, place_in, user_modules
+from .places import (PACKAGE, is_in_adapter, line_of, lines_in, outward, owner_of, place_in,
+                     user_modules)
 
 SLIPS = (AttributeError, TypeError, NameError, LookupError, ImportError, ValueError,
          ZeroDivisionError)
@@ -23,6 +24,7 @@ class FailureGlobals:
     """Records the step's first refusal or panic, even if the code catches the exception."""
 
     answer: wire.Json | None = None
+    is_of_client = False  # The refusal comes from a patched client of the store.
     stack: list[tuple[FrameType, int]] = []  # A panic's stack begins with the innermost call.
     event = ""  # A trace says this of that call's line.
 
@@ -30,8 +32,12 @@ class FailureGlobals:
 Failure = FailureGlobals()
 
 
-def refuse(what: str, advice: str, asks: wire.Json | None = None,
-           search_only: bool = False) -> NoReturn:
+def is_in_client(frame: FrameType) -> bool:
+    return str(frame.f_globals.get("__name__")).startswith(f"{PACKAGE}.stores.")
+
+
+def refuse(what: str, advice: str, asks: wire.Json | None = None, search_only: bool = False,
+           is_of_client: bool = False) -> NoReturn:
     """Ends the step as unsupported. `asks` has the lowest settings that would avoid the refusal.
 
     With `search_only`, the caller promises that a simulation runs the same code.
@@ -40,6 +46,8 @@ def refuse(what: str, advice: str, asks: wire.Json | None = None,
     text = f"{what}{line and ' at '}{line}; {advice}"
     if Failure.answer and (scheduler := greenlet.getcurrent().parent):
         scheduler.switch()  # A loop that catches every exception would retry for ever.
+    if not Failure.answer:
+        Failure.is_of_client = is_of_client or any(map(is_in_client, outward(sys._getframe())))
     answer = {"unsupported": text, "asks": asks, "search_only": search_only}
     Failure.answer = Failure.answer or {name: one for name, one in answer.items() if one}
     raise Stop(text)
@@ -89,7 +97,7 @@ def panic_here(what: str, frame: FrameType, line: int) -> NoReturn:
 
 def panic(error: BaseException, advice: str = "") -> None:
     if not Failure.answer:
-        Failure.event = "the exception comes"
+        Failure.event, Failure.is_of_client = "the exception comes", False
         Failure.stack = list(traceback.walk_tb(error.__traceback__))[::-1]
         place = place_in(Failure.stack)
         place = place and f" at {place}"

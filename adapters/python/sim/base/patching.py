@@ -4,6 +4,7 @@ If a library renames a function, a plain assignment still succeeds. The real fun
 unnoticed, and a verdict could be wrong. So every patch names its target through this module.
 """
 import importlib.machinery
+import os
 import sys
 from collections.abc import Callable
 from typing import Any, NoReturn
@@ -12,6 +13,8 @@ from .failures import Failure
 
 Patch = tuple[Any, str, Any]  # A patch has a module or class, a member's name, and the stand-in.
 import_hooks: dict[str, Callable[[Any], None]] = {}
+# This process only simulates. No client of the store is patched, and each has sockets to it.
+RUNS_WHOLE_CLIENTS = os.environ.get("SCRUTINEER_SOCKETS") == "1"
 
 
 def fail(owner: Any, name: str) -> NoReturn:

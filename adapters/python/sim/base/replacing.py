@@ -91,7 +91,8 @@ def offer_for(code: CodeType, names: dict[str, Any], caller: FrameType | None = 
             f'{f"lambda {parameters}".strip()}: {result})')
 
 
-def refuse_call(what: str, advice: str, search_only: bool = False) -> NoReturn:
+def refuse_call(what: str, advice: str, search_only: bool = False,
+                is_of_client: bool = False) -> NoReturn:
     """Refuses, and offers to replace the user's innermost function.
 
     At the top level of a module that is too late, so it offers the library's function instead.
@@ -107,4 +108,4 @@ def refuse_call(what: str, advice: str, search_only: bool = False) -> NoReturn:
             if offer := offer_for(frame.f_code, frame.f_globals, frame.f_back):
                 break
         callee = frame if owner == "library" else None
-    refuse(what, advice + offer, search_only=search_only)
+    refuse(what, advice + offer, search_only=search_only, is_of_client=is_of_client)

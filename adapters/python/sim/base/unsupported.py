@@ -4,9 +4,11 @@ Otherwise the code would get an AttributeError or a TypeError that the real libr
 might catch that error, or be blamed for it.
 """
 import inspect
+import sys
 from collections.abc import Callable
 from typing import Any, NoReturn, TypeVar
 
+from .failures import is_in_client
 from .replacing import refuse_call
 
 Kind = TypeVar("Kind", bound=type)
@@ -18,14 +20,15 @@ PROTOCOLS = {f"__{name}__" for name in (
 class MissingMember:
     """Refuses every access to a member that only the real class has."""
 
-    def __init__(self, name: str, advice: str) -> None:
-        self.name, self.advice = name, advice
+    def __init__(self, name: str, advice: str, is_of_client: bool = True) -> None:
+        self.name, self.advice, self.is_of_client = name, advice, is_of_client
 
     def __get__(self, instance: object, _: object = None) -> Any:
         return self if instance is None else self()
 
     def __call__(self, *_: object, **__: object) -> NoReturn:
-        refuse_call(f"{self.name} is used, which its stand-in lacks", self.advice)
+        refuse_call(f"{self.name} is used, which its stand-in lacks", self.advice,
+                    is_of_client=self.is_of_client)
 
     __set__ = __delete__ = __call__
 
@@ -39,17 +42,20 @@ def stands_in_for(real: type, advice: str) -> Callable[[Kind], Kind]:
 
     The class must annotate its instance attributes, or they count as missing.
     """
+    is_of_client = is_in_client(sys._getframe(1))
+
     def add_refusals(kind: Kind) -> Kind:
         annotated = {name for base in kind.__mro__ for name in getattr(base, "__annotations__", ())}
         for name in public_names(real) - public_names(kind) - annotated:
-            setattr(kind, name, MissingMember(f"{real.__name__}.{name}", advice))
+            setattr(kind, name, MissingMember(f"{real.__name__}.{name}", advice, is_of_client))
         return kind
     return add_refusals
 
 
 def refusal(what: str, advice: str) -> Callable[..., NoReturn]:
     """Returns a stand-in for a function that cannot be imitated."""
-    return lambda *_, **__: refuse_call(what, advice)
+    is_of_client = is_in_client(sys._getframe(1))
+    return lambda *_, **__: refuse_call(what, advice, is_of_client=is_of_client)
 
 
 def refused_by(function: Any) -> str:

@@ -5,10 +5,10 @@ both to a simulation.
 """
 from .interface import Time
 from .jumping import JUMP_S, JumpingClock
-from .simulated import LeaseClock, PeerClock
+from .simulated import LeaseClock, PeerClock, WholeClientClock
 from .ticking import TickingClock
 
-__all__ = ["LeaseClock", "PeerClock", "configure", "restart"]
+__all__ = ["LeaseClock", "PeerClock", "WholeClientClock", "configure", "restart"]
 
 
 def configure(tick_s: float | None, rounds_up: bool = False) -> None:

@@ -3,6 +3,8 @@ import math
 from collections.abc import Callable, Iterable
 from typing import Any
 
+from wire import Json
+
 from .interface import MICROSECOND_S, Alarm
 from .jumping import JumpingClock
 from .ticking import TickingClock
@@ -55,3 +57,11 @@ class PeerClock(JumpingClock):
         if alarms := super().set_timer(seconds, handle):
             self.note_timer(alarms[0])
         return alarms
+
+
+class WholeClientClock(PeerClock):
+    def start_node(self, begin: Callable[[], None]) -> None:
+        """The node waits, since nodes that all began at once would poll in step for ever."""
+
+    def preempts_start(self, settings: Json) -> bool:
+        return False

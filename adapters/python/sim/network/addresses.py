@@ -1,6 +1,7 @@
 """Gives each node its address, and finds the node behind a host and a port."""
 import functools
 import re
+import zlib
 from collections.abc import Callable, Sequence
 from typing import Any, NoReturn
 
@@ -23,6 +24,8 @@ class Addresses:
     given: AddressesOf | None = None  # The adapter passes this to sim.main.
     # A store that speaks HTTP has all addresses that no node has.
     dial_store: Callable[[int], Any] | None = None
+    has_store = False  # A store with sockets has all addresses that no node has.
+    names: dict[str, str] = {}  # Each name of the store has an IP address of its own.
 
 
 def set_addresses(given: AddressesOf | None) -> None:
@@ -94,8 +97,15 @@ def is_multicast(ip: str) -> bool:
 
 def resolve(host: str, port: int) -> str:
     return table().ips.get(host.lower()) or (
-        host if NUMERIC.fullmatch(host) else
+        host if NUMERIC.fullmatch(host) else ip_of_store(host) if Addresses.has_store else
         STORE if Addresses.dial_store else refuse_address(host, port))
+
+
+def ip_of_store(host: str) -> str:
+    code = zlib.crc32(host.encode())
+    ip = f"127.{1 + code % 250}.{code >> 8 & 255}.{1 + (code >> 16) % 250}"
+    Addresses.names[ip] = host
+    return ip
 
 
 def is_foreign(address: Address, is_own_port: bool) -> bool:

@@ -56,10 +56,13 @@ class NetworkGlobals:
         self.last_number = self.nonce = 0
         self.streams: dict[tuple[str, bool], Any] = {}
         self.heard: set[object] = set()
+        self.dialled = 0  # The node has opened this many connections to the store.
+        self.to_store: dict[int, Any] = {}  # Scrutineer still knows these, by their numbers.
 
     def begin_step(self, request: Json) -> None:
         self.given_up: list[int] = []
-        self.dials = 0
+        self.socket_events: list[Json] = []
+        self.dials = self.store_writes = 0
         self.failing_dial = request["at"] if request.get("fail") == "dial" else 0
 
     def next_number(self) -> int:

@@ -79,6 +79,9 @@ def with_one_slot(real: Function) -> Function:
 
 
 def patch_urllib3(urllib3: Any) -> None:
+    if patching.RUNS_WHOLE_CLIENTS:
+        return
+
     def retries_left(_: Any, method: str, url: str, body: Any = None, headers: Any = None,
                      retries: Any = None, *more: Any, **options: Any) -> Any:
         return retries, options.get("redirect")
@@ -182,6 +185,8 @@ def httpx_response(end: Connection, method: str) -> Any:
 
 
 def patch_httpx(httpx: Any) -> None:
+    if patching.RUNS_WHOLE_CLIENTS:
+        return
     for kind, method in ((httpx.HTTPTransport, "handle_request"),
                          (httpx.AsyncHTTPTransport, "handle_async_request")):
         for name in ("__init__", method):
@@ -229,11 +234,13 @@ def patch_aiohttp(aiohttp: Any) -> None:
                 raise aiohttp.ClientConnectorError(connection._key, cause) from injected(cause)
             raise injected(error)
 
+    # aiodns would ask a real server.
+    patching.replace(aiohttp.connector, "DefaultResolver", aiohttp.ThreadedResolver)
+    if patching.RUNS_WHOLE_CLIENTS:
+        return
     patching.replace(aiohttp.ClientResponse, "start", start)
     if "uncancel" not in aiohttp.helpers.TimerContext.__exit__.__code__.co_names:
         patching.wrap(aiohttp.helpers.TimerContext, "__exit__", uncancelling)
-    # aiodns would ask a real server.
-    patching.replace(aiohttp.connector, "DefaultResolver", aiohttp.ThreadedResolver)
 
 
 def refuse_zeromq(zmq: Any) -> None:

@@ -6,8 +6,9 @@ import os
 from collections.abc import Callable, Sequence
 from typing import Any
 
+from ..base.patching import RUNS_WHOLE_CLIENTS
 from ..clock.interface import Alarm, alarms_after
-from ..sched.exits import injected
+from ..sched.exits import Error, Incarnation, injected
 from ..sched.scheduler import Scheduler, Strand, block, wake
 from ..standin import jitter
 from . import addresses, calls
@@ -19,13 +20,20 @@ def misuse(number: int) -> OSError:
     return OSError(number, os.strerror(number))
 
 
+def of_network(error: Error) -> Error:
+    """If nobody catches a peer's error, that is not a panic. fatal_errors.py judges a store's."""
+    if not RUNS_WHOLE_CLIENTS:
+        return injected(error)
+    Incarnation.note_call(has_failed=True)
+    return error
+
+
 def failure(number: int) -> OSError:
-    """Returns an error that the network causes. If nobody catches it, that is not a panic."""
-    return injected(misuse(number))
+    return of_network(misuse(number))
 
 
 def timed_out() -> OSError:
-    return injected(TimeoutError("timed out"))
+    return of_network(TimeoutError("timed out"))
 
 
 def free_port(protocol: str, choice: int) -> int:
@@ -85,6 +93,9 @@ class Endpoint:
         """As on Linux, this wakes no thread that waits for the socket."""
         self.is_closed = True
         self.unbind()
+
+    def set_keepalive(self, keepalive_us: int) -> None:
+        """Only a connection to the store can go silent for ever."""
 
     def name_deadline(self, alarm: Alarm) -> None:
         if self.is_call and not Network.has_store:

@@ -7,16 +7,15 @@ from collections.abc import Callable
 from typing import Any
 
 from ..base import patching
-from ..base.unsupported import refusal
-from ..sched.exits import injected
 from ..standin.event_loop import Loop
 from . import selecting, sockets
-from .endpoints import Endpoint
+from .endpoints import Endpoint, of_network
 
-SelectorLoop: Any = asyncio.selector_events.BaseSelectorEventLoop
+SelectorLoop: Any = asyncio.SelectorEventLoop
 BORROWED = re.compile(r"_?sock_(?!sendfile).*|(add|remove)_(reader|writer)|_(start|stop)_serving|"
-                      r"_accept_connection.*|_make_(socket|datagram)_transport|_ensure_fd.*|"
-                      r"create_(connection|server|datagram_endpoint)|connect_accepted_socket")
+                      r"_accept_connection.*|_make_(socket|ssl|datagram)_transport|_ensure_fd.*|"
+                      r"create_(connection|server|datagram_endpoint)|connect_accepted_socket|"
+                      r"start_tls|create_unix_connection")
 
 
 class Watch:
@@ -71,7 +70,7 @@ async def sock_connect(loop: Loop, sock: Any, address: Any) -> None:
     try:
         await SelectorLoop.sock_connect(loop, sock, address)
     except ConnectionError as error:  # asyncio has made this error from a number.
-        raise injected(error)
+        raise of_network(error)
 
 
 def report_to_handler(real: Callable[..., None]) -> Callable[..., None]:
@@ -92,7 +91,7 @@ def install() -> None:
         members["_remove_" + name] = functools.partialmethod(remove_watch, reads)
     # Transports need the last two only for a check of their users, and for their repr.
     members.update(getaddrinfo=getaddrinfo, sock_connect=sock_connect,
-                   _make_ssl_transport=refusal(*sockets.TLS), _transports=property(lambda _: {}),
+                   _transports=property(lambda _: {}),
                    _selector=types.SimpleNamespace(get_key={}.__getitem__))
     for name, member in members.items():
         setattr(Loop, name, member)

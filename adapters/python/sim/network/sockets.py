@@ -2,6 +2,7 @@
 import _socket
 import errno
 import operator
+import os
 import socket
 import ssl
 import sys
@@ -17,16 +18,19 @@ from ..sched.scheduler import Scheduler, lowest_free
 from ..standin.chance.sources import Draws, is_plain
 from ..standin.isolation import NETWORK
 from . import addresses, calls, endpoints, traffic
-from .addresses import LOOPBACK, Address
+from .addresses import LOOPBACK, Address, Addresses
 from .calls import Network
 from .datagrams import Mailbox
 from .endpoints import Connection, Endpoint, Listener, misuse
 from .socket_files import SocketFile, copy_into
+from .store_sockets import StoreConnection
 
 RealSocket: Any = socket.socket
 FIRST_DESCRIPTOR = 1 << 28  # No real file has so high a number.
 HTTP_CLIENTS = ("http.client", "urllib3.", "httpcore", "aiohttp.", "aiohappyeyeballs.")
 FLAGS = int(socket.MSG_PEEK | socket.MSG_DONTWAIT | socket.MSG_WAITALL | socket.MSG_NOSIGNAL)
+# These are Linux's defaults for the seconds of silence, those between probes, and the probes.
+KEEPALIVE = {socket.TCP_KEEPIDLE: 7200, socket.TCP_KEEPINTVL: 75, socket.TCP_KEEPCNT: 9}
 TLS = ("TLS is used", "give the code addresses with http://, or switch its TLS off")
 
 
@@ -80,13 +84,30 @@ class Socket:
     def _open_end(self, flags: int = 0) -> Any:
         if self._end.is_closed:
             raise misuse(errno.EBADF)
-        if self.family not in (socket.AF_INET, socket.AF_INET6) or int(flags) & ~FLAGS or (
-                self.type not in (socket.SOCK_STREAM, socket.SOCK_DGRAM)):
+        is_known = self.family in (socket.AF_INET, socket.AF_INET6) and self.type in (
+            socket.SOCK_STREAM, socket.SOCK_DGRAM) or self._has_path() and Addresses.has_store
+        if not is_known or int(flags) & ~FLAGS:
             refuse_call(*NETWORK)
         if self._is_early and Scheduler.current is not Scheduler.outside:
             self._is_early = False
             self._bind(self._end.port)
         return self._end
+
+    def _has_path(self) -> bool:
+        return self.family == socket.AF_UNIX and self.type == socket.SOCK_STREAM
+
+    def _keepalive_us(self) -> int:
+        if not self._options.get(f"{socket.SOL_SOCKET:d} {socket.SO_KEEPALIVE:d}"):
+            return 0
+        idle, interval, count = (self._options.get(f"{socket.IPPROTO_TCP:d} {option:d}", usual)
+                                 for option, usual in KEEPALIVE.items())
+        return int(idle + interval * count) * 10**6
+
+    def _dial(self, address: Any) -> Connection:
+        if not self._has_path():
+            return traffic.dial(*checked(address), is_for_http(), keepalive_us=self._keepalive_us())
+        calls.need_thread()
+        return StoreConnection(os.fsdecode(address), (addresses.STORE, 0))
 
     def _become(self, end: Endpoint) -> None:
         self._end.unbind()
@@ -107,6 +128,8 @@ class Socket:
             self._end.bind(port or endpoints.free_port(self._end.protocol, 0))
 
     def bind(self, address: Any) -> None:
+        if self._has_path():
+            refuse_call(*NETWORK)
         if self._open_end().port:
             raise misuse(errno.EINVAL)
         self._host, port = checked(address)
@@ -131,13 +154,13 @@ class Socket:
 
     def connect(self, address: Any) -> None:
         end = self._open_end()
-        host, port = checked(address)
         if isinstance(end, Mailbox):
+            host, port = checked(address)
             end.remote = resolve(host, port), port
             return
         if isinstance(end, Connection) and not end.is_broken:
             raise misuse(errno.EALREADY if end.is_connecting else errno.EISCONN)
-        self._become(traffic.dial(host, port, is_for_http()))
+        self._become(self._dial(address))
         if self.timeout == 0 and self._end.is_connecting:
             raise misuse(errno.EINPROGRESS)
         self._wait(self._end.is_writable)
@@ -291,7 +314,9 @@ class Socket:
 
     def setsockopt(self, level: int, option: int, value: Any) -> None:
         end = self._open_end()
-        self._options[f"{level:d} {option:d}"] = value
+        before, self._options[f"{level:d} {option:d}"] = self._keepalive_us(), value
+        if self._keepalive_us() != before:
+            end.set_keepalive(self._keepalive_us())
         if level == socket.SOL_SOCKET and option == socket.SO_RCVTIMEO:
             refuse_call("SO_RCVTIMEO is set", "use settimeout")
         elif level == socket.SOL_SOCKET and option == socket.SO_BROADCAST:
@@ -396,4 +421,6 @@ def install() -> None:
     patching.replace(socket, "gethostbyname", resolve)
     patching.replace(socket, "gethostbyname_ex", lambda host: (host, [], [resolve(host)]))
     patching.wrap(socket, "setdefaulttimeout", set_default_timeout)
-    patching.replace(ssl.SSLContext, "wrap_socket", refusal(*TLS))
+    for name in "wrap_socket", "wrap_bio":
+        patching.replace(ssl.SSLContext, name, lambda *_, **__: refuse_call(
+            *TLS, search_only=Addresses.has_store))

@@ -13,11 +13,15 @@ from . import addresses, calls, datagrams, exchanges, streams
 from .addresses import Addresses
 from .calls import PACKET, Call, Network
 from .endpoints import Connection, failure, free_port
+from .store_sockets import StoreConnection
 
 
-def dial(host: str, port: int, is_http: bool, is_grpc: bool = False) -> Connection:
+def dial(host: str, port: int, is_http: bool, is_grpc: bool = False,
+         keepalive_us: int = 0) -> Connection:
     calls.need_thread()
     target = (addresses.resolve(host, port), port), ("TCP", port) in Network.ports
+    if Addresses.has_store and not is_grpc and addresses.is_foreign(*target):
+        return StoreConnection(f"{Addresses.names.get(host, host)}:{port}", target[0], keepalive_us)
     if is_http and not is_grpc and Addresses.dial_store and addresses.is_foreign(*target):
         to_store: Connection = Addresses.dial_store(port)
         return to_store

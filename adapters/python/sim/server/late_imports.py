@@ -88,7 +88,8 @@ def traces_of_effects() -> list[Any]:
     return [Draws.count, Time.readings, Writes.count, len(WireStep.sent), len(WireStep.bounds),
             len(Scheduler.created), len(Scheduler.ready), len(Incarnation.at_exit),
             len(LazyIds.holders), dict(Signals.handlers), SHARED.getstate(), Scheduler.current.loop,
-            image_of(Disk.names), list(Disk.open), Network.dials, len(Network.ports)]
+            image_of(Disk.names), list(Disk.open), Network.dials, Network.dialled,
+            Network.store_writes, len(Network.ports)]
 
 
 class LateImport:

@@ -10,7 +10,7 @@ from wire import Json
 from ..base.failures import refuse
 from ..clock import timestamps
 from ..clock.interface import Alarm, Time
-from ..network import calls, servers, traffic
+from ..network import calls, servers, store_sockets, traffic
 from ..network.calls import Network
 from ..sched import scheduler, workers
 from ..sched.ballots import Ballots, has_leader
@@ -44,7 +44,7 @@ class NodeParty:
         Workers.may_be_held, Scheduler.overtakers, ServingLines.waiting = False, 0, {}
         TimeSlice.view = self.view
         Ballots.restart(dict if Calls.store else self.view)
-        Scheduler.has_open_call = lambda: bool(Calls.open or Network.calls)
+        Scheduler.has_open_call = lambda: bool(Calls.open or Network.calls or Network.to_store)
 
     def begin(self) -> None:
         self.imported = self.imports.begin_incarnation()
@@ -93,6 +93,8 @@ class NodeParty:
             Time.clock.start_node(self.begin)
         elif request["type"] == "input":
             self.take_input(request["name"])
+        elif request["type"] == "socket":
+            store_sockets.deliver(request)
         elif request["type"] == "deliver" and not is_ignored(request):
             workers.overtake()
             if request["src"] == "store":

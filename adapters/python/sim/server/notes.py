@@ -12,7 +12,9 @@ import greenlet
 from wire import Json, WireStep
 
 from ..base.failures import Failure
-from ..base.places import outward, owner_of, place_in, place_of, stack_of_coroutine
+from ..base.patching import RUNS_WHOLE_CLIENTS
+from ..base.places import is_service, outward, owner_of, place_in, place_of, stack_of_coroutine
+from ..network.calls import Network
 from ..sched.exits import Writes
 from ..sched.scheduler import Scheduler, Strand
 from ..standin.preemptions import TimeSlice
@@ -28,7 +30,8 @@ CLOSE_LINES_MAX = 1000
 
 
 def effects() -> tuple[object, ...]:
-    return TimeSlice.read_view(), len(WireStep.sent), Writes.count, len(WireStep.crash_points)
+    return (TimeSlice.read_view(), len(WireStep.sent), Network.store_writes, Writes.count,
+            len(WireStep.crash_points))
 
 
 def status_of(runner: Any) -> str:
@@ -80,7 +83,8 @@ class Narrator:
         if self.is_beneath_large_project(frame):
             return None
         module = frame.f_globals.get("__name__", "")
-        if module.startswith(ClientFrames.modules) or module in ClientFrames.variables:
+        if module.startswith(ClientFrames.modules) or module in ClientFrames.variables or (
+                RUNS_WHOLE_CLIENTS and is_service(frame)):
             return None  # A store's client runs thousands of lines, and none changes the view.
         if event == "line" and ServingLines.waiting:
             ServingLines.follow(frame)

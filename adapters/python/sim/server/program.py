@@ -97,6 +97,7 @@ def main(name: str, start: Callable[[Host], Node], *, store: Store | None = None
                  'lambda number: f"localhost:{8001 + number}"')
     set_addresses(addresses)
     Addresses.dial_store = getattr(store, "dial_by_http", None)
+    Addresses.has_store = bool(store and store.has_sockets)
     Network.has_store, Network.has_short_connections = store is not None, short_connections
     hides = [*hides, PACKET]
     own = {key: one if isinstance(one, dict) else {"default": one}
@@ -119,6 +120,8 @@ def main(name: str, start: Callable[[Host], Node], *, store: Store | None = None
         bounds = {"servers": 2, **({"max_term": 3} if store.is_fenced or store.shows_terms else {})}
         hello.update(service="store", tick=tick or "1s", usual={**bounds, **(usual or {})},
                      hides=[*hides, *store.hides, "form", "grant"], **store.hosted)
+        if store.has_sockets:
+            hello["sockets"] = True
     Calls.store, Incarnation.may_exit = store, may_exit
     versions.forget_unused(store)
     coverage.end_imports()

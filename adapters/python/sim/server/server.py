@@ -21,6 +21,7 @@ from wire import Json, WireStep
 from .. import choice, clock, versions
 from ..base import remarks
 from ..base.failures import Failure, Stop, panic
+from ..base.patching import RUNS_WHOLE_CLIENTS
 from ..clock import timestamps
 from ..clock.interface import Time, duration_text
 from ..clock.timestamps import without_past
@@ -188,10 +189,16 @@ class Server(wire.WireServer):
 
     def failure(self) -> Json:
         failure = Failure.answer or {}
+        if "unsupported" in failure and Failure.is_of_client and self.may_run_whole_clients():
+            failure = {**failure, "search_only": True}
         if "unsupported" in failure and not failure.keys() & {"asks", "search_only"}:
             return {"unsupported": obstacles.with_others(failure["unsupported"],
                                                          self.imports.current.start)}
         return with_place(failure) if self.explains else failure
+
+    def may_run_whole_clients(self) -> bool:
+        """Says whether other processes can simulate what a patched client cannot do."""
+        return "sockets" in self.hello and not RUNS_WHOLE_CLIENTS
 
     def answer_in_simulation(self, request: Json) -> Json:
         is_start, is_replay = request["type"] == "start", request.get("replay", False)
@@ -334,7 +341,7 @@ class Server(wire.WireServer):
             raise ValueError("no node has been started")
         begin_step(request, is_replay)
         if request["type"] == "start":
-            versions.require_tested(self.settings)
+            versions.require_tested(self.settings, self.may_run_whole_clients())
         self.state = None
         self.set_logging(self.explains and not is_replay and not is_trial)
         if request["type"] == "tick":

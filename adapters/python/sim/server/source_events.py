@@ -10,6 +10,7 @@ import wire
 from wire import Json, WireStep
 
 from ..base.places import owner_of
+from ..network.calls import Network
 
 
 @functools.cache
@@ -59,6 +60,7 @@ class Snapshot:
         self.view, self.owner, self.outline = view, owner, outline_of(owner)
         self.disk: Any = host.load()
         self.sent, self.crash_points = len(WireStep.sent), len(WireStep.crash_points)
+        self.store_writes = Network.store_writes
 
     def events_until(self, now: "Snapshot") -> Iterator[tuple[str, list[str]]]:
         """Yields the text of each source event, and what the event has changed."""
@@ -72,6 +74,8 @@ class Snapshot:
             yield "changes " + ", ".join(f"self.{name}" for name in names), ["(state)"]
         if now.disk != self.disk:
             yield "writes the disk", ["(disk)"]
+        if now.store_writes > self.store_writes:
+            yield "sends a request to store", ["(network)"]
         for one in WireStep.sent[self.sent:]:
             kind = one["body"].get("type") if isinstance(one["body"], dict) else None
             yield f"sends {kind or 'a message'} to {one['dest']}", ["(network)"]

@@ -42,6 +42,10 @@ def run_round(party: NodeParty, step: Callable[[Json], None]) -> bool:
     for number in calls:
         if not Incarnation.exit:
             step({"type": "deliver", "src": "store", "call": f"c{number}", "body": None})
+    for number in list(Network.to_store):
+        if not Incarnation.exit:
+            calls.append(number)
+            step({"type": "socket", "socket": number, "event": "reset"})
     if Network.calls and not Incarnation.exit:
         names.append("fail")
         step({"type": "input", "name": "fail"})

@@ -12,6 +12,7 @@ from wire import Json
 from ..base.places import line_of_function, outward, owner_of, stack_of_coroutine
 from ..clock.interface import Alarm, LongWait, duration_text
 from ..network import endpoints
+from ..network.store_sockets import StoreConnection
 from ..sched.scheduler import Scheduler, Strand
 from ..standin import threads
 from ..standin.busy_loops import Rounds
@@ -122,6 +123,9 @@ def for_socket(stack: Stack) -> Wait | None:
     for frame in stack:
         if frame.f_code in (endpoints.wait.__code__, endpoints.next_change.__code__):
             ends = frame.f_locals.get("ends") or [frame.f_locals.get("end")]
+            if len(ends) == 1 and isinstance(ends[0], StoreConnection):
+                what = "a connection to" if ends[0].is_connecting else "the reply from"
+                return FOR_CALL, f"waits for {what} the store"
             if len(ends) == 1 and isinstance(ends[0], endpoints.Connection):
                 what = "the reply" if ends[0].is_call else "a message"
                 return FOR_CALL, f"waits for {what} from {Scheduler.host.nodes[ends[0].peer]}"

@@ -7,6 +7,7 @@ NameError, is still a bug.
 import dis
 import traceback
 
+from ..base.patching import RUNS_WHOLE_CLIENTS
 from ..base.places import PACKAGE, is_service, owner_of, package_of
 from ..sched import exits
 from ..sched.exits import Incarnation
@@ -31,11 +32,21 @@ def is_raised_on_purpose(error: BaseException) -> bool:
         or is_ours and error.__suppress_context__)
 
 
+def is_error_of_whole_client(error: BaseException) -> bool:
+    """A client turns a reply or the end of its connection into an error that has no cause."""
+    frames = [frame for frame, _ in traceback.walk_tb(error.__traceback__)]
+    is_slip = type(error).__module__ == "builtins" and not isinstance(error, OSError)
+    return bool(frames) and not is_slip and isinstance(error, Exception) and (
+        owner_of(frames[-1].f_code.co_filename) != "user")
+
+
 def comes_from_store(error: BaseException | None, depth: int = 0) -> bool:
     if error is None or depth > 20:
         return False
     if isinstance(error, BaseExceptionGroup):
         return all(comes_from_store(one, depth + 1) for one in error.exceptions)
+    if RUNS_WHOLE_CLIENTS and is_error_of_whole_client(error):
+        return True
     # The timeout of asyncio.wait_for has the cancellation of the call as its cause.
     is_timeout = isinstance(error, TimeoutError) or not isinstance(error, Exception) and depth > 0
     if type(error) is CallFailed or is_timeout and any(

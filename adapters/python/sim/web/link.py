@@ -4,27 +4,22 @@ Versions and times stay as they are, so no state repeats, and only a simulation 
 only answers, so a watch asks it once in each tick, as a subscriber of Redis does.
 """
 import errno
-import functools
 import http
 import json
-import ssl
 import time
 import urllib.parse
 from collections.abc import Sequence
-from typing import Any
 
 from wire import Json
 
 from .. import store
-from ..base import patching, remarks
+from ..base import remarks
 from ..base.failures import refuse
 from ..clock.interface import Time
-from ..network import addresses, http_format
+from ..network import addresses, http_format, tls
 from ..network.endpoints import Connection
 from ..sched import scheduler
 from ..sched.exits import Incarnation
-from ..standin.event_loop import Loop
-from ..standin.loggers import nothing
 from ..stores import calls
 
 
@@ -145,14 +140,4 @@ class HttpExchange(Exchange):
         return ["".join(one + "\r\n" for one in head * (not self.reply) + chunks)]
 
 
-@functools.cache
-def ignore_tls() -> None:
-    def patch_urllib3(module: Any) -> None:
-        patching.replace(module.HTTPSConnection, "connect", module.HTTPConnection.connect)
-        patching.replace(module.HTTPSConnection, "is_verified", True)
-
-    patching.replace(ssl.SSLContext, "load_cert_chain", nothing)
-    patching.replace(ssl.SSLContext, "wrap_socket", lambda _, sock, *more, **options: sock)
-    patching.replace(Loop, "_make_ssl_transport", lambda loop, sock, protocol, _, waiter=None, **__:
-                     loop._make_socket_transport(sock, protocol, waiter))
-    patching.when_imported("urllib3.connection", patch_urllib3)
+ignore_tls = tls.install

@@ -41,13 +41,13 @@ def is_over() -> bool:
     return bool(Failure.answer or Incarnation.exit or WireStep.bounds and remarks.other_bounds())
 
 
-def answer_pick() -> bool:
+def answer_pick(takes_input: Callable[[str], bool]) -> bool:
     """Answers one sim.pick at random, and returns whether there was one."""
     waiting = [one for one in Scheduler.strands.values() if one.inputs]
     picker = next((one for one in waiting if one.are_inputs_due), None)
     if picker is None:
         WireStep.bounds += [f"the input {one.inputs[0]} has no real time"
-                            for one in waiting if "write" not in one.inputs]
+                            for one in waiting if not any(map(takes_input, one.inputs))]
         return False
     scheduler.wake(picker, picker.inputs[Draws.source.below(None, len(picker.inputs))])
     return True
@@ -71,7 +71,7 @@ def fire_long_timers(settle: Callable[[], None]) -> list[str]:
     return list(dict.fromkeys(fired))
 
 
-def go_on() -> bool:
+def go_on(takes_input: Callable[[str], bool]) -> bool:
     """Resumes a worker or answers a pick, which take no time. Returns whether there was one."""
     has_inputs = False
     for strand in Scheduler.strands.values():
@@ -80,21 +80,26 @@ def go_on() -> bool:
             return True
         if strand.inputs:
             has_inputs = True
-    return has_inputs and answer_pick()
+    return has_inputs and answer_pick(takes_input)
 
 
 class SimulatedPeer(SimulatedNode):
+    clock_class = clock.PeerClock
+
     def __init__(self, party: NodeParty, host: SimulatedHost) -> None:
         super().__init__(party, host)
         Network.numbers_calls = True
         self.keys = TimerKeys()
-        self.clock = Time.clock = clock.PeerClock(self.keys.note_timer)
+        self.clock = Time.clock = self.clock_class(self.keys.note_timer)
         self.more: Json = {}  # The step adds these members to its answer.
 
     def is_possible(self, request: Json) -> bool:
         if request["type"] == "timer":
             return earliest_with(request["timer"]) is not None
         return super().is_possible(request)
+
+    def takes_input(self, name: str) -> bool:
+        return name == "write"
 
     def run(self, request: Json) -> None:
         self.clock.move_to(request.get("now", 0))
@@ -121,7 +126,7 @@ class SimulatedPeer(SimulatedNode):
         self.party.handle(request)
         if not is_over() and Rounds.end_long_pauses():
             self.party.handle(NO_EVENT)
-        while not is_over() and go_on():
+        while not is_over() and go_on(self.takes_input):
             self.party.handle(NO_EVENT)
 
     def finish_start(self) -> None:
@@ -138,8 +143,9 @@ class SimulatedPeer(SimulatedNode):
     def add_offers(self, answer: Json) -> None:
         first, longest_s = None, 0.0
         for strand in Scheduler.strands.values():
-            if "write" in strand.inputs:
-                answer["inputs"] = ["write"]
+            for name in strand.inputs:
+                if self.takes_input(name) and name not in answer.setdefault("inputs", []):
+                    answer["inputs"].append(name)
             for alarm in strand.alarms:
                 if not first or alarm.due_s < first.due_s:
                     first = alarm
