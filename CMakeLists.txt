@@ -270,16 +270,16 @@ add_part(postgres each_case)
 add_part(models each_case)
 add_part(words each_run)       # reports, traces and files
 
-# PostgreSQL loads this library, so it must have none of our flags, such as a sanitizer.
-set(clock ${PROJECT_SOURCE_DIR}/programs/stores/postgres/clock_library.cpp)
-set(embed_clock ${PROJECT_SOURCE_DIR}/programs/stores/postgres/embed_clock.cmake)
+# The private servers load this library, so it must have none of our flags, such as a sanitizer.
+set(clock ${PROJECT_SOURCE_DIR}/programs/stores/clock_library.cpp)
+set(embed_clock ${PROJECT_SOURCE_DIR}/programs/stores/embed_clock.cmake)
 add_custom_command(
   OUTPUT clock_bytes.cpp
   COMMAND ${CMAKE_CXX_COMPILER} -std=c++20 -Os -s -shared -fPIC -Wl,--as-needed -o clock.so ${clock}
   COMMAND ${CMAKE_COMMAND} -DLIBRARY=clock.so -DSOURCE=clock_bytes.cpp -P ${embed_clock}
   DEPENDS ${clock} ${embed_clock}
   VERBATIM)
-target_sources(scrutineer_postgres PRIVATE ${PROJECT_BINARY_DIR}/clock_bytes.cpp)
+target_sources(scrutineer_stores PRIVATE ${PROJECT_BINARY_DIR}/clock_bytes.cpp)
 # clang-tidy compiles nothing, but it reads the sources that the build writes.
 add_custom_target(scrutineer_written_sources DEPENDS prelude.cpp clock_bytes.cpp)
 

@@ -28,7 +28,7 @@
 #include "explorer/deadline.h"
 #include "model/kit/condition.h"
 #include "model/user_text.h"
-#include "programs/stores/postgres/surroundings.h"
+#include "programs/stores/surroundings.h"
 #include "programs/wire/plain_text.h"
 
 namespace scrutineer::cli {
@@ -100,7 +100,7 @@ int run_or_explain(const std::vector<std::string>& words, const Streams& streams
     return report(streams, "", error.what(), exit_bad_configuration);
   } catch (const OutputError& error) {
     return report(streams, "", error.what(), exit_output_error);
-  } catch (const postgres::FullDisk& error) {
+  } catch (const stores::FullDisk& error) {
     return report(streams, "", error.what(), exit_output_error);
   } catch (const WorkStopped& late) {
     return report(streams, "INCOMPLETE: ", late.text().c_str(), exit_status_after(late));
@@ -137,12 +137,13 @@ int run_on_ranks(const std::vector<std::string>& words, const Streams& streams) 
   return static_cast<unsigned char>(ends.front().front());
 }
 
-void tell_postgres() {
-  postgres::surroundings = {environment_variable(postgres::Surroundings::programs_variable),
-                            environment_variable("PATH"), environment_variable("TMPDIR")};
+void tell_stores() {
+  stores::surroundings = {environment_variable(stores::Surroundings::postgres_variable),
+                          environment_variable(stores::Surroundings::redis_variable),
+                          environment_variable("PATH"), environment_variable("TMPDIR")};
   // bench/postgres.py sets this variable.
   if (environment_variable("SCRUTINEER_POSTGRES_COSTS").empty()) return;
-  postgres::surroundings.on_costs = [](const std::string& text) {
+  stores::surroundings.on_costs = [](const std::string& text) {
     std::cerr << "postgres: " << text << '\n';
   };
 }
@@ -215,7 +216,7 @@ int run(int argc, char** argv) {
                           &std::cin,
                           isatty(STDIN_FILENO) != 0,
                           describe_terminal(STDOUT_FILENO)};
-    tell_postgres();
+    tell_stores();
     const std::optional<Launch> launched = launch();
     return launched ? run_launched(words, streams, *launched) : run(words, streams);
   } catch (const std::bad_alloc&) {

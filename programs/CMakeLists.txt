@@ -19,7 +19,7 @@ target_sources(scrutineer_nodes PRIVATE
   wire/replies.cpp wire/request.cpp wire/sites.cpp wire/sorted_text.cpp
   wire/spawn.cpp wire/wire.cpp)
 
-target_sources(scrutineer_stores PRIVATE stores/http.cpp stores/party.cpp stores/store_list.cpp)
+target_sources(scrutineer_stores PRIVATE stores/http.cpp stores/party.cpp stores/private_server.cpp stores/store_list.cpp)
 target_sources(scrutineer_stores PRIVATE stores/protobuf.cpp)
 
 target_sources(scrutineer_postgres PRIVATE

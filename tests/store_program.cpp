@@ -17,7 +17,7 @@
 
 #include "model/kit/condition.h"
 #include "programs/stores/party.h"
-#include "programs/stores/postgres/surroundings.h"
+#include "programs/stores/surroundings.h"
 
 namespace scrutineer::test::of_store {
 namespace {
@@ -137,8 +137,12 @@ class Listener {
 int main(int count, char** words) try {
   using namespace scrutineer;
   if (count != 2) throw std::runtime_error("expected the store's member of an answer to hello");
-  const char* const path = std::getenv("PATH");  // NOLINT(concurrency-mt-unsafe)
-  postgres::surroundings.path = path == nullptr ? "" : path;
+  const auto variable = [](const char* name) -> std::string {
+    const char* const value = std::getenv(name);  // NOLINT(concurrency-mt-unsafe)
+    return value == nullptr ? "" : value;
+  };
+  stores::surroundings = {variable(stores::Surroundings::postgres_variable),
+                          variable(stores::Surroundings::redis_variable), variable("PATH")};
   nlohmann::json greeting = {{"service", "store"}, {"tick", "1s"}, {"events", true}};
   greeting.update(nlohmann::json::parse(words[1]));
   stores::Host host("");

@@ -227,7 +227,7 @@ class Server(unittest.TestCase):
         for one in checks:
             self.addCleanup(one.kill)
         wait_until(lambda: len(list(self.temporary.glob("*/own/.s.PGSQL.5432"))) == 2)
-        for folder in self.temporary.glob("scrutineer-postgres-*"):
+        for folder in self.temporary.glob("scrutineer-server-*"):
             self.assertEqual(folder.stat().st_mode & 0o067, 0)
         self.assertGreater(len(processes_in(self.temporary)), 3)
         for one in checks:
@@ -235,7 +235,7 @@ class Server(unittest.TestCase):
             one.kill()
             one.wait()
         wait_until(lambda: not processes_in(self.temporary)
-                   and not list(self.temporary.glob("scrutineer-postgres-*")))
+                   and not list(self.temporary.glob("scrutineer-server-*")))
 
     def test_an_ordinary_user_with_variables_of_another_server(self):
         for one in os.environ["SCRUTINEER"], CASES / "elections.py":
@@ -248,7 +248,7 @@ class Server(unittest.TestCase):
                  "PGHOST": self.temporary / "none", "PGPORT": "1", "PGUSER": "x", "PGTZ": "Japan",
                  "PGOPTIONS": "-c default_transaction_read_only=on", "PGSERVICE": "none"})
         expect(done, 0, "HOLDS")
-        self.assertEqual(list(self.temporary.glob("scrutineer-postgres-*")), [])
+        self.assertEqual(list(self.temporary.glob("scrutineer-server-*")), [])
 
     def test_a_full_disk_is_no_fault_of_the_code(self):
         mount = 'mount -t tmpfs -o size=$1,mode=1777 none "$TMPDIR" || exit 77; shift; exec "$@"'

@@ -10,7 +10,7 @@
 
 #include "model/kit/condition.h"
 #include "model/user_text.h"
-#include "programs/stores/postgres/surroundings.h"
+#include "programs/stores/private_server.h"
 #include "programs/wire/spawn.h"
 
 namespace scrutineer::postgres {
@@ -115,13 +115,6 @@ void load_libpq(const std::filesystem::path& folder) {
     throw kit::Refusal("PostgreSQL's libpq.so.5 is missing; install it: apt-get install libpq5");
 }
 
-void throw_full_disk(const std::string& folder) {
-  throw FullDisk(
-      fmt::format("the private PostgreSQL server cannot write in {}: No space left on device; "
-                  "TMPDIR chooses another place",
-                  folder));
-}
-
 std::string literal_of(const Text& text) {
   if (!text) return "NULL";
   std::string literal = "'";
@@ -152,7 +145,7 @@ Connection::Status Connection::status() const {
 
 void Connection::require(bool has_worked) const {
   if (has_worked) return;
-  if (speaks_of_full_disk(pq().error(handle_))) throw_full_disk(folder_);
+  if (speaks_of_full_disk(pq().error(handle_))) stores::throw_full_disk("PostgreSQL", folder_);
   throw kit::Refusal(fmt::format("the private PostgreSQL server has failed: {}", problem()));
 }
 
@@ -195,7 +188,7 @@ std::optional<std::vector<Result>> Connection::receive(std::chrono::microseconds
     // The user's code must not get this error as its own.
     if (const auto& error = received_.back().error;
         error.contains("code") && error.at("code") == "53100")
-      throw_full_disk(folder_);
+      stores::throw_full_disk("PostgreSQL", folder_);
     if (!is_copy) continue;
     // The caller refuses a COPY by its tag, and a new connection is the shortest way out of it.
     pq().finish(std::exchange(handle_, open_quietly(parameters_)));

@@ -73,9 +73,6 @@ class Connection {
   std::vector<Result> received_;
 };
 
-/// Throws FullDisk, whose text `speaks_of_full_disk` too.
-[[noreturn]] void throw_full_disk(const std::string& folder);
-
 /// No statement may compute for longer than this.
 inline constexpr std::chrono::seconds statement_time_max{20};
 

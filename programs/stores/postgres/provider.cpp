@@ -7,8 +7,8 @@
 #include "programs/stores/postgres/failures.h"
 #include "programs/stores/postgres/migrations.h"
 #include "programs/stores/postgres/step.h"
-#include "programs/stores/postgres/surroundings.h"
 #include "programs/stores/postgres/views.h"
+#include "programs/stores/surroundings.h"
 #include "programs/wire/reading.h"
 
 namespace scrutineer::postgres {
@@ -148,10 +148,11 @@ class PostgresProvider final : public stores::Provider {
   explicit PostgresProvider(std::filesystem::path folder) : shared_{std::move(folder)} {}
 
   ~PostgresProvider() override {
-    if (!surroundings.on_costs) return;
+    if (!stores::surroundings.on_costs) return;
     const Engine::Costs costs = shared_.engine.costs();
-    surroundings.on_costs(fmt::format("start {:.2f} s, work {:.2f} s, {} effects",
-                                      costs.start.count(), costs.work.count(), costs.effects));
+    stores::surroundings.on_costs(fmt::format("start {:.2f} s, work {:.2f} s, {} effects",
+                                              costs.start.count(), costs.work.count(),
+                                              costs.effects));
   }
 
   std::unique_ptr<stores::Store> start(const Options& options) override {

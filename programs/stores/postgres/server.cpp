@@ -1,26 +1,14 @@
 #include "programs/stores/postgres/server.h"
 
-#include <algorithm>
-#include <array>
-#include <cerrno>
-#include <fstream>
 #include <sstream>
-#include <system_error>
-#include <thread>
-#include <utility>
 
-#include <fcntl.h>
 #include <fmt/format.h>
-#include <grp.h>
-#include <sys/mman.h>
-#include <sys/wait.h>
 #include <unistd.h>
 
 #include "model/kit/condition.h"
 #include "model/user_text.h"
-#include "programs/stores/postgres/surroundings.h"
+#include "programs/stores/surroundings.h"
 #include "programs/wire/child.h"
-#include "programs/wire/spawn.h"
 
 namespace scrutineer::postgres {
 namespace {
@@ -29,31 +17,18 @@ namespace fs = std::filesystem;
 
 // Only from this version on may a role without a superuser's rights switch off triggers.
 constexpr int least_version = 15;
-constexpr uid_t nobody = 65534;
-constexpr const char* folder_variable = Surroundings::programs_variable;
+constexpr const char* folder_variable = stores::Surroundings::postgres_variable;
 
-// The arguments are the folder, the folder of the programs, and the words that drop root's rights.
-constexpr const char* keeper_script = R"sh(
-trap '' HUP INT TERM
-folder=$1 programs=$2
-shift 2
-exec 3<&0 </dev/null
-cd "$folder/own" &&
-  "$@" env LD_PRELOAD="$folder/clock.so" "$programs/initdb" -D data -U scrutineer -A trust \
-    -E UTF8 --locale=C --wal-segsize=1 --no-sync >/dev/null && {
-  "$@" env LD_PRELOAD="$folder/clock.so" "$programs/stores/postgres" \
-    -D data -k "$folder/own" -p 5432 -h '' -F -B 32MB -N 300 -c timezone=UTC -c jit=off \
-    -c autovacuum=off -c full_page_writes=off -c synchronous_commit=off -c wal_level=minimal \
-    -c max_wal_senders=0 -c max_wal_size=32MB -c checkpoint_completion_target=0 \
-    -c max_parallel_workers_per_gather=0 -c max_logical_replication_workers=0 \
-    -c dynamic_shared_memory_type=mmap -c track_counts=off -c update_process_title=off \
-    -c log_min_messages=fatal -c log_line_prefix= -c restart_after_crash=off 3<&- &
-  server=$!
-  (read -r line <&3; while kill -s QUIT $server; do sleep 0.05; done) 2>/dev/null &
-  wait $server
-  kill -s KILL $!
-}
-cd / && rm -rf "$folder"
+constexpr const char* server_commands = R"sh(
+"$@" "$programs/initdb" -D data -U scrutineer -A trust -E UTF8 --locale=C --wal-segsize=1 \
+  --no-sync >/dev/null &&
+exec "$@" "$programs/postgres" -D data -k "$PWD" -p 5432 -h '' -F -B 32MB -N 300 \
+  -c timezone=UTC -c jit=off \
+  -c autovacuum=off -c full_page_writes=off -c synchronous_commit=off -c wal_level=minimal \
+  -c max_wal_senders=0 -c max_wal_size=32MB -c checkpoint_completion_target=0 \
+  -c max_parallel_workers_per_gather=0 -c max_logical_replication_workers=0 \
+  -c dynamic_shared_memory_type=mmap -c track_counts=off -c update_process_title=off \
+  -c log_min_messages=fatal -c log_line_prefix= -c restart_after_crash=off
 )sh";
 
 // Sequences stand in for chance, so that a state says what comes next. `statements.cpp` turns the
@@ -183,9 +158,6 @@ ALTER ROLE scrutineer NOLOGIN;
 SELECT extract(epoch FROM now())::int8
 )sql";
 
-// Until the first statement, the clock stands at this Unix time.
-constexpr std::int64_t first_second = 1'000'000'000;
-
 // Returns the major version of the server in this folder, or 0 if there is none.
 int version_in(const fs::path& folder) {
   if (access((folder / "initdb").c_str(), X_OK) != 0) return 0;
@@ -199,7 +171,7 @@ int version_in(const fs::path& folder) {
 // Distributions keep the server's programs off the PATH, in a folder for each version.
 std::vector<fs::path> usual_folders() {
   std::vector<fs::path> all;
-  std::istringstream path(surroundings.path);
+  std::istringstream path(stores::surroundings.path);
   for (std::string one; std::getline(path, one, ':');) all.emplace_back(one);
   for (int version = 40; version >= 10; --version) {
     all.emplace_back(fmt::format("/usr/lib/postgresql/{}/bin", version));
@@ -210,7 +182,7 @@ std::vector<fs::path> usual_folders() {
 }
 
 fs::path find_programs() {
-  const std::string& chosen = surroundings.programs;
+  const std::string& chosen = stores::surroundings.postgres;
   std::string found = "it is not installed";
   if (!chosen.empty())
     found = fmt::format("{} is {}, which has no initdb and postgres", folder_variable, chosen);
@@ -225,146 +197,26 @@ fs::path find_programs() {
       least_version, printable(found), folder_variable));
 }
 
-bool may_server_enter(const fs::path& folder) {
-  fs::path walked;
-  return geteuid() != 0 || std::ranges::all_of(folder, [&](const fs::path& part) {
-           return (fs::status(walked /= part).permissions() & fs::perms::others_exec) !=
-                  fs::perms::none;
-         });
-}
-
-// The path of a socket has at most 107 bytes, and LD_PRELOAD cannot have a blank or a colon.
-bool suits_server(const fs::path& folder) {
-  const std::string& text = folder.native();
-  return folder.is_absolute() && text.size() <= 56 && text.find_first_of(" :,'\\") == text.npos &&
-         may_server_enter(folder);
-}
-
-fs::path parent_folder() {
-  const fs::path wished = surroundings.temporary_folder;
-  return suits_server(wished) ? wished : "/tmp";
-}
-
-gid_t unused_group() {
-  gid_t group = 65'000 + static_cast<gid_t>(getpid()) % 500;
-  while (getgrgid(group) != nullptr) --group;  // NOLINT(concurrency-mt-unsafe)
-  return group;
-}
-
-void require_success(bool has_worked, const std::string& what) {
-  if (!has_worked) throw std::system_error(errno, std::generic_category(), what);
-}
-
 }  // namespace
 
 Server::Server() {
   const fs::path programs = find_programs();
-  if (!may_server_enter(programs)) {
+  if (!stores::may_server_enter(programs)) {
     throw kit::Refusal(fmt::format(
         "under root, PostgreSQL runs as the user nobody, who may not enter {}; install it "
         "elsewhere, or run Scrutineer as an ordinary user",
         printable(programs.string())));
   }
   load_libpq(programs.parent_path() / "lib");
-  try {
-    make_folder();
-    spawn_keeper(programs);
-    set_up();
-  } catch (const std::runtime_error& error) {
-    stop();
-    if (speaks_of_full_disk(error.what())) throw_full_disk(parent_folder());
-    throw kit::Refusal(fmt::format("the private PostgreSQL server from {} does not start: {}",
-                                   programs.string(), printable(error.what())));
-  }
-}
-
-Server::~Server() { stop(); }
-
-// PostgreSQL does not run as root. Other processes may run as nobody too, so it is the group that
-// opens the folder.
-void Server::make_folder() {
-  std::string name = parent_folder() / "scrutineer-postgres-XXXXXX";
-  require_success(mkdtemp(name.data()) != nullptr, name);
-  folder_ = name;
-  const fs::path own = folder_ / "own";
-  fs::create_directory(own);
-  std::ofstream library(folder_ / "clock.so", std::ios::binary);
-  require_success(!(library << clock_library()).flush().fail(), name);
-  const int file = open((folder_ / "clock").c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0600);
-  // A file with a hole would raise SIGBUS on a full disk.
-  void* const memory =
-      write(file, &first_second, sizeof first_second) < 0
-          ? MAP_FAILED
-          : mmap(nullptr, sizeof(std::int64_t), PROT_READ | PROT_WRITE, MAP_SHARED, file, 0);
-  require_success(memory != MAP_FAILED, name);
-  close(file);
-  clock_ = static_cast<std::int64_t*>(memory);
-  set_clock(first_second * 1'000'000);
-  if (geteuid() != 0) return;
-  group_ = unused_group();
-  require_success(chown(own.c_str(), nobody, group_) == 0 && chown(name.c_str(), 0, group_) == 0,
-                  "cannot give " + name + " to the user nobody");
-  for (const char* one : {"clock", "clock.so"})
-    fs::permissions(folder_ / one, fs::perms::others_read, fs::perm_options::add);
-  fs::permissions(folder_, fs::perms::group_exec, fs::perm_options::add);
-}
-
-void Server::spawn_keeper(const fs::path& programs) {
-  // The user's variables, such as PGOPTIONS or the locale, must not change the server.
-  node::Command command{{"env", "-i", "PATH=/usr/sbin:/usr/bin:/sbin:/bin:" + surroundings.path,
-                         "/bin/sh", "-c", keeper_script, "keeper", folder_, programs}};
-  if (group_ != 0) {
-    command.words.insert(command.words.end(),
-                         {"setpriv", fmt::format("--reuid={}", nobody),
-                          fmt::format("--regid={}", group_), "--clear-groups"});
-  }
-  std::array<int, 2> ends{};
-  log_ = memfd_create("postgres", MFD_CLOEXEC);
-  require_success(log_ >= 0 && pipe2(ends.data(), O_CLOEXEC) == 0, "no pipe");
-  lifeline_ = ends[1];
-  const int error = node::spawn_in_group(keeper_, command, {ends[0], log_, log_}, 0);
-  close(ends[0]);
-  if (error != 0) throw std::system_error(error, std::generic_category(), "env");
-}
-
-void Server::set_up() {
-  const auto end = std::chrono::steady_clock::now() + std::chrono::minutes(1);
-  for (;; std::this_thread::sleep_for(std::chrono::milliseconds(10))) {
-    Connection superuser(folder_ / "own", "scrutineer");
-    if (superuser.problem().empty()) {
-      if (superuser.run(setup_sql).back().rows.at(0).at(0) == std::to_string(first_second)) return;
-      throw std::runtime_error(
-          fmt::format("it cannot load its clock from {}; set TMPDIR to a folder without noexec",
-                      folder_.string()));
-    }
-    if (waitpid(keeper_, nullptr, WNOHANG) == keeper_) {
-      keeper_ = 0;
-      throw std::runtime_error(log());
-    }
-    if (std::chrono::steady_clock::now() > end) throw std::runtime_error(superuser.problem());
-  }
-}
-
-std::string Server::log() const {
-  std::string text(1000, '\0');
-  text.resize(
-      static_cast<std::size_t>(std::max<ssize_t>(pread(log_, text.data(), text.size(), 0), 0)));
-  return text.erase(text.find_last_not_of('\n') + 1);
-}
-
-void Server::stop() {
-  for (const int file : {lifeline_, log_}) {
-    if (file >= 0) close(file);
-  }
-  while (keeper_ != 0 && waitpid(keeper_, nullptr, 0) < 0 && errno == EINTR) {
-  }
-  if (clock_ != nullptr) munmap(const_cast<std::int64_t*>(clock_), sizeof(std::int64_t));
-  std::error_code ignored;
-  fs::remove_all(folder_, ignored);
+  process_.start({"PostgreSQL", server_commands, "QUIT"}, programs, [&]() -> std::int64_t {
+    Connection superuser(process_.folder(), "scrutineer");
+    if (!superuser.problem().empty()) return 0;
+    return std::stoll(superuser.run(setup_sql).back().rows.at(0).at(0).value_or(""));
+  });
 }
 
 std::unique_ptr<Connection> Server::connect(const std::string& role) const {
-  auto connection = std::make_unique<Connection>(folder_ / "own", role);
+  auto connection = std::make_unique<Connection>(process_.folder(), role);
   (void)connection->status();
   return connection;
 }

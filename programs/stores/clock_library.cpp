@@ -1,7 +1,9 @@
-// A shared library that the private server preloads, so that its clock shows what Scrutineer says.
-// It gives `now()`, `CURRENT_TIMESTAMP` and `clock_timestamp()` their values, and no SQL is
-// translated. The build embeds the library in the program.
+// A shared library that a private server preloads, so that its clock shows what Scrutineer says.
+// PostgreSQL's `now()` and Redis's ttls follow that clock, so no call is translated. The build
+// embeds the library in the program.
 #include <cstdint>
+#include <cstdio>
+#include <cstring>
 
 #include <fcntl.h>
 #include <pwd.h>
@@ -32,9 +34,14 @@ extern "C" int gettimeofday(timeval* time, void* /*zone*/) noexcept {
   return 0;
 }
 
-// The server's timeouts would run out in real time, so they never start. The store plays them.
+// PostgreSQL's timeouts would run out in real time, so they never start. The store plays them.
 extern "C" int setitimer(int /*kind*/, const itimerval* /*value*/, itimerval* /*old*/) noexcept {
   return 0;
+}
+
+// Redis seeds its hash tables from this file, and they decide the order in replies such as KEYS.
+extern "C" FILE* fopen64(const char* path, const char* mode) {
+  return std::fopen(std::strcmp(path, "/dev/urandom") == 0 ? "/dev/zero" : path, mode);
 }
 
 // initdb wants a name for its user id, and `docker run --user` gives it none.

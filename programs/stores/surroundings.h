@@ -6,12 +6,14 @@
 #include <stdexcept>
 #include <string>
 
-namespace scrutineer::postgres {
+namespace scrutineer::stores {
 
 struct Surroundings {
-  static constexpr const char* programs_variable = "SCRUTINEER_POSTGRES";
+  static constexpr const char* postgres_variable = "SCRUTINEER_POSTGRES";
+  static constexpr const char* redis_variable = "SCRUTINEER_REDIS";
 
-  std::string programs = {};  // The user has named this folder of initdb and postgres.
+  std::string postgres = {};  // The user has named this folder of initdb and postgres.
+  std::string redis = {};     // The user has named this redis-server.
   std::string path = {};      // This is PATH.
   std::string temporary_folder = {};
   /// At the end of a program, this gets a text such as "start 1.02 s, work 0.40 s, 312 effects".
@@ -27,4 +29,4 @@ class FullDisk : public std::runtime_error {
 /// Set this before any node program starts.
 inline Surroundings surroundings;
 
-}  // namespace scrutineer::postgres
+}  // namespace scrutineer::stores
