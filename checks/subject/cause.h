@@ -80,9 +80,10 @@ struct Need {
   bool is_sure;      // A search has shown that the property holds if this need is not met.
   std::string in_json = text;
 
+  /// Scripts read the JSON, so a preemption keeps its first name there.
   [[nodiscard]] static Need of(kit::Fault fault, bool is_sure) {
-    if (fault == kit::Fault::preemption) return {"a preemption", is_sure, "a delay"};
-    return {std::string(kit::row_of(fault).name), is_sure};
+    const std::string name(kit::row_of(fault).name);
+    return {name, is_sure, fault == kit::Fault::preemption ? "a delay" : name};
   }
 };
 

@@ -224,7 +224,7 @@ class Subject : public Catalogue {
                                          const SearchOptions& options) const = 0;
 
   /// Takes the steps of an earlier finding, as far as the rules still have them. Returns nothing
-  /// unless a chosen property falls on the way; that proves nothing.
+  /// unless a chosen property falls on the way; that proves nothing. Throws ScheduleUndecided.
   [[nodiscard]] virtual std::optional<CheckOutcome> follow(const Settings& values,
                                                            const PropertyChoice& choice,
                                                            const Schedule& schedule) const;

@@ -165,8 +165,9 @@ Bounds bounds_of(const Settings& settings) {
       if (row.says_any && row.key == budget_key(name)) add_budget(row, name);
     }
   }
-  for (const FaultRow& fault : faults_in_stored_order(
-           {Fault::signal, Fault::failed_write, Fault::failed_dial, Fault::preemption})) {
+  static const std::vector<FaultRow> in_order = faults_in_stored_order(
+      {Fault::signal, Fault::failed_write, Fault::failed_dial, Fault::preemption});
+  for (const FaultRow& fault : in_order) {
     const Setting* const row = fault.has_budget() ? fault.setting_in(settings.table()) : nullptr;
     if (row != nullptr && settings.get(*row) > 0) add_budget(*row, fault.budget);
   }

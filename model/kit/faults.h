@@ -123,7 +123,7 @@ inline constexpr auto faults = std::to_array<FaultRow>({
      .sentence = "calls that a node has given up and that may still land, at most", .most = 3},
     {.fault = Fault::crash, .name = "a crash", .plural = "crashes", .needs = Needs::nothing,
      .key = "max_crashes", .sentence = "crashes in one run, at most"},
-    {.fault = Fault::preemption, .name = "a race inside a node", .plural = "preemptions",
+    {.fault = Fault::preemption, .name = "a preemption", .plural = "preemptions",
      .needs = Needs::nothing,
      .key = "max_preemptions", .alias = "max_delays",
      .sentence = "steps in a run in which a node's threads go another way, at most",
