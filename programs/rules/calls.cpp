@@ -62,6 +62,9 @@ CallBounds CallBounds::of(const Settings& values, const Environment& environment
     bounds.memory = find_setting(values.table(), "memory") == nullptr ? 0 : values["memory"];
     return bounds;
   }
+  bounds.has_rejections = !environment.hosted.empty() &&
+                          find_setting(values.table(), "store_errors") != nullptr &&
+                          values["store_errors"] != 0;
   if (environment.age_max > 0 && bounds.max_drift == no_bound) {
     throw SettingError("max_drift",
                        "max_drift is any, and the node program asks for ages, which depend on how "

@@ -41,6 +41,8 @@ struct CallBounds {
   int linger = 0;
   /// Unless it is `no_bound`, a call ages only until all its timestamps are older than this.
   int memory = no_bound;
+  /// A client may take a failed call for a rejection, so it must know if the call was served.
+  bool has_rejections = false;
 
   /// Returns the settings that apply to a program in this environment.
   [[nodiscard]] static std::vector<Setting> settings(const Environment& environment);
@@ -114,6 +116,11 @@ class CallRules {
   /// Without a reply, the service holds the call.
   void serve(Pending& pending, std::size_t slot, std::optional<std::uint64_t> reply) const;
   void fail(Pending& pending, std::size_t slot) const;
+  /// Returns what the node learns when this call fails.
+  [[nodiscard]] Request::Caller caller_of_failed(const OpenCall& call) const {
+    const bool is_told = bounds_.has_rejections && call.phase == OpenCall::Phase::answered;
+    return is_told ? Request::Caller::was_served : Request::Caller::waits;
+  }
   void crash(Pending& pending) const;
   /// Advances the counters by a tick. Returns "" if the tick is allowed, or else the key of a bound
   /// that forbids it, or `unheard_ending`.

@@ -61,6 +61,12 @@ class Rules::HandlerCall {
   /// a token that still exists, which is rare. A trace file has only the final request, so the
   /// first lookup may fail.
   [[nodiscard]] const Transition* transition_of(Request request) const {
+    const Transition* const transition = transition_with_tokens(request);
+    if (transition != nullptr || request.caller != Request::Caller::was_served) return transition;
+    request.caller = Request::Caller::waits;  // A simulation in ticks records its failures so.
+    return transition_with_tokens(request);
+  }
+  [[nodiscard]] const Transition* transition_with_tokens(Request request) const {
     const Transition* const transition = rules_.program_->transition_for(from_, request);
     if (asked_->server == no_server ||
         (transition != nullptr && transition->answer->tokens.empty()))
@@ -207,7 +213,10 @@ class Rules::HandlerCall {
     Request reply{.kind = Request::Kind::deliver,
                   .service = rules_.service_name_,
                   .call = rules_.calls_.datum_of(meaning.slot)};
-    if (meaning.step == Step::fail) return ask(me_, reply);
+    if (meaning.step == Step::fail) {
+      reply.caller = rules_.calls_.caller_of_failed(call);
+      return ask(me_, reply);
+    }
     reply.what = call.body;
     reply.age = call.age;
     return needs(call.phase == Phase::answered, "has been served", "has not been served") &&

@@ -10,7 +10,7 @@ namespace scrutineer::node {
 
 using nlohmann::json;
 
-constexpr std::array<const char*, 4> caller_names = {"waits", "cancels", "gone", "lets_stall"};
+constexpr std::array caller_names = {"waits", "cancels", "gone", "lets_stall", "served"};
 
 std::string Request::party() const {
   return service == 0 ? fmt::format("n{}", server)
@@ -77,7 +77,8 @@ Request Request::of(const json& all) {
   request.service = request.server == no_server ? number_of_json(who) : 0;
   request.call = number_of_json(member_of(all, "call"));
   request.age = all.value("age", 0);
-  for (const Caller one : {Caller::cancels, Caller::is_gone, Caller::lets_stall}) {
+  for (const Caller one :
+       {Caller::cancels, Caller::is_gone, Caller::lets_stall, Caller::was_served}) {
     if (member_of(all, "caller") == caller_names[static_cast<std::size_t>(one)])
       request.caller = one;
   }

@@ -95,7 +95,8 @@ struct Request {
   std::uint8_t taken = 0;  // Has a bit for each token of the node that still exists.
   /// A store with connections must know what its caller has done with a call since sending it.
   /// With `lets_stall`, the caller waits too, and the store may stop half way through the call.
-  enum class Caller : std::uint8_t { waits, cancels, is_gone, lets_stall };
+  /// `was_served` tells a node that the store has not rejected the call which now fails.
+  enum class Caller : std::uint8_t { waits, cancels, is_gone, lets_stall, was_served };
   Caller caller = Caller::waits;
 
   /// Returns the name of the party that starts, or of the sender.

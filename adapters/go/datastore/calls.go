@@ -35,6 +35,7 @@ type openCall struct {
 	reply     []byte // The reply stays nil if the call fails.
 	age       int    // The reply has been under way for this many ticks.
 	hasEnded  bool
+	wasServed bool // The store has served the call, which has failed all the same.
 }
 
 // Restart begins a new incarnation.
@@ -193,7 +194,22 @@ func exchange(ctx context.Context, name, verb string, body []byte, cancels bool,
 		trail.Did("abandons its " + verb)
 		return nil, err
 	}
+	lastWasServed = c.wasServed
 	return nil, network.ErrLost
+}
+
+// The state needs no copy of this, since the client reads it before any other goroutine runs.
+var lastWasServed bool
+
+// MayBeRejected reports whether the call that has just returned network.ErrLost may count as a
+// rejection by the server, which takes no effect.
+func MayBeRejected() bool { return hasServerErrors && !lastWasServed }
+
+// NoteServed comes before Deliver, and says whether the store has served a call that fails.
+func NoteServed(name string, wasServed bool) {
+	if c := live.calls[name]; c != nil {
+		c.wasServed = wasServed
+	}
 }
 
 func decodeReply(body []byte, reply any) error {

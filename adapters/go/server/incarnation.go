@@ -159,6 +159,7 @@ func (s *server) runEvent(r *request) (handler *sched.Goroutine) {
 	case r.isOperation():
 		live.beginOperation(r)
 	case r.Src == network.StoreName:
+		datastore.NoteServed(r.Call, r.Caller == "served")
 		datastore.Deliver(r.Call, r.Body, r.Age)
 	case r.Type == "deliver":
 		handler = network.Deliver(r.node, r.message)

@@ -17,6 +17,7 @@ import (
 // A request has the members of the wire, and what the server has derived from them.
 type request struct {
 	Type, Node, Name, Src, Call string
+	Caller                      string
 	Client                      int
 	Value                       string
 	Nodes                       []string

@@ -98,7 +98,7 @@ class NodeParty:
         elif request["type"] == "deliver" and not is_ignored(request):
             workers.overtake()
             if request["src"] == "store":
-                end_call(request["call"], request["body"], request.get("age", 0))
+                end_call(request)
             elif traffic.is_for_socket(request):
                 traffic.deliver(request["src"], request)
             else:

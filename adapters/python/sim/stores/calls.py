@@ -15,9 +15,14 @@ from ..standin import fatal_errors, jitter
 from ..store import CallFailed, Store
 
 REFUSED = "(refused)"  # A reply has this key if the store cannot simulate the call.
+SERVED: Json = {"type": "(failed after it was served)"}
 ERROR_SETTINGS: Json = {"store_errors": {
     "default": False, "optional": True,
     "sentence": "a failed call may also be the server's own error, and not only a lost connection"}}
+
+
+class ReplyLost(CallFailed):
+    """The store has served the failed call, so the client must not take it for a rejection."""
 
 
 class Calls:
@@ -79,8 +84,9 @@ def is_ignored(request: Json) -> bool:
     return request.get("src") == "store" and int(request["call"][1:]) not in Calls.open
 
 
-def end_call(name: str, body: Json | None, age_ticks: int) -> None:
-    waiter = Calls.open.get(int(name[1:]))
+def end_call(request: Json) -> None:
+    body, age_ticks = request["body"], request.get("age", 0)
+    waiter = Calls.open.get(int(request["call"][1:]))
     if waiter is None:  # The caller has given up.
         return
     if Calls.further_ticks:
@@ -89,6 +95,8 @@ def end_call(name: str, body: Json | None, age_ticks: int) -> None:
     reply = timestamps.from_wire(body, age_ticks)
     if reply and "grant" in reply:  # A reply with a later grant may have come first.
         Calls.heard = max(reply.pop("grant"), Calls.heard)
+    if request.get("caller") == "served":
+        reply = SERVED
     if isinstance(waiter, Strand):
         wake(waiter, reply)
     elif not waiter.done():
@@ -103,7 +111,7 @@ def call(body: Json, timeout: float | None = None) -> Json:
         reply = block(alarms_after(timeout))
     finally:
         del Calls.open[number]
-    Incarnation.note_call(has_failed=not isinstance(reply, dict))
+    Incarnation.note_call(has_failed=not isinstance(reply, dict) or reply is SERVED)
     if reply is not None and not isinstance(reply, dict):
         raise TimeoutError("the store has not answered in time")
     return checked(reply)
@@ -118,13 +126,14 @@ async def acall(body: Json, timeout: float | None = None) -> Json:
         reply = await asyncio.wait_for(future, timeout)
     finally:
         del Calls.open[number]
-        Incarnation.note_call(not future.done() or future.cancelled() or future.result() is None)
+        Incarnation.note_call(not future.done() or future.cancelled()
+                              or future.result() in (None, SERVED))
     return checked(reply)
 
 
 def checked(reply: Json | None) -> Json:
-    if reply is None:
-        raise CallFailed("the call to the store has failed")
+    if reply is None or reply is SERVED:
+        raise (ReplyLost if reply else CallFailed)("the call to the store has failed")
     if REFUSED in reply:
         refuse_reply(reply)
     return reply
