@@ -74,19 +74,34 @@ const node::ProgramSubject& program_of(const node::Command& command, std::set<st
   return *subject;
 }
 
+// The time limit of a command does not count its builds.
+std::vector<std::string> built_in_own_time(
+    const std::function<std::vector<std::string>(const Deadline&)>& build) {
+  const auto begin = WorkClock::now();
+  std::vector<std::string> words = build(Deadline(programs().end_of_builds.end(), &stop_flag()));
+  const auto time = WorkClock::now() - begin;
+  programs().build_time += time;
+  Deadline& deadline = programs().deadline;
+  if (deadline.has_end())
+    deadline = deadline.later_by(time).not_after(programs().end_of_builds.end());
+  return words;
+}
+
 // A suite names the same code in many runs, so a command builds it once.
 node::Command command_on_runtime(const node::Code& code) {
   const node::Command key{{}, "", node_options().timeout, code};
   node::Command& command = programs().built.try_emplace(key, key).first->second;
-  if (command.confinement == nullptr) {
-    const auto begin = WorkClock::now();
-    command.words = build_program(code, Deadline(programs().end_of_builds.end(), &stop_flag()));
-    command.confinement = confinement_for(code.language);
-    const auto time = WorkClock::now() - begin;
-    programs().build_time += time;
-    Deadline& deadline = programs().deadline;
-    if (deadline.has_end())
-      deadline = deadline.later_by(time).not_after(programs().end_of_builds.end());
+  if (command.confinement != nullptr) return command;
+  command.words = built_in_own_time(std::bind_front(build_program, code));
+  command.confinement = confinement_for(code.language);
+  if (code.language == "go") {
+    const auto words = std::make_shared<std::vector<std::string>>();
+    command.build_for_sockets =
+        std::make_shared<const std::function<std::vector<std::string>()>>([=] {
+          if (words->empty())
+            *words = built_in_own_time(std::bind_front(build_go_package_for_sockets, code.path));
+          return *words;
+        });
   }
   return command;
 }

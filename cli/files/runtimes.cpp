@@ -169,8 +169,13 @@ std::vector<std::string> build_program(const node::Code& code, const Deadline& d
   return answer.is_string() ? nlohmann::json::array({answer}) : answer;
 }
 
-std::string build_go_package_to_debug(const std::string& folder) {
-  return run_builder("debug", {"go", folder}, {});
+std::vector<std::string> build_go_package_for_sockets(const std::string& folder,
+                                                      const Deadline& deadline) {
+  return {run_builder("sockets", {"go", folder}, deadline).get<std::string>()};
+}
+
+std::string build_go_package_to_debug(const std::string& folder, bool has_sockets) {
+  return run_builder(has_sockets ? "debug-sockets" : "debug", {"go", folder}, {});
 }
 
 AdapterDrafts draft_adapter(const node::Code& code, const std::string& name) {

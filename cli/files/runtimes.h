@@ -22,8 +22,11 @@ namespace scrutineer::cli {
 /// Returns the command that runs this code as a node program.
 [[nodiscard]] std::vector<std::string> build_program(const node::Code& code,
                                                      const Deadline& deadline);
+/// Returns the command that runs a package in Go with whole clients, on simulated sockets.
+[[nodiscard]] std::vector<std::string> build_go_package_for_sockets(const std::string& folder,
+                                                                    const Deadline& deadline);
 /// Returns the path of a node program with symbols, and with the user's code as it is written.
-[[nodiscard]] std::string build_go_package_to_debug(const std::string& folder);
+[[nodiscard]] std::string build_go_package_to_debug(const std::string& folder, bool has_sockets);
 
 /// What a runtime proposes as the adapter of some code.
 struct AdapterDrafts {

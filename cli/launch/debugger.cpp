@@ -127,7 +127,7 @@ std::vector<std::string> delve_words(const node::Command& program, const Breakpo
   folder.write("init", fmt::format("source {}/seek.star\nafter-seek\n", folder.path()));
   return {delve,
           "exec",
-          build_go_package_to_debug(program.code.path),
+          build_go_package_to_debug(program.code.path, program.has_sockets),
           "--allow-non-terminal-interactive=true",
           "--init=" + folder.path() + "/init",
           "--redirect=stdin:" + folder.path() + "/requests",

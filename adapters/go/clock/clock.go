@@ -5,9 +5,9 @@
 //   - jump: a timeout is a long pause, after which all timers are due. It has the fewest states.
 //   - exact: timers fire in their real order.
 //   - ticks: Scrutineer moves the clocks of the nodes and of their store in whole ticks.
-//   - real: in a simulation among peers, Scrutineer names the time of each event.
+//   - real: in a simulation among peers or of whole clients, Scrutineer names the time of each event.
 //
-// The file simulated.go adapts ticks to a simulation beside a store.
+// The file simulated.go adapts ticks and real to a simulation beside a store.
 //
 // No other package can ask which one is in use. Whatever depends on that is a method of Clock.
 package clock

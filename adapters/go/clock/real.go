@@ -9,8 +9,8 @@ import (
 	"scrutineer/step"
 )
 
-// RealTimers drives the clock of a simulation among peers. Scrutineer fires each awaited timer by a
-// request of its own. All times count from the epoch, which the nodes share.
+// RealTimers drives the clock of a simulation without ticks. Scrutineer fires each awaited timer by
+// a request of its own. All times count from the epoch, which the nodes share.
 type RealTimers interface {
 	// Advance moves the clock, unless it is ahead, and fires the due timers that nothing waits for.
 	Advance(to time.Duration)

@@ -8,12 +8,28 @@ import (
 	"sort"
 	"time"
 
+	"scrutineer/program"
 	"scrutineer/trail"
 )
 
+// realBesideStore is the clock of whole clients. It keeps only the greeting and the inputs of ticks.
+type realBesideStore struct{ *real }
+
+// WakeConstructor leaves a start asleep, because its clock must not run ahead of the store's.
+func (realBesideStore) WakeConstructor() bool { return false }
+
+func (realBesideStore) PollInterval() time.Duration       { return local{}.PollInterval() }
+func (realBesideStore) CheckCompared(time.Duration) error { return nil }
+func (realBesideStore) CheckShown(string, []byte) error   { return nil }
+
 type simulatedTicks struct{ *ticks }
 
-func (c *ticks) Simulate(*rand.Rand) RealTimers {
+func (c *ticks) Simulate(random *rand.Rand) RealTimers {
+	if program.Build.HasWholeClients {
+		r := realBesideStore{&real{c, random}}
+		switchTo(r)
+		return r
+	}
 	switchTo(simulatedTicks{newTicks(c.options, LongestTimer)}) // Only traces use this memory.
 	return nil
 }

@@ -21,7 +21,21 @@ type Backend interface {
 }
 
 // NewBackend returns an empty store of the kind that the adapter has chosen.
-func NewBackend() Backend { return active.NewBackend() }
+func NewBackend() Backend {
+	if active.NewBackend == nil {
+		return absentStore{}
+	}
+	return active.NewBackend()
+}
+
+// An absentStore lets all calls fail. If Scrutineer plays the store, only the trial of a build asks
+// this process for it.
+type absentStore struct{}
+
+func (absentStore) Serve(string, []byte) (any, bool) { return nil, false }
+func (absentStore) Tick()                            {}
+func (absentStore) State() any                       { return nil }
+func (absentStore) View() jsonbuf.Object             { return nil }
 
 // NewSimulatedBackend is like NewBackend, for a store whose states need not repeat.
 func NewSimulatedBackend() Backend {

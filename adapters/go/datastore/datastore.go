@@ -14,6 +14,7 @@ import (
 	"scrutineer/jsonbuf"
 	"scrutineer/network"
 	"scrutineer/node"
+	"scrutineer/program"
 	"scrutineer/random"
 	"scrutineer/sched"
 	"scrutineer/settings"
@@ -42,10 +43,11 @@ func (o Options) Protects(key string) bool {
 
 // A Client describes the store of one client library.
 type Client struct {
-	Name       string // An adapter selects the client with sim.UseNAME.
-	NewBackend func() Backend
-	Tick       time.Duration // Tick is the default of Options.Tick; 0 means a second.
-	Prepare    func(Options) // Prepare, if set, may refuse the options and declare settings.
+	Name       string         // An adapter selects the client with sim.UseNAME.
+	NewBackend func() Backend // NewBackend is nil if Scrutineer itself plays the store.
+	Sockets    bool           // A simulation runs the whole client, in a build of its own.
+	Tick       time.Duration  // Tick is the default of Options.Tick; 0 means a second.
+	Prepare    func(Options)  // Prepare, if set, may refuse the options and declare settings.
 	Assumes    []string
 	Hides      []string // A trace's table omits these members of calls and replies.
 	Reads      []string // Calls of these types change nothing, so a late one does no harm.
@@ -98,10 +100,15 @@ func Use(name string, chosen Options) {
 	sched.RefuseIf(chosen.check(client))
 	active, options, grid = client, chosen, clock.Grid{Tick: chosen.Tick, ChosenBy: "sim.Use" + name}
 	clock.UseTicks(clock.TickOptions{Grid: grid, Memory: usualMemory()})
-	random.ExploreJitter(grid)
 	state.LeaveOut(client.LeaveOut...)
-	node.SetStoreErrors(append([]string{network.ErrLost.Error(), context.DeadlineExceeded.Error()},
-		client.ErrorTexts...))
+	errorTexts := []string{network.ErrLost.Error(), context.DeadlineExceeded.Error()}
+	if program.Build.HasWholeClients {
+		errorTexts = append(errorTexts, node.SocketErrors...)
+	} else {
+		node.HasSecondBuild = client.Sockets
+		random.ExploreJitter(grid)
+	}
+	node.SetStoreErrors(append(errorTexts, client.ErrorTexts...))
 	if !client.isBuiltIn {
 		settings.OfferUntestedVersions()
 		settings.DeclareSwitch("store_errors", "a failed call may also be the server's own error, and "+
@@ -134,7 +141,10 @@ func (o Options) check(client Client) error {
 }
 
 // IsInUse reports whether the adapter has chosen a store.
-func IsInUse() bool { return active.NewBackend != nil }
+func IsInUse() bool { return active.Name != "" }
+
+// HasSockets reports whether a simulation runs the store's client whole.
+func HasSockets() bool { return active.Sockets }
 
 // Require refuses the call of a client unless the adapter has chosen the named store.
 func Require(name string) {
@@ -173,6 +183,9 @@ func Announce(hello jsonbuf.Object) {
 	}
 	if hello["service"], hello["usual"] = network.StoreName, usual; active.Reads != nil {
 		hello["reads"] = active.Reads
+	}
+	if active.Sockets {
+		hello["sockets"] = true
 	}
 	if active.Announce != nil {
 		active.Announce(hello)

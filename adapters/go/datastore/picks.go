@@ -9,6 +9,7 @@ import (
 
 	"scrutineer/lists"
 	"scrutineer/program"
+	"scrutineer/random"
 	"scrutineer/sched"
 	"scrutineer/step"
 )
@@ -30,6 +31,9 @@ var ownInputs = strings.Fields("begin wake resume jitter send write timeout hear
 func AwaitInput(ctx context.Context, isDue bool, names []string) int {
 	if !IsInUse() || sched.IsLoading() {
 		sched.Refuse("only a node with a store can wait for an input")
+	}
+	if isDue && program.Build.HasWholeClients { // Real timers leave no input due.
+		return int(random.Entropy(0) % uint64(len(names)))
 	}
 	p := &pick{goroutine: sched.Me(), isDue: isDue, chosen: -1}
 	for _, name := range names {

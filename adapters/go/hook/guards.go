@@ -31,7 +31,18 @@ func Refused[F any](f F, why string) F {
 	return instead(f, func([]reflect.Value) { sched.Refuse(why) })
 }
 
-// RefusedValue wraps a field or a global whose value the simulation only makes up.
+// RefusedIfPatched is like Refused, for a function that the build with whole clients can run.
+func RefusedIfPatched[F any](f F, why string) F {
+	return instead(f, func([]reflect.Value) { sched.RefuseIf(node.OfPatch(why)) })
+}
+
+// RefusedField wraps a field whose value only a patched client makes up.
+func RefusedField[T any](value T, why string) T {
+	sched.RefuseIf(node.OfPatch(why))
+	return value
+}
+
+// RefusedValue wraps a global whose value the simulation only makes up.
 func RefusedValue[T any](value T, why string) T {
 	sched.Refuse(why)
 	return value

@@ -66,9 +66,9 @@ func ClientAddress(index int) *net.TCPAddr {
 func Number(address string) int {
 	index := numberOf(address)
 	if index < 0 {
-		sched.Refuse(fmt.Sprintf("no node has the address %q; the addresses are %s. Give the code "+
-			"these, or call sim.SetAddresses; for a server that is not a node, use sim.Replace", address,
-			strings.Join(live.addresses, ", ")))
+		sched.RefuseIf(node.OfPatch(fmt.Sprintf("no node has the address %q; the addresses are %s. "+
+			"Give the code these, or call sim.SetAddresses; for a server that is not a node, use "+
+			"sim.Replace", address, strings.Join(live.addresses, ", "))))
 	}
 	return index
 }

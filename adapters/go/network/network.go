@@ -25,6 +25,7 @@ type incarnation struct {
 	matching         matching
 	onSend           func(Outgoing)
 	sockets
+	storeSockets
 	parsed map[string]*Message
 }
 

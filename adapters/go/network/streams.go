@@ -52,6 +52,18 @@ type Stream struct {
 	// causes it.
 	hasMetReset bool
 	mark        state.WaitPoint
+
+	// Only a connection to the store uses the other fields.
+	isDialling, isOpen, awaitsReply bool
+	errno                           syscall.Errno
+}
+
+// failure returns the error of a broken connection.
+func (s *Stream) failure() syscall.Errno {
+	if s.errno == 0 {
+		return syscall.ECONNRESET
+	}
+	return s.errno
 }
 
 var receives = &program.Site{Where: "a connection"}
@@ -185,11 +197,27 @@ func (s *Stream) reset() {
 	s.end(broken)
 }
 
+// IsReadable reports whether a read would return at once.
+func (s *Stream) IsReadable() bool { return len(s.unread) > 0 || s.ofPeer != notEnded || s.isClosed }
+
+// AwaitReadable waits for that, or for the deadline.
+func (s *Stream) AwaitReadable() error { return s.Deadline.await(&s.mark, s.IsReadable) }
+
+// Peek is like Read, but leaves the bytes in the stream.
+func (s *Stream) Peek(into []byte) (int, error) {
+	if len(s.unread) > 0 {
+		return copy(into, s.unread[0]), nil
+	}
+	return s.Read(into)
+}
+
 // Read implements io.Reader.
 func (s *Stream) Read(into []byte) (int, error) {
-	err := s.Deadline.await(&s.mark, func() bool {
-		return len(s.unread) > 0 || s.ofPeer != notEnded || s.isClosed || len(into) == 0
-	})
+	if g := sched.Me(); s.isToStore() && s.awaitsReply {
+		g.Calls = awaitsStore
+		defer func() { g.Calls = nil }()
+	}
+	err := s.Deadline.await(&s.mark, func() bool { return s.IsReadable() || len(into) == 0 })
 	switch {
 	case s.isClosed:
 		err = net.ErrClosed
@@ -201,7 +229,7 @@ func (s *Stream) Read(into []byte) (int, error) {
 		}
 		return count, nil
 	case s.ofPeer == broken && !s.hasMetReset:
-		s.hasMetReset, err = true, os.NewSyscallError("read", syscall.ECONNRESET)
+		s.hasMetReset, err = true, os.NewSyscallError("read", s.failure())
 	default:
 		err = io.EOF
 	}
@@ -216,10 +244,12 @@ func (s *Stream) Write(bytes []byte) (int, error) {
 		return 0, net.ErrClosed
 	case s.ofPeer >= closed && !s.hasMetReset:
 		if s.hasMetReset = true; s.ofPeer == broken {
-			return 0, os.NewSyscallError("write", syscall.ECONNRESET)
+			return 0, os.NewSyscallError("write", s.failure())
 		}
-	case s.own != notEnded:
+	case s.own != notEnded || s.ofPeer >= closed:
 		return 0, os.NewSyscallError("write", syscall.EPIPE)
+	case len(bytes) > 0 && s.isToStore():
+		s.writeToStore(bytes)
 	case len(bytes) > 0:
 		didWrite(s.peer)
 		s.unsent = append(s.unsent, string(bytes))
@@ -242,7 +272,9 @@ func (s *Stream) Close() error {
 	if s.isClosed {
 		return net.ErrClosed
 	}
-	s.isClosed = true
+	if s.isClosed = true; s.isToStore() {
+		s.closeAtStore()
+	}
 	sched.WakeAll(&s.mark)
 	s.end(closed)
 	return nil

@@ -46,6 +46,10 @@ func IsAllowedExit(text string) bool { return containsAny(text, allowedExits) }
 // SetStoreErrors takes a part of the text of each error that a failed call of the store may return.
 func SetStoreErrors(texts []string) { storeErrors = texts }
 
+// SocketErrors has these parts for a whole client.
+var SocketErrors = []string{"EOF", "i/o timeout", syscall.ECONNRESET.Error(), syscall.EPIPE.Error(),
+	syscall.ETIMEDOUT.Error()}
+
 // QuotesFailure reports whether the user's message contains the error of a simulated failure. After
 // log.Panicf("cannot save: %v", err), only the text is left of that error.
 func QuotesFailure(message string) bool {

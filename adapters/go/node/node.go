@@ -54,6 +54,14 @@ func InSearch(why string) error {
 	return SearchError(why)
 }
 
+// OfPatch returns the error for something that only the build with patched clients lacks.
+func OfPatch(why string) error {
+	if HasSecondBuild {
+		return SearchError(why)
+	}
+	return errors.New(why)
+}
+
 // WithOwnClock returns the error for a timestamp that leaves the incarnation. It returns nil if the
 // timestamp means the same elsewhere.
 func WithOwnClock(why string) error {
@@ -87,6 +95,8 @@ var (
 	Count = 1
 	// IsInContainer says that each node is the first process of a container.
 	IsInContainer bool
+	// HasSecondBuild says that simulations run another program, whose clients are not patched.
+	HasSecondBuild bool
 	// Current is the incarnation that runs now.
 	Current = Incarnation{Observer: Unobserved{}}
 	// Intrusion is set when a goroutine that we do not schedule has entered rewritten code. It

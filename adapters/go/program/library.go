@@ -35,8 +35,8 @@ func (s *Site) IsInDependency() bool {
 // PoolPaths lists the beginnings of the import paths of a database's rewritten clients.
 var PoolPaths []string
 
-// IsInPool reports whether the site is in one of these clients. Its line would tell the user
-// nothing.
+// IsInPool reports whether the site is in one of these clients, or in a whole one. Its line would
+// tell the user nothing.
 func (s *Site) IsInPool() bool {
 	return s.isIn(func(p *Package) bool {
 		for _, one := range PoolPaths {
@@ -44,7 +44,7 @@ func (s *Site) IsInPool() bool {
 				return true
 			}
 		}
-		return false
+		return p.IsClient
 	})
 }
 

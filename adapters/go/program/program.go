@@ -34,6 +34,7 @@ type Package struct {
 	Globals    []Global       // Only globals that may change are listed.
 	Constants  map[any]string // Each constant of an integer type maps to its name.
 	Types      []any          // An empty slice represents each declared type.
+	IsClient   bool           // The package belongs to a whole client.
 }
 
 // Facts describe the program as a whole.
@@ -50,6 +51,10 @@ type Facts struct {
 	Untested  string    // Untested says which clients are newer than the tested versions.
 	SharedIDs string    // These packages have random globals but are not rewritten.
 	Durations Durations // If the code uses a store, Durations has its constant durations.
+
+	// HasWholeClients is set in the second build, which only simulations beside a store run.
+	HasWholeClients bool
+	NoSearch        string // If that is the only build, NoSearch says why the first has failed.
 
 	HasSockets bool     // The nodes exchange their own bytes by TCP or UDP.
 	ReliesOn   []string // The short report prints these assumptions.

@@ -46,7 +46,7 @@ func (lines Lines) Innermost() string {
 
 // stack returns the calls that have led to its caller, the innermost first.
 func stack() *runtime.Frames {
-	counters := make([]uintptr, 64)
+	counters := make([]uintptr, 128)
 	return runtime.CallersFrames(counters[:runtime.Callers(3, counters)])
 }
 
@@ -89,6 +89,27 @@ func UsersLines() Lines {
 		return ofLibraries
 	}
 	return all
+}
+
+// IsBelowOwnLine reports whether the stack has a call in the user's own files.
+func IsBelowOwnLine() bool {
+	lines := UsersLines()
+	return len(lines) > 0 && isOwn(lines[0].File)
+}
+
+// IsInPatch reports whether the user's code has come here through a patched client.
+func IsInPatch() bool {
+	frames := stack()
+	for more := true; more; {
+		var frame runtime.Frame
+		if frame, more = frames.Next(); strings.Contains(frame.File, "/scrutineer/clients/") ||
+			strings.HasPrefix(path.Base(frame.File), "zz_scrutineer_") {
+			return true
+		} else if packageOf(frame.File) != nil && (isOwn(frame.File) || frame.File == AdapterFile) {
+			break
+		}
+	}
+	return false
 }
 
 // Resolving a stack is slow, and the same few stacks recur.

@@ -3,11 +3,12 @@
 //
 //	rewriter GO SOURCES build FOLDER     builds the node program of a package with an adapter
 //	rewriter GO SOURCES debug FOLDER     builds that program for a debugger
+//	rewriter GO SOURCES sockets FOLDER   builds it with whole clients; so does debug-sockets
 //	rewriter GO SOURCES program FOLDER   builds a package main, for comparison with the original
 //	rewriter GO SOURCES draft FOLDER     drafts an adapter; a further word names the election
 //	rewriter trial PROGRAM STEPS         tries a node program
 //
-// After `build` or `debug`, the further word `confined` leaves each trial to the caller.
+// After any of the first three verbs, the further word `confined` leaves each trial to the caller.
 //
 // SOURCES is a GOPATH that contains the runtime. The rewriter prints its answer as one line of JSON,
 // or an error on standard error. The script `run` builds and starts it.
@@ -49,27 +50,48 @@ func run() {
 		try.Check(json.NewEncoder(os.Stdout).Encode(result))
 		return
 	} else if len(os.Args) < 5 {
-		try.Fail("usage: rewriter GO SOURCES build|debug|program|draft FOLDER")
+		try.Fail("usage: rewriter GO SOURCES build|debug|sockets|program|draft FOLDER")
 	}
 	verb, answer := os.Args[3], any(nil)
 	if verb == "draft" {
 		answer = draft.Search(os.Args[4], strings.Join(os.Args[5:], " "), loaderForDrafts())
 	} else {
-		p := load.NewProject(workspace.Open(os.Args[1], os.Args[2], os.Args[4], verb == "debug"))
-		runTrial := trial.Run
-		if len(os.Args) > 5 && os.Args[5] == "confined" {
-			runTrial = trial.Confined
-		}
-		readAnd(p, nil, func() { answer = pipeline.Program(p, verb == "program", runTrial) })
+		answer = program(verb)
 	}
 	try.Check(json.NewEncoder(os.Stdout).Encode(answer))
+}
+
+// program falls back on whole clients if it cannot patch them. That program refuses only searches.
+func program(verb string) (path string) {
+	runTrial := trial.Run
+	if len(os.Args) > 5 && os.Args[5] == "confined" {
+		runTrial = trial.Confined
+	}
+	kind := workspace.Kind{IsForDebugger: strings.HasPrefix(verb, "debug"),
+		HasWholeClients: strings.HasSuffix(verb, "sockets")}
+	var p *load.Project
+	build := func(noSearch string) error {
+		p = load.NewProject(workspace.Open(os.Args[1], os.Args[2], os.Args[4], kind))
+		p.NoSearch = noSearch
+		return try.Catch(func() {
+			readAnd(p, nil, func() { path = pipeline.Program(p, verb == "program", runTrial) })
+		})
+	}
+	err := build("")
+	if err != nil && p.NamesClient && !kind.HasWholeClients {
+		if kind.HasWholeClients = true; build(err.Error()) == nil {
+			return path
+		}
+	}
+	try.Check(err)
+	return path
 }
 
 func loaderForDrafts() draft.Loader {
 	opened := map[string]*workspace.Workspace{} // A second Open would wait for our own lock.
 	return func(folder string, others []string) *load.Project {
 		if opened[folder] == nil {
-			opened[folder] = workspace.Open(os.Args[1], os.Args[2], folder, false)
+			opened[folder] = workspace.Open(os.Args[1], os.Args[2], folder, workspace.Kind{})
 		}
 		p := load.NewProject(opened[folder])
 		p.IsForDraft = true

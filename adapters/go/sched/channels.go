@@ -206,6 +206,29 @@ func Select(cases ...*Case) int { return selectAmong(cases, false) }
 // TrySelect implements a select with a default, for which it returns -1.
 func TrySelect(cases ...*Case) int { return selectAmong(cases, true) }
 
+// SelectValues implements reflect.Select.
+func SelectValues(all []reflect.SelectCase) (chosen int, value reflect.Value, ok bool) {
+	cases, ofDefault := make([]*Case, len(all)), -1
+	for i, one := range all {
+		if cases[i] = (&Case{isSend: one.Dir == reflect.SelectSend}); one.Dir == reflect.SelectDefault {
+			ofDefault = i
+		} else if one.Chan.IsValid() {
+			if cases[i].channel = channelOf(one.Chan); cases[i].isSend {
+				cases[i].value = one.Send.Convert(one.Chan.Type().Elem()).Interface()
+			}
+		}
+	}
+	if chosen = selectAmong(cases, ofDefault >= 0); chosen < 0 {
+		return ofDefault, value, false
+	} else if cases[chosen].isSend {
+		return chosen, value, false
+	}
+	if value = reflect.New(all[chosen].Chan.Type().Elem()).Elem(); cases[chosen].value != nil {
+		value.Set(reflect.ValueOf(cases[chosen].value))
+	}
+	return chosen, value, cases[chosen].ok
+}
+
 func selectAmong(cases []*Case, hasDefault bool) int {
 	g := me
 	g.beforeSelect(cases, hasDefault)

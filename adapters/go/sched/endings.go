@@ -169,6 +169,7 @@ func gapBehind(message string) string {
 func fail(why string, mayBeIntended bool) {
 	if refusal := gapBehind(why); refusal != "" {
 		node.MarkUnsupported(program.RefusalHere(refusal))
+		node.Current.Refusal.IsSearchOnly = node.HasSecondBuild && gap.Last() != nil
 		return
 	}
 	trail.AddEventHere(why)
@@ -196,6 +197,9 @@ func RefuseIf(err error) {
 // RefuseWith adds the user's line to the refusal, and never returns.
 func RefuseWith(refusal *node.Refusal) {
 	refusal.Text = program.RefusalHere(refusal.Text)
+	if node.HasSecondBuild && refusal.Asks == nil && program.IsInPatch() {
+		refusal.IsSearchOnly = true
+	}
 	stop(refusal.Text, func(string) { node.Current.Refusal = refusal })
 }
 

@@ -299,11 +299,14 @@ func (g *Goroutine) Wake(cause string) {
 }
 
 // WakeAll wakes the goroutines that wait on the wait point.
-func WakeAll(on *state.WaitPoint) {
+func WakeAll(on *state.WaitPoint) { WakeAllWith(on, "") }
+
+// WakeAllWith is like WakeAll, and gives traces a cause.
+func WakeAllWith(on *state.WaitPoint, cause string) {
 	Touch()
 	for _, g := range live.all {
 		if g.on == on {
-			g.Wake("")
+			g.Wake(cause)
 		}
 	}
 }

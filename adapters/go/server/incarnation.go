@@ -23,8 +23,9 @@ type incarnation struct {
 	Node
 	crash.Storage
 	start    *request
-	hash     uint64           // The hash covers all requests so far, including the present one.
-	hasBegun bool             // The clock's FirstEvent has come.
+	hash     uint64 // The hash covers all requests so far, including the present one.
+	hasBegun bool   // The clock's FirstEvent has come.
+	begunAt  time.Duration
 	starter  *sched.Goroutine // This goroutine runs the adapter's start, and is nil afterwards.
 	written  written
 	changes  nodeview.Changes

@@ -34,9 +34,11 @@ type request struct {
 	ID, Timer, Thread, Preempt int
 	ReplyTo                    int    `json:"reply_to"`
 	OneIn                      int    `json:"one_in"`
-	Now                        *int64 // Among peers, this is the time in microseconds.
-	Ticks                      *int64 // Beside a store, the cluster has had this many ticks.
+	Now                        *int64 // With real timers, this is the time in microseconds.
+	Ticks                      *int64 // Otherwise, the cluster has had this many ticks.
 	MayCrash                   bool   `json:"may_crash"`
+	Socket                     int
+	Event, Data                string
 
 	node    int // This node starts, or has sent the message.
 	disk    any // Disk is parsed into this field.
@@ -91,6 +93,10 @@ func (r *request) set(name, value string) {
 		r.Src = jsonbuf.Unquote(value)
 	case "call":
 		r.Call = jsonbuf.Unquote(value)
+	case "event":
+		r.Event = jsonbuf.Unquote(value)
+	case "data":
+		r.Data = jsonbuf.Unquote(value)
 	case "body":
 		r.Body = []byte(value)
 	case "disk":
@@ -118,6 +124,8 @@ func (r *request) setNumber(name, value string) (isSet bool) {
 		r.ID = number
 	case "reply_to":
 		r.ReplyTo = number
+	case "socket":
+		r.Socket = number
 	case "timer":
 		r.Timer = number
 	case "preempt":

@@ -114,6 +114,8 @@ func (m *simulation) runEvent(r *request) {
 		m.timing.fire(r)
 	case r.isOperation():
 		live.beginOperation(r)
+	case r.Type == "socket":
+		network.DeliverToSocket(r.Socket, r.Event, r.Data)
 	case r.Src == network.StoreName:
 		datastore.Deliver(r.Call, r.Body, r.Age)
 	case r.Type == "deliver":
@@ -180,7 +182,7 @@ func (m *simulation) appendNode(text []byte, v nodeview.View) []byte {
 }
 
 func (m *simulation) appendEffects(text, saved []byte) []byte {
-	text = network.AppendReplies(text, network.Replies())
+	text = network.AppendSockets(network.AppendReplies(text, network.Replies()))
 	if text = network.AppendSent(text, network.Sent()); network.GivenUp() != nil {
 		text = jsonbuf.Member(append(text, ','), "gave_up", network.GivenUp())
 	}

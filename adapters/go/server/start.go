@@ -3,6 +3,7 @@ package server
 import (
 	"strings"
 	"syscall"
+	"time"
 
 	"scrutineer/clock"
 	"scrutineer/crash"
@@ -22,7 +23,7 @@ var starts = &program.Site{Where: "the start"}
 func (s *server) begin(allowPreemptions func()) {
 	const sleepsMax = 512
 	l := live
-	l.hasBegun = true
+	l.hasBegun, l.begunAt = true, clock.SinceEpoch()
 	crash.NoteDowntime(l.start.Disk)
 	l.addRoots()
 	isInitialised := false
@@ -69,18 +70,24 @@ func (l *incarnation) addRoots() {
 
 // requireNode refuses a start that does not return, which has mostly called the node's main loop. A
 // start may last several steps only while it is preempted, waits for a draw or for the store, or
-// may be retrying a failed call.
+// may be retrying a failed call. A whole client has waits of its own, so its start gets a minute.
 func (l *incarnation) requireNode() {
 	switch {
 	case l.View != nil || node.IsOver():
 		l.requirePutAndGet()
 	case l.starter == nil:
 		node.MarkUnsupported("the adapter's start returns a sim.Node without a View")
-	case sched.DrawValues() == 0 && !datastore.HasOpenCalls() && !node.Current.HasStartMetFailure &&
-		len(sched.Preempted()) == 0:
+	case sched.DrawValues() == 0 && !l.mayAwaitStore() && len(sched.Preempted()) == 0:
 		node.MarkUnsupported(l.starter.Where() + ": the adapter's start waits here, and never " +
 			"returns its node; call what runs for ever with go")
 	}
+}
+
+func (l *incarnation) mayAwaitStore() bool {
+	if program.Build.HasWholeClients {
+		return network.IsStoreToBlame() || clock.SinceEpoch()-l.begunAt < time.Minute && !sched.IsQuiet()
+	}
+	return datastore.HasOpenCalls() || node.Current.HasStartMetFailure
 }
 
 // refuseEndAtFirstStart handles a first start that ends because a file or an argument is missing.

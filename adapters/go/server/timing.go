@@ -1,4 +1,5 @@
-// A simulation among peers has real timers. Beside a store it has the ticks of a search.
+// A simulation among peers or of whole clients has real timers. Beside any other store it has the
+// ticks of a search.
 
 package server
 
@@ -65,7 +66,13 @@ func (t *realTiming) fire(r *request) {
 	}
 }
 
-func (*realTiming) inputs(nodeview.View) (_, _ []string) { return nil, nil }
+func (*realTiming) inputs(nodeview.View) (inputs, _ []string) {
+	if !live.hasBegun {
+		return []string{clock.Current().FirstEvent()}, nil
+	}
+	inputs, _ = datastore.AwaitedInputs()
+	return inputs, nil
+}
 
 func (t *realTiming) appendTimes(text []byte, r *request) []byte {
 	if now := clock.SinceEpoch().Microseconds(); r.Now == nil || now > *r.Now {

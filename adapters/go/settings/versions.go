@@ -3,6 +3,7 @@
 package settings
 
 import (
+	"scrutineer/node"
 	"scrutineer/program"
 	"scrutineer/sched"
 )
@@ -18,8 +19,8 @@ func OfferUntestedVersions() {
 // RequireTestedVersions refuses such a library, unless the setting is on.
 func RequireTestedVersions() {
 	if program.Build.Untested != "" && !takesUntestedVersions {
-		sched.Refuse(program.Build.Untested +
-			"; require a tested version in go.mod, or go on with --set untested_versions=true")
+		sched.RefuseIf(node.OfPatch(program.Build.Untested +
+			"; require a tested version in go.mod, or go on with --set untested_versions=true"))
 	}
 }
 

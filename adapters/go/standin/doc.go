@@ -5,5 +5,5 @@
 // The rewriter replaces each name that a stand-in exports. It leaves all other names as they are,
 // or refuses them. A function OfT wraps a real *T in a value with other methods, and the rewriter
 // sends each method call of T through it. A stand-in with an init function is linked whenever its
-// real package is.
+// real package is. The names in a file whole.go count only in the build with whole clients.
 package standin

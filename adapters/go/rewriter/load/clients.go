@@ -23,6 +23,7 @@ func (p *Project) chooseClient(stores map[string]bool) {
 		if !stores[c.Name] && !isImplied {
 			continue
 		}
+		p.NamesClient = p.NamesClient || stores[c.Name] && len(stores) == 1
 		p.noteVersions(c) // This comes first, since a newer major version has another import path.
 		if p.Client.Name != "" {
 			try.Fail("%s: the adapter calls sim.Use%s and sim.Use%s, but the nodes have only one store",
@@ -33,7 +34,11 @@ func (p *Project) chooseClient(stores map[string]bool) {
 		}
 		p.Client = *c
 	}
-	if p.Client.Patches[patch.CopyOfSQL] != nil {
+	p.prepareClient()
+}
+
+func (p *Project) prepareClient() {
+	if lists.Has(p.Client.Rewritten, patch.CopyOfSQL) {
 		p.copySQL()
 	}
 	// Little of this code ever runs, so a quick compilation matters more than optimisation.

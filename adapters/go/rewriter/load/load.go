@@ -47,6 +47,10 @@ type Project struct {
 	Overlays []patch.File     // Overlays replace files of the standard library and the runtime.
 	// Client is the library of the adapter's store, or zero if there is none.
 	Client patch.Client
+	// NamesClient is set if the adapter asks for a store that has client libraries.
+	NamesClient bool
+	// NoSearch says why the build with patched clients has failed, if this one replaces it.
+	NoSearch string
 	// IsForDraft is set if the package is read to draft its adapter.
 	IsForDraft bool
 
@@ -108,12 +112,14 @@ func (p *Project) ReadPackages(all []*ListedPackage) {
 	loggers.Declared = p.namedPackages(loggerDirective, requests)
 	if requests.viewsRaft {
 		p.chooseRaft(requests.stores)
+	} else if p.HasWholeClients {
+		p.chooseWholeClient(requests.stores, root)
 	} else {
 		p.chooseClient(requests.stores)
 	}
 	needed := p.readNeeded(root, named)
 	isChosen := func(one *ListedPackage) bool {
-		return isOwn(one, root) || importpath.IsBelowAny(one.ImportPath, named)
+		return isOwn(one, root) || importpath.IsBelowAny(one.ImportPath, named) || p.IsWholeClient(one)
 	}
 	for _, one := range needed {
 		one.IsRewritten = isChosen(one) || p.mustRewrite(one)
@@ -250,7 +256,7 @@ func (p *Project) Resolve(from *ListedPackage, importPath string) string {
 func (p *Project) Fingerprint() string {
 	all := p.listings
 	directives, hasNewTimers := p.DebugDirectives()
-	all.Add(p.Env.Digest, directives,
+	all.Add(p.Env.Digest, directives, p.NoSearch,
 		fmt.Sprint(hasNewTimers, p.HasOtherVersions, p.FindsImportPaths()))
 	for _, one := range p.Needed {
 		all.Add(one.Path, fmt.Sprint(one.Version, one.IsRewritten))

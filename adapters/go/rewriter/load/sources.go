@@ -51,7 +51,10 @@ func (p *Project) read(one *ListedPackage, staysWhole bool) {
 			one.Sources, isChanged = c.Apply(library, p.readPatch), true
 		}
 	}
-	if p.Client.RefuseDials(one.Path, one.Sources); isChanged {
+	if !p.HasWholeClients {
+		p.Client.RefuseDials(one.Path, one.Sources)
+	}
+	if isChanged {
 		imports := map[string]bool{}
 		for _, f := range one.Sources {
 			for _, spec := range f.Parsed(parser.ImportsOnly).Imports {
@@ -111,6 +114,9 @@ func (p *Project) readNeeded(root *ListedPackage, named []string) (all []*Listed
 			}
 			all = append(all, one)
 		}
+	}
+	if p.Client.OfferedBy != "" {
+		visit(p.Client.OfferedBy)
 	}
 	visit(root.ImportPath)
 	for importPath, one := range p.Listed {

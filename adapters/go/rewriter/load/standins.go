@@ -50,7 +50,13 @@ func (p *Project) StandIns(importPath string) map[string]string {
 // FileConflict, the names in a stand-in's file.go do not count, since they involve os.File.
 func (p *Project) HasStandIn(path, name string) bool {
 	file := p.StandIns(path)[name]
-	return file != "" && !(p.FileConflict != "" && file == "file.go")
+	return file != "" && !(p.FileConflict != "" && file == "file.go") &&
+		(p.HasWholeClients || !p.NeedsWholeClients(path, name))
+}
+
+// NeedsWholeClients reports whether only that build has the stand-in of this name.
+func (p *Project) NeedsWholeClients(path, name string) bool {
+	return p.StandIns(path)[name] == "whole.go"
 }
 
 // IsWrapped reports whether the stand-in replaces this method of a real type T, by a wrapper OfT.

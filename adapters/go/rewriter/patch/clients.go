@@ -31,6 +31,9 @@ type Client struct {
 	LeaderTest string
 	Tested     []testedRange
 
+	// OfferedBy is the package of the runtime that offers the store, unless a patch imports it.
+	OfferedBy string
+
 	// Rewritten lists the packages whose goroutines and timers must run on our scheduler.
 	Rewritten []string
 	// RewritesImporters lists packages whose importers are rewritten, since a lock library that is

@@ -25,7 +25,7 @@ func remedied(p *load.Project, program string, run Trial) (_ string, isFinal boo
 	const buildsMax = 12
 	for count := 1; count < buildsMax; count++ {
 		next := load.NewProject(p.Workspace)
-		next.Remedies = p.Remedies
+		next.Remedies, next.NoSearch = p.Remedies, p.NoSearch
 		steps := 600
 		if len(p.Foreign) == 0 {
 			steps = 0 // Only an initialisation can need a remedy.

@@ -32,6 +32,9 @@ func (r *rewriter) text(n ast.Node) string {
 	//	use(n.run)
 	//	=> use(__state.Closure(__state.Bind(n).run, &__sites[0], __state.Receiver(...)))
 	case *ast.SelectorExpr:
+		if r.IsWholeClient(r.source.ListedPackage) {
+			return r.selector(n)
+		}
 		receiver := r.bind(n)
 		text := r.selector(n)
 		if receiver == "" {

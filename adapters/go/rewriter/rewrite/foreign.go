@@ -72,7 +72,7 @@ var rules = []rule{
 	{"golang.org/x/net", noSockets, "", "NewHandler"},
 	{path: "database/sql/driver"},
 	{"database/sql", noDatabase, "", "Named Result.* NullBool.* NullInt64.* NullString.* NullTime.*"},
-	{"syscall", noSystem, "", "Errno.* Signal.*"},
+	{"syscall", noSystem, "", "Errno.* Signal.* Conn.* RawConn.*"},
 	{"golang.org/x/sys", noSystem, "", ""},
 	{"plugin", noSystem, "", ""},
 	{"runtime/pprof", noSystem, "", ""},
@@ -111,7 +111,7 @@ func (r *rewriter) refusal(f *types.Func) string {
 		if one.why != "" && !query.HasName(one.except, name) &&
 			(one.only == "" || query.HasName(one.only, name)) {
 			why := one.why
-			if r.StandIns(path)[typeName] != "" {
+			if r.StandIns(path)[typeName] == "file.go" {
 				why = mixedFiles + r.FileConflict
 			}
 			return fmt.Sprintf("%s.%s is not supported: %s", f.Pkg().Name(), name, why)
@@ -148,15 +148,15 @@ func (r *rewriter) refusedByClient(o types.Object) string {
 //
 //	(term is refused)
 //	work(n.term + node{}.term)
-//	=> (*__hook.RefusedValue(&n.term, "term is not ...")) + __hook.RefusedValue(node{}.term, ...)
+//	=> (*__hook.RefusedField(&n.term, "term is not ...")) + __hook.RefusedField(node{}.term, ...)
 func (r *rewriter) refusedField(n *ast.SelectorExpr) string {
 	field, _ := r.Info.Uses[n.Sel].(*types.Var)
 	if field == nil || !field.IsField() || r.refusedByClient(field) == "" {
 		return ""
 	}
-	format := "__hook.RefusedValue(%s.%s, %q)"
+	format := "__hook.RefusedField(%s.%s, %q)"
 	if r.Info.Types[n].Addressable() {
-		format = "(*__hook.RefusedValue(&%s.%s, %q))"
+		format = "(*__hook.RefusedField(&%s.%s, %q))"
 	}
 	return fmt.Sprintf(format, r.text(n.X), field.Name(), r.refusedByClient(field))
 }
@@ -169,6 +169,9 @@ func (r *rewriter) refusedField(n *ast.SelectorExpr) string {
 //
 //	io.Pipe()
 //	=> __hook.Refused(io.Pipe, "io.Pipe is not supported: ...")()
+//
+//	net.DefaultResolver.LookupHost(nil, "db")
+//	=> __hook.RefusedIfPatched(net.DefaultResolver.LookupHost, "net.Resolver.LookupHost is not ...")
 //
 //	log.Default().Fatal("lost")
 //	=> __hook.Fatal(log.Default().Fatal, "log.Fatal")("lost")
@@ -190,7 +193,7 @@ func (r *rewriter) reference(o types.Object, plain func() string) string {
 	text := ""
 	switch {
 	case isFunction && r.refusedByClient(o) != "":
-		text = fmt.Sprintf("__hook.Refused(%s, %q)", plain(), r.refusedByClient(o))
+		text = fmt.Sprintf("__hook.RefusedIfPatched(%s, %q)", plain(), r.refusedByClient(o))
 	case r.unset[o] != "":
 		text = fmt.Sprintf("(*__hook.RefusedValue(&%s, %q))", plain(), r.unset[o])
 	case r.IsSource[o.Pkg()]:
@@ -200,6 +203,9 @@ func (r *rewriter) reference(o types.Object, plain func() string) string {
 		r.writesFiles = r.writesFiles || query.HasName(fileWriters, o.Name())
 	case isFunction && r.refusal(f) != "" && isGeneric(f):
 		try.Fail("%s", r.refusal(f)) // Go cannot pass it on as a value, so its caller is disabled.
+	case isFunction && r.refusal(f) != "" &&
+		(r.NeedsWholeClients(path, o.Name()) || r.NeedsWholeClients(path, "."+o.Name())):
+		text = fmt.Sprintf("__hook.RefusedIfPatched(%s, %q)", plain(), r.refusalAt(f))
 	case isFunction && r.refusal(f) != "":
 		text = fmt.Sprintf("__hook.Refused(%s, %q)", plain(), r.refusalAt(f))
 	case isFunction && isFatal(f):

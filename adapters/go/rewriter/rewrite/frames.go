@@ -133,6 +133,10 @@ func (r *rewriter) siteKey(at token.Pos) uint32 {
 //	=> __f.At(&__sites[0], __range0.Cleared()); work(__s.Keep(&__range0, ask()) + ask())
 func (r *rewriter) frameUpdate(place token.Pos, code ast.Node) string {
 	r.function.hasFrame = true
+	// No state has a whole client. Only the probe of a loop, which has no code, reads its variables.
+	if code != nil && r.IsWholeClient(r.source.ListedPackage) {
+		return "__f.At(" + r.site(place, nil, "") + ")"
+	}
 	hidden := append([]hiddenVariable(nil), r.function.positions...)
 	for _, e := range r.Temporaries(code) {
 		r.kept[e] = r.newRange()
@@ -162,7 +166,7 @@ func (r *rewriter) withFrameUpdate(e ast.Expr) string {
 //	=> use(__state.Closure(func() { __s.Admit(); work(x) }, &__sites[0], &x))
 func (r *rewriter) closure(text string, n ast.Node) string {
 	variables := r.Captured(n)
-	if variables == nil {
+	if variables == nil || r.IsWholeClient(r.source.ListedPackage) {
 		return text
 	}
 	return fmt.Sprintf("__state.Closure(%s, %s)", text, r.site(n.Pos(), variables, ""))

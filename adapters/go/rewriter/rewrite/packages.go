@@ -224,11 +224,12 @@ var __sites = [...]__program.Site{%s}
 func init() {
 __program.AddPackage(__program.Package{Path: %q, Folder: %q, ShortFolder: %q,
 Resets: []func(){%s}, Initialise: func() { %s }, Globals: []__program.Global{%s},
-Constants: map[interface{}]__program.Name{%s}, Types: []interface{}{%s}})
+Constants: map[interface{}]__program.Name{%s}, Types: []interface{}{%s}, IsClient: %s})
 %s}
 `, r.packageName(), list(r.sites), r.source.Path, r.source.Dir, r.source.ShortFolder,
 		list(steps.resets), strings.Join(append(calls, steps.functions...), "; "),
-		list(steps.globals), list(constants), list(typeList), atLoad)
+		list(steps.globals), list(constants), list(typeList),
+		boolText(r.IsWholeClient(r.source.ListedPackage)), atLoad)
 }
 
 // writeMain writes the program's main function, and returns the import path of its package. If the
@@ -253,6 +254,9 @@ import __program "scrutineer/program"
 			text += fmt.Sprintf("import _ %q\n", importpath.StandIns+path)
 		}
 	}
+	if r.Client.OfferedBy != "" {
+		text += fmt.Sprintf("import _ %q\n", r.Client.OfferedBy)
+	}
 	hasSockets := r.hasSockets()
 	if hasSockets && r.Listed["encoding/gob"] != nil {
 		text += fmt.Sprintf("import _ %q\n", importpath.StandIns+"net/gobtypes")
@@ -270,6 +274,8 @@ import __program "scrutineer/program"
 	facts = fmt.Sprintf("Loggers: %q, Untested: %q, SharedIDs: %q, %s",
 		strings.Join(loggers.Declared, " "), strings.Join(r.Untested, "; "),
 		strings.Join(r.SharedIDs, ", "), facts)
+	facts = fmt.Sprintf("HasWholeClients: %s, NoSearch: %q, %s", boolText(r.HasWholeClients),
+		r.NoSearch, facts)
 	text += fmt.Sprintf("func main() { __program.SetBuild(__program.Facts{%s}); %s; %s }\n", facts,
 		r.coverage.registration(), entry)
 	r.Write(mainPath, "zz_scrutineer_main.go", directives+text)

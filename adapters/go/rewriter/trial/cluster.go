@@ -4,6 +4,7 @@
 package trial
 
 import (
+	"encoding/json"
 	"strings"
 
 	"scrutineer/lists"
@@ -15,13 +16,13 @@ type delivery struct {
 }
 
 type cluster struct {
-	processes []*process // The order is that of parties.
-	hasStore  bool
-	isCut     bool
-	now       int64 // The unit is a tick beside a store, and otherwise a microsecond.
-	inFlight  []delivery
-	requests  int
-	answers   strings.Builder
+	processes  []*process // The order is that of parties.
+	hasStore   bool
+	isCut      bool
+	now, ticks int64 // A program heeds one of these. The first counts microseconds.
+	inFlight   []delivery
+	requests   int
+	answers    strings.Builder
 }
 
 func answersOf(processes []*process, steps int) string {
@@ -81,7 +82,7 @@ func (c *cluster) step() {
 		c.now = earliest.Next
 		c.ask(woken, object{"type": "timer", "timer": earliest.Timer})
 	} else if c.hasStore {
-		c.now++
+		c.ticks++
 		for _, name := range parties {
 			c.ask(name, object{"type": "tick"})
 		}
@@ -90,13 +91,10 @@ func (c *cluster) step() {
 
 func (c *cluster) ask(name string, request object) {
 	c.requests++
-	if request["seed"] = c.requests; c.hasStore {
-		request["ticks"] = c.now
-	} else {
-		request["now"] = c.now
-	}
+	request["seed"], request["now"], request["ticks"] = c.requests, c.now, c.ticks
 	p := c.processes[lists.Index(parties, name)]
 	c.answers.Write(p.ask(request))
+	c.answerSockets(name, p.last.Sockets)
 	for _, m := range p.last.Send {
 		next := delivery{m.Dest, object{"type": "deliver", "src": name, "body": m.Body, "id": m.ID,
 			"reply_to": m.ReplyTo, "call": m.Call}}
@@ -107,5 +105,22 @@ func (c *cluster) ask(name string, request object) {
 				"reply_to": m.ID, "call": m.Call}}
 		}
 		c.inFlight = append(c.inFlight, next)
+	}
+}
+
+// answerSockets plays a store that accepts connections, and never replies.
+func (c *cluster) answerSockets(name string, text json.RawMessage) {
+	var all []struct {
+		Socket int
+		Event  string
+	}
+	_ = json.Unmarshal(text, &all) // Most answers have no sockets.
+	for _, one := range all {
+		event := map[bool]map[string]string{false: {"dial": "open"},
+			true: {"dial": "refused", "data": "reset"}}[c.isCut][one.Event]
+		if event != "" {
+			c.inFlight = append(c.inFlight,
+				delivery{name, object{"type": "socket", "socket": one.Socket, "event": event}})
+		}
 	}
 }

@@ -13,6 +13,7 @@ import (
 	"strings"
 	"time"
 
+	"scrutineer/advice"
 	"scrutineer/rewriter/try"
 )
 
@@ -26,6 +27,7 @@ type answer struct {
 	Clients              bool
 	Due                  []string
 	Next, Timer          int64
+	Sockets              json.RawMessage // The answer to hello has a boolean here.
 	Send                 []struct {
 		Dest, Call string
 		Body       json.RawMessage
@@ -100,7 +102,8 @@ func (p *process) ask(request object) []byte {
 		try.Fail("%s%s", remedyForDeadlock(p.errors.String()), &p.errors)
 	}
 	p.last = answer{}
-	if try.Check(json.Unmarshal(line, &p.last)); p.last.Unsupported != "" && !p.last.SearchOnly {
+	if try.Check(json.Unmarshal(line, &p.last)); p.last.Unsupported != "" &&
+		(!p.last.SearchOnly || advice.ArgumentIn(p.last.Unsupported, advice.Rewrite) != "") {
 		try.Fail("%s", p.last.Unsupported)
 	}
 	return line

@@ -23,6 +23,12 @@ import (
 	"scrutineer/rewriter/try"
 )
 
+// A Kind distinguishes the builds of one folder. Each has its own workspace.
+type Kind struct {
+	IsForDebugger   bool
+	HasWholeClients bool // The store's client is rewritten instead of patched.
+}
+
 // A Workspace belongs to one process at a time. Different workspaces build in parallel.
 type Workspace struct {
 	Dir           string
@@ -33,8 +39,8 @@ type Workspace struct {
 	Env           Environment
 	Tags          string // Commas separate the build tags.
 
-	IsForDebugger bool
-	HasCgo        bool // A dependency outside the standard library uses cgo.
+	Kind
+	HasCgo bool // A dependency outside the standard library uses cgo.
 
 	goCommand     string
 	lock          *os.File // Closing this file would release the workspace.
@@ -45,12 +51,10 @@ type Workspace struct {
 
 // Open locks the workspace for the package in typedDir until the process ends. It waits if another
 // process is building the same folder.
-func Open(goCommand, runtimeGopath, typedDir string, isForDebugger bool) *Workspace {
-	w := &Workspace{goCommand: goCommand, RuntimeGopath: runtimeGopath, TypedDir: typedDir,
-		IsForDebugger: isForDebugger}
+func Open(goCommand, runtimeGopath, typedDir string, kind Kind) *Workspace {
+	w := &Workspace{goCommand: goCommand, RuntimeGopath: runtimeGopath, TypedDir: typedDir, Kind: kind}
 	w.UserDir = try.Must(filepath.EvalSymlinks(try.Must(filepath.Abs(typedDir))))
-	w.Dir = filepath.Join(runtimeGopath, "packages",
-		Digest(w.UserDir, goCommand, fmt.Sprint(isForDebugger)))
+	w.Dir = filepath.Join(runtimeGopath, "packages", Digest(w.UserDir, goCommand, fmt.Sprint(kind)))
 	Prune(runtimeGopath, 30*Day)
 	Prune(w.Dir, 7*Day)
 	try.Check(os.MkdirAll(filepath.Join(w.Dir, "programs"), 0o777))

@@ -83,7 +83,7 @@ func (d dialer) DialContext(ctx context.Context, protocol, peer string) (net.Con
 		return nil, &net.OpError{Op: "dial", Net: protocol, Addr: address(peer), Err: ended{err}}
 	} else if strings.HasPrefix(protocol, "udp") {
 		return asConn(dialUDP(protocol, peer))
-	} else if program.Build.HasSockets && node.Current.IsSimulated {
+	} else if program.Build.HasSockets && node.Current.IsSimulated || network.IsStore(peer) {
 		return asConn(d.dialTCP(ctx, peer))
 	} else if err := network.Dial(ctx, peer); err != nil {
 		return nil, err

@@ -9,8 +9,8 @@ import (
 	"scrutineer/sched"
 )
 
-// ResolveTCPAddr knows only this machine and the nodes. It passes only numeric addresses to the
-// real function, which then asks no name server.
+// ResolveTCPAddr knows only this machine, the nodes and the store. It passes only numeric addresses
+// to the real function, which then asks no name server.
 func ResolveTCPAddr(protocol, address string) (*net.TCPAddr, error) {
 	host, port, err := net.SplitHostPort(address)
 	if err != nil {
@@ -26,6 +26,8 @@ func ResolveTCPAddr(protocol, address string) (*net.TCPAddr, error) {
 		host = "::1"
 	case host == "localhost":
 		host = "127.0.0.1"
+	case network.IsStore(address):
+		host = network.StoreIP.String()
 	default:
 		host = network.TCPAddress(network.Number(address)).IP.String()
 	}

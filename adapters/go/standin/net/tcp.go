@@ -89,7 +89,7 @@ func newTCPConn(s *network.Stream) *TCPConn {
 }
 
 func DialTCP(_ string, _, peer *net.TCPAddr) (*TCPConn, error) {
-	if !program.Build.HasSockets {
+	if !program.Build.HasSockets && !network.IsStore(peer.String()) {
 		sched.Refuse("net.DialTCP is not supported beside net/rpc, or if no node accepts " +
 			"connections; use sim.Replace to call net.Dial instead")
 	}
@@ -97,7 +97,10 @@ func DialTCP(_ string, _, peer *net.TCPAddr) (*TCPConn, error) {
 }
 
 func (d dialer) dialTCP(ctx context.Context, peer string) (*TCPConn, error) {
-	if err := network.Dial(ctx, peer); err != nil {
+	connect := network.Connect
+	if network.IsStore(peer) {
+		connect = d.connectToStore
+	} else if err := network.Dial(ctx, peer); err != nil {
 		return nil, err
 	}
 	deadline, end := d.Deadline, sched.Now().Add(d.Timeout)
@@ -109,7 +112,7 @@ func (d dialer) dialTCP(ctx context.Context, peer string) (*TCPConn, error) {
 		ctx, cancel = contexts.WithDeadline(ctx, deadline)
 		defer cancel()
 	}
-	stream, err := network.Connect(ctx, peer)
+	stream, err := connect(ctx, peer)
 	if err == nil {
 		return newTCPConn(stream), nil
 	} else if ctx.Err() != nil {

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"scrutineer/choice"
+	"scrutineer/program"
 	"scrutineer/sched"
 	"scrutineer/state"
 	"scrutineer/step"
@@ -44,6 +45,8 @@ func (p *Pool) Put(value any) {
 	s := &p.slot
 	if value == nil || sched.IsOutside() {
 		return
+	} else if program.Build.HasWholeClients { // No state is stored, and clients use pools all the time.
+		s.value = value
 	} else if !s.isUsed() || appearance(value) != s.fresh {
 		s.keep(value)
 	}
@@ -61,7 +64,7 @@ func (p *Pool) Get() any {
 		return nil
 	}
 	value := p.New()
-	if s.fresh == "" && !sched.IsOutside() {
+	if s.fresh == "" && !program.Build.HasWholeClients && !sched.IsOutside() {
 		s.fresh = appearance(value)
 	}
 	return value

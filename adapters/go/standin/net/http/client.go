@@ -23,7 +23,12 @@ import (
 func init() {
 	state.Accompany[http.Transport]("ResponseHeaderTimeout")
 	usual := Routed(&http.Transport{})
-	program.AtStart(func() { http.DefaultClient, http.DefaultTransport = &http.Client{}, usual })
+	program.AtStart(func() {
+		http.DefaultClient, http.DefaultTransport = &http.Client{}, usual
+		if program.Build.HasWholeClients {
+			http.DefaultTransport = usualForStore()
+		}
+	})
 }
 
 // Routed diverts the requests of a real transport to the simulation. Packages that are not
@@ -31,23 +36,25 @@ func init() {
 func Routed(t *http.Transport) *http.Transport {
 	// An empty map switches HTTP/2 off.
 	t.TLSNextProto = map[string]func(string, *tls.Conn) http.RoundTripper{}
-	t.RegisterProtocol("http", foreignTransport{})
-	t.RegisterProtocol("https", foreignTransport{})
+	t.RegisterProtocol("http", foreignTransport{t})
+	t.RegisterProtocol("https", foreignTransport{t})
 	return t
 }
 
-type foreignTransport struct{}
+type foreignTransport struct{ of *http.Transport }
 
 // RoundTrip accepts only the requests of our own client, whose transport a dependency may wrap. A
 // real client would use the real clock.
-func (foreignTransport) RoundTrip(r *http.Request) (*http.Response, error) {
+func (t foreignTransport) RoundTrip(r *http.Request) (*http.Response, error) {
 	if r.Context().Value(ourClient{}) == nil {
 		sched.Admit()
-		network.Number(r.URL.Host) // Rewriting the package would not help with an unknown host.
+		if !network.IsStore(r.URL.Host) {
+			network.Number(r.URL.Host) // Rewriting the package would not help with an unknown host.
+		}
 		sched.Refuse("a package that runs as it is makes an HTTP request for " + r.URL.String() +
 			"; " + program.AdviceOnCaller())
 	}
-	return roundTrip(r.Context(), r)
+	return transport{t.of}.roundTrip(r.Context(), r)
 }
 
 type ourClient struct{}
@@ -57,19 +64,21 @@ type transport struct{ *http.Transport }
 func OfTransport(t *http.Transport) transport { return transport{t} }
 
 func (t transport) RoundTrip(r *http.Request) (*http.Response, error) {
-	if t.ResponseHeaderTimeout <= 0 {
-		return roundTrip(r.Context(), r)
+	if t.ResponseHeaderTimeout <= 0 || network.IsStore(r.URL.Host) {
+		return t.roundTrip(r.Context(), r)
 	}
 	ctx, cancel := contexts.WithTimeout(r.Context(), t.ResponseHeaderTimeout)
 	defer cancel()
-	answer, err := roundTrip(ctx, r)
+	answer, err := t.roundTrip(ctx, r)
 	if err == context.DeadlineExceeded && r.Context().Err() == nil {
-		err = timeout("net/http: timeout awaiting response headers")
+		err = errNoHeaders
 	}
 	return answer, err
 }
 
 type timeout string
+
+const errNoHeaders = timeout("net/http: timeout awaiting response headers")
 
 func (t timeout) Error() string { return string(t) }
 func (timeout) Timeout() bool   { return true }
@@ -81,7 +90,7 @@ func (timeout) Is(other error) bool {
 
 var usualPorts = map[string]string{"http": "80", "https": "443"}
 
-func roundTrip(ctx context.Context, r *http.Request) (*http.Response, error) {
+func (t transport) roundTrip(ctx context.Context, r *http.Request) (*http.Response, error) {
 	text, err := readAll(r.Body)
 	port := usualPorts[r.URL.Scheme]
 	if err != nil {
@@ -101,7 +110,9 @@ func roundTrip(ctx context.Context, r *http.Request) (*http.Response, error) {
 		sent.Host = r.URL.Host
 	}
 	address := net.JoinHostPort(r.URL.Hostname(), port)
-	if err := network.Dial(ctx, address); err != nil {
+	if network.IsStore(address) {
+		return route{t.Transport, r.URL.Scheme, address}.roundTrip(r, text)
+	} else if err := network.Dial(ctx, address); err != nil {
 		return nil, err
 	}
 	received, err := network.Exchange(ctx, protocol, address,
@@ -153,8 +164,10 @@ func (c client) Do(r *http.Request) (*http.Response, error) {
 	ctx := r.Context()
 	if c.Timeout > 0 {
 		var cancel func()
-		ctx, cancel = contexts.WithTimeout(ctx, c.Timeout)
-		defer cancel()
+		// The timeout also covers the reads of a body that the store streams.
+		if ctx, cancel = contexts.WithTimeout(ctx, c.Timeout); !network.IsStore(r.URL.Host) {
+			defer cancel()
+		}
 	}
 	untimed := http.Client{Transport: j, CheckRedirect: c.CheckRedirect, Jar: c.Jar}
 	answer, err := untimed.Do(r.WithContext(context.WithValue(ctx, ourClient{}, true)))

@@ -64,6 +64,8 @@ func shown(body, name string, value any) jsonbuf.Object {
 	return all
 }
 
+var errClosedBody = errors.New("http: read on closed response body")
+
 // A body keeps only its unread rest, so that the part already read does not distinguish states.
 type body struct {
 	rest            string
@@ -73,7 +75,7 @@ type body struct {
 
 func (b *body) Read(into []byte) (int, error) {
 	if b.isClosed && b.ofResponse {
-		return 0, errors.New("http: read on closed response body")
+		return 0, errClosedBody
 	} else if b.isClosed {
 		return 0, http.ErrBodyReadAfterClose
 	} else if b.rest == "" && b.isCut {

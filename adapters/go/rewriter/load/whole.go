@@ -1,0 +1,80 @@
+// This file decides which packages the build with whole clients rewrites as the store's client.
+
+package load
+
+import (
+	"path"
+	"regexp"
+	"strings"
+
+	"scrutineer/lists"
+	"scrutineer/loggers"
+	"scrutineer/rewriter/importpath"
+	"scrutineer/rewriter/patch"
+	"scrutineer/rewriter/try"
+)
+
+// chooseWholeClient sets p.Client. If the code imports none of the store's known libraries, each
+// module that dials counts as its client.
+func (p *Project) chooseWholeClient(stores map[string]bool, root *ListedPackage) {
+	var own strings.Builder
+	for _, one := range p.Listed {
+		if !one.Standard && isOwn(one, root) {
+			for _, f := range one.readGoFiles() {
+				own.WriteString(f.Text)
+			}
+		}
+	}
+	for _, name := range lists.SortedKeys(stores) {
+		if c := patch.Whole(name, own.String(), lists.SortedKeys(p.Listed)); c != nil {
+			p.Client = *c
+		}
+	}
+	isKnown := false
+	for _, one := range p.Listed {
+		isKnown = isKnown || !one.Standard && p.IsWholeClient(one)
+	}
+	for _, importPath := range lists.SortedKeys(p.Listed) {
+		if one := p.Listed[importPath]; !isKnown && !isOwn(one, root) && one.dials() {
+			p.Client.Rewritten = lists.WithLast(p.Client.Rewritten, one.modulePath()+"/...")
+		}
+	}
+	if p.Client.OfferedBy == "" {
+		try.Fail("%s: the adapter chooses no store whose client could run whole", p.TypedDir)
+	}
+	// Most of a client never runs, and the time of a step goes elsewhere.
+	for _, pattern := range p.Client.Rewritten {
+		p.AddCompilerFlags(pattern, "-N -l")
+	}
+	p.prepareClient()
+}
+
+// IsWholeClient reports whether the package is rewritten as a part of a whole client.
+func (p *Project) IsWholeClient(one *ListedPackage) bool {
+	return p.HasWholeClients && importpath.MatchesAny(one.Path, p.Client.Rewritten) &&
+		!importpath.MatchesAny(one.Path, p.Client.NotRewritten)
+}
+
+var dialInText = regexp.MustCompile(`\bnet\.Dial`)
+
+// dials leaves out the libraries that the runtime treats in another way.
+func (p *ListedPackage) dials() bool {
+	if p.Standard || !lists.Has(p.Imports, "net") || loggers.Has(p.Path, false) ||
+		importpath.IsBelowAny(p.Path, []string{importpath.GRPC, "golang.org/x"}) {
+		return false
+	}
+	for _, f := range p.readGoFiles() {
+		if dialInText.MatchString(f.Text) {
+			return true
+		}
+	}
+	return false
+}
+
+// modulePath takes the repository for the module if the package lies in a GOPATH.
+func (p *ListedPackage) modulePath() string {
+	if p.Module != nil {
+		return p.Module.Path
+	}
+	return path.Join(strings.Split(p.Path+"//", "/")[:3]...)
+}
