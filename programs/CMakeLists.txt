@@ -14,6 +14,7 @@ target_sources(scrutineer_nodes PRIVATE
   rules/view_fields.cpp rules/vocabulary.cpp
   spot_checks/spot_checks.cpp spot_checks/spot_plan.cpp spot_checks/transition_graph.cpp
   traces/blame.cpp traces/client_story.cpp traces/input_words.cpp traces/lease_story.cpp
+  traces/socket_story.cpp traces/tick_story.cpp
   traces/recording.cpp traces/separate_clusters.cpp traces/story.cpp
   wire/child.cpp wire/json_text.cpp wire/members.cpp wire/overtime.cpp wire/plain_text.cpp
   wire/replies.cpp wire/request.cpp wire/sites.cpp wire/sorted_text.cpp
@@ -31,6 +32,9 @@ target_sources(scrutineer_postgres PRIVATE
 
 target_sources(scrutineer_simulation PRIVATE
   recovery/program_nodes.cpp
+  simulation/cluster/connections.cpp simulation/cluster/socket_steps.cpp
+  simulation/findings/socket_shrinking.cpp simulation/runs/socket_driver.cpp
+  simulation/runs/socket_faults.cpp
   simulation/cluster/cluster.cpp simulation/cluster/processes.cpp
   simulation/cluster/property_watch.cpp simulation/cluster/reply.cpp
   simulation/cluster/requests.cpp simulation/cluster/setup.cpp simulation/cluster/spins.cpp

@@ -207,18 +207,23 @@ int debug_step(const OpenTrace& trace, const std::string& name, const std::strin
   if (requests.empty()) throw UsageError(idle);
 
   const node::ProgramSubject& live = *live_program(trace);
-  const node::Command& program = live.program().command();
+  const bool has_sockets =
+      trace.node_program->simulated_run() && trace.node_program->environment().has_sockets;
+  const node::Command& program = live.program().pool().command_for(has_sockets);
   const bool is_go = program.code.language == "go";
-  if (is_go && stop.server == no_server) throw UsageError(idle);  // Go's store is ours
+  const bool is_store_ours = is_go || !live.program().environment().hosted.empty();
+  if (is_store_ours && stop.server == no_server) throw UsageError(idle);
   const Settings values = settings_for(live, trace);
   const std::string hello = live.program().hello_for(values) + "\n";
   const SessionFolder folder;
   folder.write("requests", hello + requests);
   node::Command debugger{is_go ? delve_words(program, stop, folder)
                                : pdb_words(program, hello, stop, folder)};
+  debugger.has_sockets = has_sockets;
   if (program.confinement)
     debugger.confinement = confinement_for(program.code.language, {folder.path(), "/dev/tty"});
-  warn_of_departure(run, stop.step, *live.program().program_for(values), streams.err);
+  if (!has_sockets)
+    warn_of_departure(run, stop.step, *live.program().program_for(values), streams.err);
   streams.out << fmt::format("{} in step {} of {}: {}\n",
                              printable(live.program().environment().name_of(stop.server)),
                              stop.step, trace.length(), action)

@@ -50,7 +50,7 @@ class TrialRun {
       trial.warning = warning_without_terms;
     return trial;
   } catch (const WorkStopped& stopped) {
-    if ((election_ || !rivals_.empty()) && !cluster_.messages.empty()) return result();
+    if ((election_ || !rivals_.empty()) && cluster_.sent() > 0) return result();
     return {.summary = "nobody has led yet, but " + stopped.text()};
   }
 
@@ -77,13 +77,13 @@ class TrialRun {
 
   // With a wrong list of peers, each node leads alone. That shows only after its own timeout.
   [[nodiscard]] bool is_settled() const {
-    return election_ && !cluster_.messages.empty() && cluster_.now >= 3 * election_->time &&
+    return election_ && cluster_.sent() > 0 && cluster_.now >= 3 * election_->time &&
            cluster_.requests >= election_->requests + requests_after_election;
   }
 
   [[nodiscard]] Trial result() const {
     const std::string_view link = setup_.is_lease ? "store" : "network";
-    const bool is_silent = cluster_.messages.empty() && setup_.parties() > 1;
+    const bool is_silent = cluster_.sent() == 0 && setup_.parties() > 1;
     if (cluster_.is_refused)
       return {is_silent ? Stage::refused : Stage::refused_late, cluster_.void_reason};
     if (!cluster_.void_reason.empty())
@@ -129,6 +129,11 @@ class TrialRun {
   }
 
   [[nodiscard]] std::string traffic_of(ServerId i) const {
+    if (cluster_.connections && cluster_.connections->calls_of(i) > 0) {
+      return fmt::format("has made {}; its last one is {}",
+                         count_text(cluster_.connections->calls_of(i), "call", "calls"),
+                         beginning_of(cluster_.connections->last_call_of(i), 100));
+    }
     std::uint64_t sent = 0, got = 0;
     const Message* last = nullptr;
     for (const Message& one : cluster_.messages) {

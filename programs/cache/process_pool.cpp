@@ -190,7 +190,9 @@ std::string ProcessPool::greet(Process& process, const std::string& hello, Purpo
   process.reader = 0;
   process.position.reset();
   (void)process.take_log();  // Discard the log so far, which belongs to no step.
+  if (process.has_sockets) return response.lines[0];
   const std::lock_guard lock(mutex_);
+  caveats_[hello].greeting = response.lines[0];
   caveats_[hello].assumptions = texts_in(answer, "assumes");
   if (answer.value("events", nlohmann::json()) == true) {
     caveats_[hello].warnings = texts_in(answer, "warns");
@@ -211,16 +213,17 @@ std::unique_ptr<Process> ProcessPool::idle_one(const Claim& claim, std::size_t r
   // A Go program that we built starts in milliseconds, but an interpreter may take a second.
   const std::size_t replays_of_start = command.code.language == "go" ? 100 : 2000;
   const std::lock_guard lock(mutex_);
-  if (idle_.empty()) return nullptr;
+  std::vector<std::unique_ptr<Process>>& idle = idle_.at(claim.has_sockets ? 1 : 0);
+  if (idle.empty()) return nullptr;
   const auto last_with = [&](const auto& predicate) {
-    return std::find_if(idle_.rbegin(), idle_.rend(),
+    return std::find_if(idle.rbegin(), idle.rend(),
                         [&](const auto& one) { return predicate(*one); });
   };
   auto best = last_with([&](const Process& one) { return one.claim == claim; });
-  if (best == idle_.rend()) {
+  if (best == idle.rend()) {
     best = last_with([&](const Process& one) { return !one.position.has_value(); });
   }
-  if (best == idle_.rend()) {
+  if (best == idle.rend()) {
     --best;
     replays_lost_ += replays;
     if (replays_lost_ >= replays_of_start && spares_ < spares_max) {
@@ -230,7 +233,7 @@ std::unique_ptr<Process> ProcessPool::idle_one(const Claim& claim, std::size_t r
     }
   }
   std::unique_ptr<Process> process = std::move(*best);
-  idle_.erase(std::next(best).base());
+  idle.erase(std::next(best).base());
   return process;
 }
 
@@ -239,7 +242,7 @@ std::unique_ptr<Process> ProcessPool::take(const std::string& hello) { return ta
 std::unique_ptr<Process> ProcessPool::take(const std::string& hello, const Claim& claim,
                                            std::size_t replays) {
   std::unique_ptr<Process> process = idle_one(claim, replays);
-  if (process == nullptr) process = std::make_unique<Process>(command);
+  if (process == nullptr) process = std::make_unique<Process>(command_for(claim.has_sockets));
   if (std::exchange(process->claim, claim) != claim) process->position.reset();
   if (process->greeting != hello) (void)greet(*process, hello);
   return process;
@@ -247,13 +250,25 @@ std::unique_ptr<Process> ProcessPool::take(const std::string& hello, const Claim
 
 void ProcessPool::give_back(std::unique_ptr<Process> process) {
   const std::lock_guard lock(mutex_);
-  idle_.push_back(std::move(process));
+  idle_.at(process->has_sockets ? 1 : 0).push_back(std::move(process));
 }
 
 void ProcessPool::end_all() {
   const std::lock_guard lock(mutex_);
-  idle_.clear();
+  idle_ = {};
   spares_ = 0;
+}
+
+const Command& ProcessPool::command_for(bool has_sockets) {
+  if (!has_sockets) return command;
+  const std::lock_guard lock(building_);
+  if (!command_with_sockets_) {
+    Command whole = command;
+    whole.has_sockets = true;
+    if (command.build_for_sockets) whole.words = (*command.build_for_sockets)();
+    command_with_sockets_ = std::move(whole);
+  }
+  return *command_with_sockets_;
 }
 
 }  // namespace scrutineer::node

@@ -5,6 +5,7 @@
 // so the pool adds one only after it would have saved many replays.
 #pragma once
 
+#include <array>
 #include <atomic>
 #include <chrono>
 #include <cstdint>
@@ -52,11 +53,14 @@ class ProcessPool {
   /// The `assumes`, `warns` and `relies_on` of an answer to hello.
   struct Caveats {
     std::vector<std::string> assumptions, warnings, relies_on;
+    std::string greeting;  // This is the whole answer.
   };
   /// Returns empty lists until a process has answered this `hello`.
   [[nodiscard]] Caveats caveats(const std::string& hello);
   void give_back(std::unique_ptr<Process> process);
   void end_all();
+  /// Returns `command`, or the one that runs whole clients. The latter may first need a build.
+  [[nodiscard]] const Command& command_for(bool has_sockets);
 
   const Command command;
   Overtime overtime;
@@ -83,7 +87,10 @@ class ProcessPool {
   std::atomic<bool> has_met_hang_{false};
   std::atomic<std::chrono::milliseconds> slowest_answer_{};
   std::mutex mutex_;
-  std::vector<std::unique_ptr<Process>> idle_;  // The oldest process comes first.
+  std::mutex building_;
+  std::optional<Command> command_with_sockets_;
+  /// The index is `has_sockets`. The oldest process comes first.
+  std::array<std::vector<std::unique_ptr<Process>>, 2> idle_;
   std::size_t spares_ = 0;  // Counts the processes that were started while others were idle.
   /// Counts the replayed requests that another spare process would have saved.
   std::size_t replays_lost_ = 0;

@@ -61,6 +61,23 @@ struct Evidence {
   std::set<std::string> fixed_choices = {};
 };
 
+/// What a step of a simulation with sockets does to the connections.
+struct Traffic {
+  /// One whole request or reply, or an event such as a dial or a reset.
+  struct Packet {
+    int number = 0;
+    ServerId node = no_server;  // The connection belongs to this node.
+    std::string label = {};
+    int request = 0;  // Unless this is 0, the packet goes to the node, and follows that request.
+    bool is_greeting = false;
+  };
+
+  std::int64_t microseconds = 0;
+  std::string event = {};  // This describes a step at which no packet arrives.
+  std::vector<Packet> sent = {};
+  std::vector<int> arrived = {}, lost = {};
+};
+
 /// One request of a run to a node or to the service, with its answer and notes.
 struct Exchange {
   std::size_t step = 0;
@@ -83,6 +100,7 @@ struct Exchange {
   std::vector<std::string> reasons = {};  // The notes that help to explain a finding.
   std::vector<std::string> twists = {};   // A simulated step has these faults, beside its request.
   NodeDetails details = {};
+  Traffic traffic = {};
 
   [[nodiscard]] std::string text() const { return line.empty() ? request.line() : line; }
 };

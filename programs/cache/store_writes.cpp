@@ -99,6 +99,13 @@ void StoreWrites::read(std::string_view requests) {
   }
 }
 
+void StoreWrites::note(const std::vector<std::string>& targets) {
+  if (may_go_beyond_lease_ || targets.empty()) return;
+  const std::lock_guard lock(mutex_);
+  targets_.insert(targets.begin(), targets.end());
+  if (targets_.size() > 1) may_go_beyond_lease_ = true;
+}
+
 std::string unchecked_fencing_text(const Environment& environment, const Code& code) {
   const char* advice = "give the store's view the members term and write_term";
   if (environment.has_connections) {

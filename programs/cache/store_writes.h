@@ -9,6 +9,7 @@
 #include <string>
 #include <string_view>
 #include <unordered_set>
+#include <vector>
 
 #include "programs/wire/language.h"
 #include "programs/wire/wire.h"
@@ -20,6 +21,8 @@ class StoreWrites {
  public:
   /// Reads the calls to the store among these lines of requests.
   void read(std::string_view requests);
+  /// Notes what a store with sockets has written (`stores::Effects::written`).
+  void note(const std::vector<std::string>& targets);
   /// A call of an unknown form may write anything.
   [[nodiscard]] bool may_go_beyond_lease() const { return may_go_beyond_lease_; }
 

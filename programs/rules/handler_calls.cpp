@@ -163,6 +163,8 @@ class Rules::HandlerCall {
       }
     } else if (meaning.step == Step::answer) {
       return true;
+    } else if (meaning.step == Step::at_store) {
+      return tell_service(nlohmann::json::object());
     } else if (meaning.step == Step::close || meaning.step == Step::cut) {
       return meaning.step == Step::close ? begin_close() : begin_break(meaning.slot);
     } else if (!(meaning.step == Step::restart ? begin_restart()

@@ -218,6 +218,8 @@ void Rules::list_inputs() {
     add_input({Step::serve, "", slot}, "Serve" + calls_.suffix_of(slot), "");
   }
   if (environment().has_connections) list_connection_inputs();
+  if (environment().has_sockets && words_.is_of_simulation())
+    add_input({Step::at_store}, "AtStore", "");
   if (clients_) list_client_inputs();
   if (environment().has_time()) add_input({Step::tick}, "Tick", kit::tick_budget);
 }

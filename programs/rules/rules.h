@@ -60,6 +60,7 @@ struct Meaning {
     answer,
     close,
     cut,
+    at_store,  // Any step of a store with sockets, which only a recorded simulation has.
     stall  // Like `serve`, but PostgreSQL may stop half way (`programs/stores/postgres/stalls.h`).
   };
   Step step = Step::input;
@@ -75,7 +76,7 @@ struct Meaning {
 
   [[nodiscard]] bool serves() const { return step == Step::serve || step == Step::stall; }
   [[nodiscard]] bool is_at_service() const {
-    return serves() || step == Step::close || step == Step::cut;
+    return serves() || step == Step::close || step == Step::cut || step == Step::at_store;
   }
 };
 

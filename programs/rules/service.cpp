@@ -34,8 +34,8 @@ std::string fault_of_exchange(const Transition& transition, const Environment& e
   if (request.kind == Request::Kind::tick && !answer.sent.empty()) {
     return "a tick sends nothing; accepted: an input in due, whose step then sends";
   }
-  // Scrutineer writes the answers of a store with connections itself.
-  if (transition.server != no_server || environment.has_connections) return "";
+  // Scrutineer writes the answers of a store that it plays.
+  if (transition.server != no_server || !environment.hosted.empty()) return "";
   if (!answer.leaves_it_up()) {
     return "a service never fails; accepted: a reply that tells of the error";
   }

@@ -49,6 +49,10 @@ class ProgramSimulator final : public Simulator {
     for (const auto& one : here.rulebook->chosen(choice, here)) {
       const std::optional<WatchedProperty> watched = watched_form(one, rules_);
       if (watched) setup_.watched.push_back(*watched);
+      const node::PropertyRow* const row = node::property_row(one.name);
+      setup_.has_users_property |= row == nullptr;
+      setup_.reads_store |=
+          row == nullptr || !row->store_reads.empty() || row->does_read("sessions");
       setup_.asks_last_reads |= node::is_client_property(one.name);
       const bool is_allowed =
           check.allowed.contains(one.name) || check.allowed.contains(one.premise_of);
@@ -96,6 +100,7 @@ class ProgramSimulator final : public Simulator {
 
   std::optional<Found> follow(const std::string& text) override {
     const Script script = Script::of_json(text, setup_.servers, setup_.is_lease);
+    script.fit(setup_);
     baseline_ =
         script.claim == Script::Claim::violation ? Baseline() : measure_baseline(setup_, {});
     const Context context = context_until({});
@@ -431,9 +436,11 @@ std::optional<node::Departure> departure_from(const node::Run& recorded, const s
                                               node::CheckedProgram& live, const Settings& values) {
   if (!live.has_simulation())
     throw kit::Refusal("the trace is a simulated run, and this program has no real timers");
-  const Setup setup(live, values, {});
+  Setup setup(live, values, {});
+  const Script steps = Script::of_json(script, setup.servers, setup.is_lease);
+  steps.fit(setup);
   Cluster cluster(setup, {}, Use::confirmation);
-  replay(cluster, Script::of_json(script, setup.servers, setup.is_lease).steps);
+  replay(cluster, steps.steps);
   if (!cluster.void_reason.empty()) throw kit::Refusal(cluster.void_reason);
   const Recording again(cluster, {});
   for (std::size_t k = 0; k < recorded.size(); ++k) {

@@ -2,9 +2,9 @@
 
 #include <charconv>
 
+#include <fmt/format.h>
 #include <boost/beast/http/parser.hpp>
 #include <boost/beast/http/string_body.hpp>
-#include <fmt/format.h>
 
 #include "model/kit/condition.h"
 #include "model/user_text.h"
@@ -19,9 +19,9 @@ std::string unescaped(std::string_view text, char plus) {
   std::string plain;
   for (std::size_t at = 0; at < text.size(); ++at) {
     unsigned char byte = 0;
-    const bool is_escape = text[at] == '%' && at + 2 < text.size() &&
-                           std::from_chars(&text[at + 1], text.data() + at + 3, byte, 16).ptr ==
-                               text.data() + at + 3;
+    const bool is_escape =
+        text[at] == '%' && at + 2 < text.size() &&
+        std::from_chars(&text[at + 1], text.data() + at + 3, byte, 16).ptr == text.data() + at + 3;
     if (is_escape) {
       plain += static_cast<char>(byte);
       at += 2;

@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <sstream>
 
-#include <boost/beast/core/detail/base64.hpp>
 #include <fmt/format.h>
+#include <boost/beast/core/detail/base64.hpp>
 #include <nlohmann/json.hpp>
 #include <protozero/pbf_reader.hpp>
 #include <protozero/pbf_writer.hpp>
@@ -73,11 +73,15 @@ json Schema::decode(std::string_view message, std::string_view bytes) const try 
     const auto field = std::ranges::find(fields, reader.tag(), &Field::number);
     const bool has_length = reader.wire_type() == pbf_wire_type::length_delimited;
     const auto take = [&](json value) {
-      if (field->is_map) object[field->name][value.value("key", "")] = value.value("value", json(""));
-      else if (field->repeats) object[field->name].push_back(std::move(value));
-      else object[field->name] = std::move(value);
+      if (field->is_map)
+        object[field->name][value.value("key", "")] = value.value("value", json(""));
+      else if (field->repeats)
+        object[field->name].push_back(std::move(value));
+      else
+        object[field->name] = std::move(value);
     };
-    if (field != fields.end() && field->is_number() && reader.wire_type() == pbf_wire_type::varint) {
+    if (field != fields.end() && field->is_number() &&
+        reader.wire_type() == pbf_wire_type::varint) {
       take(value_of(*field, reader.get_int64()));
     } else if (field == fields.end() || !has_length) {
       reader.skip();

@@ -4,8 +4,9 @@
 //   Event { 1 type PUT|DELETE  2 kv KeyValue }
 //   KeyValue { 1 key bytes  3 mod_revision int  7 owners []string  8 labels map[]string }
 //
-// A type is `string`, `bytes`, `int` (32 or 64 bits), `bool`, the names of an enumeration from 0 on,
-// or a message. `[]` repeats it, and `map[]` makes it the values of a map whose keys are strings.
+// A type is `string`, `bytes`, `int` (32 or 64 bits), `bool`, the names of an enumeration from 0
+// on, or a message. `[]` repeats it, and `map[]` makes it the values of a map whose keys are
+// strings.
 #pragma once
 
 #include <cstdint>

@@ -18,6 +18,7 @@ std::string input_words(const std::string& name) {
       {"fail", "open calls fail"},
       {"http_error", "gets an HTTP error"},
       {"jitter", "draws a random wait"},
+      {"look", "time passes"},
       {"resume", "a preempted thread goes on"},
       {"second_begins", "calls just as a second begins"},
       {"second_ends", "calls just before a second ends"},

@@ -1,16 +1,63 @@
 // Adds calls and time to the story of a node program.
 //
-// Calls are hidden members of the nodes, so the kit's story omits them. Here they become messages
-// between the lanes. Ticks get their times, and the explanation uses the program's unit of time.
+// Calls are hidden members of the nodes, so the kit's story omits them. They become messages
+// between the lanes, in one way for a run in ticks (`tick_story.cpp`) and in another for a run with
+// sockets
+// (`socket_story.cpp`). Both then share the explanation (`lease_story.cpp`).
 #pragma once
 
 #include "programs/checked_program.h"
+#include "traces/explain/wording.h"
 #include "traces/kit/rulebook.h"
 
 namespace scrutineer::node {
 
-/// Extends `story`, which is the kit's story of `trace`. `rules` and `run` belong to that trace.
-void add_lease_story(Story& story, const served::KitTrace& trace, const Rules& rules,
-                     const Run& run);
+/// Each extends `story`, which is the kit's story of `trace`. `rules` and `run` belong to that
+/// trace.
+void add_tick_story(Story& story, const served::KitTrace& trace, const Rules& rules,
+                    const Run& run);
+void add_socket_story(Story& story, const served::KitTrace& trace, const Rules& rules,
+                      const Run& run, const SimulatedRun& simulated);
+
+/// One call to the service. `request` and `transit` index Story::transits. `transit` is the request
+/// until the call is served, and then the reply.
+struct StoryCall {
+  ServerId node;
+  std::optional<std::size_t> slot;  // An orphan has no slot.
+  std::uint64_t body;
+  std::size_t request, transit;
+  std::size_t served = 0;
+  std::optional<std::size_t> ended = {};
+  bool is_answered = false;                    // It has ended with its reply.
+  std::size_t held_since = 0, held_ticks = 0;  // A wait for a lock does not make the call slow.
+};
+
+/// What the explanation needs to know about a run.
+struct LeaseRun {
+  Story& story;
+  const served::KitTrace& trace;
+  const Rules& rules;
+  std::vector<StoryCall> calls = {};
+  std::vector<std::size_t> times = {};  // Each step has its time, in ticks or milliseconds.
+  std::vector<bool> passes_time = {};   // Nothing else happens at these steps.
+  bool has_ticks = true;
+
+  [[nodiscard]] std::size_t last() const { return trace.path.steps.size(); }
+  [[nodiscard]] const kit::World& world(std::size_t k) const { return state_after(trace.path, k); }
+  [[nodiscard]] std::size_t store_lane() const { return at(rules.servers()); }
+  [[nodiscard]] std::string time_at(std::size_t k) const;
+  /// Says whether step `k` leaves the properties alone, and changes nothing in the views but
+  /// numbers, such as what is left of a lease.
+  [[nodiscard]] bool only_counts_down(std::size_t k) const;
+  /// Returns the index of a new transit.
+  std::size_t send(std::size_t k, std::size_t from, std::size_t to, const std::string& label);
+  void deliver(std::size_t k, std::size_t transit);
+  /// Lets even the short list of steps show these lines, such as the rows that SQL has changed.
+  void show_lines(std::size_t k, const std::string& lines);
+};
+
+/// Describes what each step changes, and replaces the explanation of a lease's own properties.
+/// `needs` then ends it.
+void explain_lease(const LeaseRun& run, FunctionRef<Sentence(Citations&)> needs);
 
 }  // namespace scrutineer::node

@@ -90,6 +90,27 @@ Vocabulary words_in(const json& all) {
   return words;
 }
 
+json traffic_json(const Traffic& traffic) {
+  json all = {{"time", traffic.microseconds}};
+  if (!traffic.event.empty()) all["event"] = traffic.event;
+  for (const Traffic::Packet& one : traffic.sent)
+    all["sent"].push_back({one.number, one.node, one.label, one.request, one.is_greeting});
+  if (!traffic.arrived.empty()) all["arrived"] = traffic.arrived;
+  if (!traffic.lost.empty()) all["lost"] = traffic.lost;
+  return all;
+}
+
+Traffic traffic_in(const json& all, int servers) {
+  Traffic traffic{all.value("time", std::int64_t{0}), all.value("event", "")};
+  for (const json& one : all.value("sent", json::array())) {
+    traffic.sent.push_back({one.at(0), JsonPlace(one).element(1).integer(1, servers), one.at(2),
+                            one.at(3), one.at(4)});
+  }
+  traffic.arrived = all.value("arrived", traffic.arrived);
+  traffic.lost = all.value("lost", traffic.lost);
+  return traffic;
+}
+
 json simulated_json(const SimulatedRun& run, json& sources) {
   json all = {{"script", json::parse(run.script)}, {"needs", run.needs}};
   if (!run.conclusions.empty()) all["conclusions"] = run.conclusions;
@@ -251,6 +272,8 @@ nlohmann::ordered_json recording_json(CheckedProgram& program, const served::Set
     if (!one.sites.empty()) entry["places"] = sites_json(one.sites, sources);
     if (!one.reasons.empty()) entry["why"] = one.reasons;
     if (!one.twists.empty()) entry["faults"] = one.twists;
+    if (program.simulated_run() && program.environment().has_sockets)
+      entry["traffic"] = traffic_json(one.traffic);
     entry.update(node_details_json(one.details));
   }
   json all = {{"wire", 1},
@@ -303,7 +326,8 @@ std::shared_ptr<CheckedProgram> recorded_program(const json& document, std::stri
              one.value("changes", std::vector<std::string>()), one.value("pause", ""),
              recorded_sites(one.value("places", json()), sources),
              one.value("why", std::vector<std::string>()),
-             one.value("faults", std::vector<std::string>()), node_details_in(one)});
+             one.value("faults", std::vector<std::string>()), node_details_in(one),
+             traffic_in(one.value("traffic", json::object()), servers)});
         answers.push_back(text_of_json(one.at("answer")));
       }
       load_answers(*program, run, answers);

@@ -246,8 +246,10 @@ Story story_of(CheckedProgram& checked, served::KitTrace trace) {
   if (simulated) story.bounds = fmt::format("servers {}; a simulated run", dialect.servers);
   if (rules.clients() != nullptr) add_client_story(story, trace, *story_rules, run);
   add_conclusions(checked, trace.property, story.explanation.proof);
-  if (dialect.environment != Environment{}) {
-    add_lease_story(story, trace, *story_rules, run);
+  if (simulated && dialect.environment.has_sockets) {
+    add_socket_story(story, trace, *story_rules, run, *simulated);
+  } else if (dialect.environment != Environment{}) {
+    add_tick_story(story, trace, *story_rules, run);
   } else if (simulated) {
     if (!story.explanation.proof.empty())
       story.explanation.proof.push_back(needs_sentence(*simulated));

@@ -58,6 +58,7 @@ struct Claim {
   std::uint64_t user = 0;  // The serial number of a Program, or 0 for nobody.
   std::thread::id thread = {};
   int node = 0;
+  bool has_sockets = false;  // See `Command`.
 
   bool operator==(const Claim&) const = default;
 };

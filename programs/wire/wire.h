@@ -251,6 +251,7 @@ struct Dialect {
   std::string coverage = {};  // "go", "lcov", or empty if the program reports no coverage.
   bool has_clients = false;
   std::set<std::string> hidden = {};  // Reports leave these members out of messages.
+  bool reads_log_start = true;        // See `Vocabulary::is_literal`.
 };
 
 /// Parses a line. Throws kit::Refusal, which quotes the line, unless it is a JSON object.

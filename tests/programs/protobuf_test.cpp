@@ -15,8 +15,9 @@ const stores::protobuf::Schema schema(R"(
   Inner { 1 on bool  2 data bytes })");
 
 TEST_CASE("protobuf: each type has the bytes of the format, and unknown fields survive") {
-  const auto bytes = "\x08\x96\x01\x12\x02hi\x1a\x07\x08\x00\x12\x01\xff\x48\x07\x20\x01\x20\x00"
-                     "\x2a\x06\x0a\x01k\x12\x01v"sv;
+  const auto bytes =
+      "\x08\x96\x01\x12\x02hi\x1a\x07\x08\x00\x12\x01\xff\x48\x07\x20\x01\x20\x00"
+      "\x2a\x06\x0a\x01k\x12\x01v"sv;
   const json object = json::parse(R"j({"number":150,"name":"hi","kinds":["B","A"],
       "inner":{"on":false,"data":"/w==","(protobuf)":"SAc="},"labels":{"k":"v"}})j");
   CHECK(schema.decode("Outer", bytes) == object);

@@ -117,7 +117,9 @@ std::vector<TableRow> table_rows(const Story& story, const RenderOptions& option
       continue;
     }
     all.push_back(rows.row(k));
-    if (folded > 0) all.back().action += fmt::format(" ({} ticks)", std::exchange(folded, 0) + 1);
+    if (folded > 0)
+      all.back().action += fmt::format(" ({} {})", std::exchange(folded, 0) + 1,
+                                       story.moments[k].action_kind == "Tick" ? "ticks" : "steps");
   }
   return all;
 }

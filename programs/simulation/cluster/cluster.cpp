@@ -53,6 +53,13 @@ Cluster::Cluster(const Setup& its_setup, const Deadline& deadline, Use use)
       records_(use != Use::run),
       watch_(its_setup.watched, its_setup.servers) {
   for (Party& one : parties_) one.pending.slots.resize(setup.calls.slots());
+  if (setup.has_sockets) connections.emplace(setup, records_, now, faults, is_within_bounds_);
+}
+
+std::uint64_t Cluster::sent() const {
+  std::uint64_t count = messages.size();
+  for (ServerId i = 1; i <= setup.servers && connections; ++i) count += connections->calls_of(i);
+  return count;
 }
 
 std::vector<ServerId> Cluster::leaders() const {
@@ -96,6 +103,8 @@ void Cluster::stop(ServerId i) {
   has_stopped_node_ = true;
   leave_bounds();
   parties_[at(i)].is_up = false;
+  parties_[at(i)].is_stopped = true;
+  if (connections) connections->hang_up(i, false);
   parties_[at(i)].pending.slots.assign(calls().slots(), {});
   calls().crash(parties_[at(i)].pending);
   note_status(i);
@@ -125,6 +134,7 @@ bool Cluster::take(Step step) {
   last_id_ = std::max(last_id_, step.id);
   step.time = now = std::max(now, step.time);
   if (!setup.is_lease) step.skew = std::max(step.skew, (*this)[step.node].clock - now);
+  if (connections) begin_socket_step(step);
   delivery_ = 0;
   if (step.has_message()) {
     const Message& message = messages[step.message];
@@ -137,6 +147,9 @@ bool Cluster::take(Step step) {
     take_tick(step);
   } else if (step.kind == Kind::lose) {
     for (Message& one : messages) one.is_lost = true;
+    if (connections) heal();
+  } else if (connections && step.is_at_store()) {
+    take_at_store(step);
   } else if (step.kind == Kind::drop) {
     note_request(step);
   } else if (!take_at_party(step)) {
@@ -173,6 +186,7 @@ bool Cluster::take_at_party(Step& step) {
   if (step.kind == Kind::timer) step.time = now += lead;
   if (!setup.is_lease && step.kind != Kind::crash) note_clock(step);
   parties_[at(i)].clock = step.time + step.skew + (step.kind == Kind::timer ? Time() : lead);
+  if (connections) take_sockets(step, reply);
   note_request(step, step.kind == Kind::serve && parts_of(reply.send).empty());
   apply(step, i, reply);
   return true;
@@ -219,6 +233,7 @@ void Cluster::note_request(const Step& step, bool is_held) {
   if (step.is_of_client()) party.waiting.begin(step.call(), clients.history);
   if (step.kind == Kind::resume) party.preempted.erase(step.cause);
   if (step.kind == Kind::start && steps.size() >= setup.parties()) lose_messages_of(step.node);
+  if (step.kind == Kind::start) party.is_stopped = false;
   if (step.kind == Kind::close) party.pending.endings = {};
   if (!step.has_message()) return;
   Message& message = messages[step.message];
@@ -264,7 +279,7 @@ void Cluster::apply(Step& step, ServerId i, const Reply& reply) {
     if (records_) events.back().crash_point = k + 1;
   }
   if (records_ && !reply.view.empty()) events.back().view = reply.view;
-  if (step.kind == Kind::serve && sent.size() != 1 && !setup.program.environment().has_connections)
+  if (step.kind == Kind::serve && sent.size() != 1 && setup.program.environment().hosted.empty())
     throw kit::Refusal("the store does not answer a call; accepted: exactly one message");
   for (const std::string_view one : sent) post(step, one);
   if (!reply.exit.empty()) parties_[at(i)].last_exit = first_line(text_in(reply.exit));
@@ -344,7 +359,7 @@ void Cluster::post(const Step& step, std::string_view text) {
                   std::string(member_in(members, R"("body")"))};
   const std::uint64_t reply_to = number(R"("reply_to")");
   const bool has_dest =
-      message.to != no_server || (setup.is_lease && dest == setup.program.environment().service);
+      message.to != no_server || (setup.has_ticks() && dest == setup.program.environment().service);
   if (!has_dest || !message.body.starts_with('{') || reply_to > messages.size()) {
     throw kit::Refusal(fmt::format(
         R"(the node program sends {}; accepted: {{"dest": NAME, "body": {{...}}}}, and as reply_to )"
@@ -419,9 +434,15 @@ void Cluster::go_down(const Step& step, std::string_view disk, bool has_sent) {
   calls().crash(party.pending);
   close_calls(i, [](const Message&) { return true; });
   lose_messages_of(i);
+  if (connections) {
+    connections->hang_up(i, party.disk != "null");
+    party.idle_until = now + (step.kind == Kind::crash ? step.trouble.length : setup.tick());
+    party.next_input = {};
+  }
   const std::string answer = ask(i, request_of({.node = i, .time = party.clock}));
   const std::string_view view = Reply::of(answer).view;
   if (records_) events.back().is_preview = true;
+  if (records_ && connections) events.back().traffic = connections->take_traffic();
   if (records_ && !view.empty()) events.back().view = view;
   show(step, i, view, has_sent);
 }

@@ -9,6 +9,7 @@
 #include <string>
 #include <vector>
 
+#include "programs/simulation/cluster/connections.h"
 #include "programs/simulation/cluster/processes.h"
 #include "programs/simulation/cluster/property_watch.h"
 #include "programs/simulation/cluster/setup.h"
@@ -51,6 +52,15 @@ struct Party {
   bool has_led = false;           // The node has led since its last start.
   std::uint64_t last_change = 0;  // The last step that changed the view had this signature.
 
+  // ---- only a simulation with sockets has these members
+
+  Time idle_until{};  // Until then, the node is down, has not begun, or lets its timers wait.
+  Time resumes_at{}, next_input{};
+  Time lag{}, frozen_until{};  // From the second time on, the clock is behind by the first.
+  Time seen_at{};              // The view is as of this time.
+  std::uint64_t automatic_steps = 0;
+  bool is_stopped = false;  // It does not restart by itself.
+
   /// Returns whether a tick now would be a pause.
   [[nodiscard]] bool has_due() const { return is_up && !(due.empty() && preempted.empty()); }
 };
@@ -63,6 +73,7 @@ struct Event {
   std::size_t crash_point = 0;
   bool is_preview = false;
   bool is_late = false;  // A timer of the node is overdue, as after a pause.
+  node::Traffic traffic = {};
 };
 
 struct Violation {
@@ -97,6 +108,15 @@ class Cluster {
   /// From now on, calls and pauses may last any time, and no property is watched.
   void leave_bounds() { is_within_bounds_ = false; }
 
+  /// With sockets: returns the step that comes next if no fault does. Its time may be the maximum.
+  [[nodiscard]] Step next_automatic() const;
+  /// The driver has declined the node's input, which then waits for a tick.
+  void skip_input(ServerId i);
+  /// Counts the steps so far at this time, which is not in the past.
+  [[nodiscard]] std::uint32_t steps_at(Time time) const {
+    return time == instant_ ? steps_at_now_ : 0;
+  }
+
   /// Both return texts with source lines. The second fires the timers that last over an hour.
   [[nodiscard]] std::vector<std::string> waits(ServerId i);
   std::vector<std::string> fire_long_timers(ServerId i);
@@ -117,8 +137,13 @@ class Cluster {
   /// been slow. `time_faults` alone would also count a timer that is overdue for other reasons.
   [[nodiscard]] bool has_time_fault() const {
     const int drawn = faults[Fault::pause] + faults[Fault::clock_jump] + faults[Fault::slow_clock];
-    return (drawn > 0 && time_faults.has_any()) || slow_ticks + paused_ticks + late_ticks > 0;
+    return (drawn > 0 && time_faults.has_any()) || slow_calls() + paused_ticks + late_ticks > 0;
   }
+  [[nodiscard]] int slow_calls() const {
+    return connections ? connections->slow_calls : slow_ticks;
+  }
+  /// Counts the messages, calls and dials.
+  [[nodiscard]] std::uint64_t sent() const;
   /// Returns whether each node has last shown all servers as its members, or shows no members.
   [[nodiscard]] bool is_formed() const;
   /// Returns the first violation that is not about clients, or null.
@@ -136,6 +161,7 @@ class Cluster {
   // ---- others only read these members
 
   Steps steps;
+  std::optional<Connections> connections;  // Only a simulation with sockets has them.
   std::deque<Message> messages;
   std::vector<Event> events;  // A cluster for `Use::run` records none.
   recovery::NodeStatuses statuses;
@@ -166,8 +192,18 @@ class Cluster {
   [[nodiscard]] bool tick_calls(ServerId i, const Step& tick, node::Pending& pending) const;
 
   // `requests.cpp` turns steps into requests.
-  [[nodiscard]] std::string head_of_request(const Step& step) const;
-  [[nodiscard]] std::string request_of(const Step& step) const;
+  [[nodiscard]] std::string head_of_request(const Step& step);
+  [[nodiscard]] std::string request_of(const Step& step);
+
+  // `socket_steps.cpp` has these.
+  [[nodiscard]] bool allows_trouble(const Step& step) const;
+  [[nodiscard]] Time length_within_bounds(const Step& step) const;
+  [[nodiscard]] std::string begin_trouble(const Step& step);
+  void begin_socket_step(Step& step);
+  void take_at_store(Step& step);
+  void take_sockets(const Step& step, const Reply& reply);
+  void refresh_views(ServerId changed);
+  void heal();
 
   [[nodiscard]] std::string ask(ServerId party, const std::string& request);
   bool take_at_party(Step& step);
@@ -198,6 +234,10 @@ class Cluster {
   ServerId last_leader_ = no_server;
   bool is_within_bounds_ = true;
   bool has_stopped_node_ = false;
+  bool is_refreshing_ = false;
+  std::uint32_t seed_ = 0;  // The automatic steps draw from this seed.
+  Time instant_{};
+  std::uint32_t steps_at_now_ = 0;  // This many steps have had the time `instant_`.
 };
 
 /// Returns what a node waits for in a state of a search.

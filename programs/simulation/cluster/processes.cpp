@@ -11,8 +11,9 @@ using Purpose = node::ProcessPool::Purpose;
 // New processes start together, so that they load in parallel.
 Processes::Processes(const Setup& setup, Use use)
     : setup_(setup), use_(use), are_new_(use == Use::confirmation || setup.needs_new_processes) {
-  for (ServerId i = setup.is_lease ? no_server : 1; i <= setup.servers && are_new_; ++i)
-    all_[at(i)] = std::make_unique<node::Process>(setup.program.command());
+  for (ServerId i = setup.has_ticks() ? no_server : 1; i <= setup.servers && are_new_; ++i)
+    all_[at(i)] =
+        std::make_unique<node::Process>(setup.program.pool().command_for(setup.has_sockets));
 }
 
 Processes::~Processes() {
@@ -30,7 +31,7 @@ std::string Processes::ask(ServerId party, std::string_view lines, std::size_t c
     return use_ == Use::run ? setup_.hello : node::explaining(setup_.hello);
   };
   if (process == nullptr) {
-    process = pool.take(hello(), {0, std::this_thread::get_id(), party}, 0);
+    process = pool.take(hello(), {0, std::this_thread::get_id(), party, setup_.has_sockets}, 0);
     process->position.reset();
   } else if (process->greeting.empty()) {
     (void)pool.greet(*process, hello(), purpose);

@@ -117,6 +117,7 @@ Reply Reply::of(std::string_view line) {
                                                        {"clients", &Reply::clients},
                                                        {"replies", &Reply::replies},
                                                        {"spins", &Reply::spins},
+                                                       {"sockets", &Reply::sockets},
                                                        {"unsupported", &Reply::unsupported}});
   const std::vector<std::string_view> parts = parts_of(line);
   if (!line.starts_with('{') || !line.ends_with('}') || parts.size() % 2 != 0)

@@ -39,6 +39,11 @@ bool Cluster::allows(const Step& step) const {
     case Kind::serve:
     case Kind::drop: return false;
     case Kind::lose: return true;
+    case Kind::wait: return party.is_up;
+    case Kind::receive:
+    case Kind::arrive:
+    case Kind::expire: return step.is_automatic;
+    case Kind::trouble: return allows_trouble(step);
     case Kind::close: return !party.pending.endings.is_empty();
     case Kind::cut:
       return party.pending.endings.is_empty() &&
@@ -54,7 +59,7 @@ bool Cluster::allows(const Step& step) const {
   for (ServerId i = 1; i <= setup.servers; ++i) {
     if (node::Pending pending = (*this)[i].pending; !tick_calls(i, step, pending)) return false;
   }
-  return setup.is_lease && (*this)[no_server].due.empty();
+  return setup.has_ticks() && (*this)[no_server].due.empty();
 }
 
 bool Cluster::allows_delivery(std::size_t message) const {
@@ -95,7 +100,7 @@ bool Cluster::tick_calls(ServerId i, const Step& tick, node::Pending& pending) c
          calls().tick(pending, party.has_due(), tick.late.contains(i)).empty();
 }
 
-std::string Cluster::head_of_request(const Step& step) const {
+std::string Cluster::head_of_request(const Step& step) {
   const node::Environment& environment = setup.program.environment();
   const auto input = [](const std::string& name) {
     return R"({"type":"input","name":)" + node::text_of_json(name);
@@ -108,6 +113,7 @@ std::string Cluster::head_of_request(const Step& step) const {
   if (step.kind == Kind::timer)
     return fmt::format(FMT_COMPILE(R"({{"type":"timer","timer":{})"), step.key);
   if (step.kind == Kind::input) return input(step.input);
+  if (step.kind == Kind::receive) return connections->receive(static_cast<int>(step.key));
   if (step.is_of_client()) {
     std::string line = party.waiting.request_for(step.call(), clients.history).line();
     line.pop_back();
@@ -154,14 +160,14 @@ std::string Cluster::head_of_request(const Step& step) const {
   return deliver(message.from, message.body, "id", message.call_id == 0 ? 0 : step.message + 1);
 }
 
-std::string Cluster::request_of(const Step& step) const {
+std::string Cluster::request_of(const Step& step) {
   std::string text = head_of_request(step);
   const auto out = std::back_inserter(text);
   const Twist& twist = step.twist;
   fmt::format_to(out, FMT_COMPILE(R"(,"seed":{})"), step.seed);
-  if (!setup.is_lease)
+  if (!setup.has_ticks())
     fmt::format_to(out, FMT_COMPILE(R"(,"now":{})"), (step.time + step.skew).count());
-  if (setup.is_lease && (step.kind == Kind::start || step.kind == Kind::input))
+  if (setup.has_ticks() && (step.kind == Kind::start || step.kind == Kind::input))
     fmt::format_to(out, FMT_COMPILE(R"(,"ticks":{})"), step.time / tick_time);
   if (twist.preempt != 0)
     fmt::format_to(out, R"(,"preempt":{},"one_in":{})", twist.preempt, twist.one_in);

@@ -1,6 +1,7 @@
 #include "programs/simulation/cluster/setup.h"
 
 #include <climits>
+#include <cmath>
 
 namespace scrutineer::simulation {
 namespace {
@@ -29,9 +30,13 @@ FaultCounts limits_of_faults(const Setup& setup, const Request& request) {
     most[row.fault] = row.counts_ticks() ? INT_MAX : given_bound(values, request, row.key);
   if (setup.is_lease) {
     if (values["max_failures"] != no_bound) most[Fault::failed_call] = values["max_failures"];
-    // A break gives nearly all correct code two leaders, so the user has to ask for it.
     const Setting* const breaks = kit::row_of(Fault::broken_connection).setting_in(values.table());
-    most[Fault::broken_connection] = breaks == nullptr ? 0 : values.get(*breaks);
+    if (!setup.has_sockets)
+      most[Fault::broken_connection] = breaks == nullptr ? 0 : values.get(*breaks);
+    if (most[Fault::store_error] > 0) most[Fault::store_error] = INT_MAX;  // It is a switch.
+    // A restart breaks any number of connections, and fails any number of dials.
+    if (std::min(most[Fault::failed_call], most[Fault::broken_connection]) < INT_MAX)
+      most[Fault::store_restart] = 0;
     return most;
   }
   most[Fault::broken_connection] = 0;
@@ -59,7 +64,13 @@ Setup::Setup(node::CheckedProgram& its_program, const Settings& its_values, cons
       unbounded_calls(call_rules(
           {no_bound, no_bound, call_bounds.max_drift, call_bounds.max_orphans, call_bounds.linger},
           program.environment())),
-      depth_max(request.depth_max) {
+      depth_max(request.depth_max),
+      real_tick_(std::llround(program.environment().tick_seconds() * 1e6)) {
+  if (has_sockets) {
+    (void)program.pool().command_for(true);
+    program.pool().give_back(program.pool().take(hello));
+    greeting = program.pool().caveats(hello).greeting;
+  }
   if (const Setting* const setting = find_setting(values.table(), node::max_slowdown_key))
     slowdown_max = values.get(*setting);
   faults_max = limits_of_faults(*this, request);
@@ -69,7 +80,7 @@ Setup::Setup(node::CheckedProgram& its_program, const Settings& its_values, cons
     puts_max = at(given_bound(values, request, node::max_puts_key));
   if (program.added_value(values, node::max_gets_key))
     gets_max = at(given_bound(values, request, node::max_gets_key));
-  if (is_lease) time_max = tick_time * given_bound(values, request, "max_ticks");
+  if (is_lease) time_max = tick() * given_bound(values, request, "max_ticks");
   for (const auto& [name, most] : bounds.max_inputs) {
     if (kit::own_budget_key(name).empty()) inputs_max[name] = most;
   }
@@ -77,7 +88,7 @@ Setup::Setup(node::CheckedProgram& its_program, const Settings& its_values, cons
 
 double Setup::seconds(Time time) const {
   const double units = std::chrono::duration<double>(time).count();
-  return is_lease ? units * program.environment().tick_seconds() : units;
+  return has_ticks() ? units * program.environment().tick_seconds() : units;
 }
 
 std::string Setup::text_of(Time time) const { return simulated_time_text(seconds(time)); }

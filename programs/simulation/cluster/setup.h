@@ -1,6 +1,7 @@
 // What all runs of a simulation share: the program, and what the user's settings allow.
 #pragma once
 
+#include <climits>
 #include <map>
 #include <string>
 #include <vector>
@@ -26,6 +27,9 @@ struct Setup {
   kit::Bounds bounds;
   int servers = bounds.servers;
   bool is_lease = program.environment().has_service();
+  /// The lease's clients run whole, on real timers. A stored run in ticks switches this off.
+  bool has_sockets = program.environment().has_sockets;
+  std::string greeting;  // This is the answer to `hello`.
   bool speaks_of_clients = program.dialect_for(servers).has_clients;
   node::CallBounds call_bounds;
   /// Both have a slot for each possible name of a call. The second ignores the bounds on time.
@@ -39,6 +43,8 @@ struct Setup {
   std::size_t puts_max = SIZE_MAX, gets_max = SIZE_MAX;
 
   std::vector<WatchedProperty> watched;
+  bool has_users_property = false;  // It may read any view.
+  bool reads_store = false;         // A watched property reads the store's view.
   bool asks_recovery = false;
   bool asks_last_reads = false;
   /// Each cluster gets new processes, because used ones seem to remember earlier runs. This changes
@@ -47,9 +53,19 @@ struct Setup {
 
   /// Counts the nodes and the store.
   [[nodiscard]] std::size_t parties() const { return at(servers) + (is_lease ? 1 : 0); }
+  /// Returns the length of a lease's tick on the cluster's clock.
+  [[nodiscard]] Time tick() const { return has_sockets ? real_tick_ : tick_time; }
+  /// Unless the user bounds broken connections by themselves, each counts as a failed call.
+  [[nodiscard]] bool counts_breaks_alone() const {
+    return faults_max[Fault::broken_connection] < INT_MAX;
+  }
+  [[nodiscard]] bool has_ticks() const { return is_lease && !has_sockets; }
   [[nodiscard]] double seconds(Time time) const;
   /// Returns a text such as "1.2 s".
   [[nodiscard]] std::string text_of(Time time) const;
+
+ private:
+  Time real_tick_;
 };
 
 }  // namespace scrutineer::simulation

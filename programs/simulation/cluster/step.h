@@ -14,6 +14,7 @@
 #include "model/kit/step_variants.h"
 #include "model/servers.h"
 #include "programs/clients/waiting_clients.h"
+#include "programs/simulation/cluster/trouble.h"
 
 namespace scrutineer::simulation {
 
@@ -51,6 +52,12 @@ struct Step {
     last_get,  // See `runs/last_reads.h`.
     close,     // The store hears that connections of the node have ended.
     cut,       // The connection that `input` names breaks.
+    // Only a simulation with sockets has the other kinds. Their `key` is a connection.
+    wait,     // The node says what it shows now.
+    receive,  // Something reaches the node's socket.
+    arrive,   // Something from the node's socket reaches the store.
+    expire,   // Time passes at the store.
+    trouble,
   };
 
   Kind kind = Kind::start;
@@ -60,11 +67,14 @@ struct Step {
   std::uint32_t key = 0;    // This is the key of the timer or of the message.
   std::uint32_t cause = 0;  // The step with this id has sent the message or preempted the thread.
   std::uint32_t nth = 0;    // That step has sent this many messages with the same key before.
+                            // With sockets, this many steps have come before at the same time.
   ServerSet late = {};      // These clocks miss the tick.
   Twist twist = {};
   bool is_copy = false;    // The message has arrived before.
   bool is_orphan = false;  // The node has given up this call to the store.
   bool may_stall = false;  // PostgreSQL may stop half way through the call that it serves.
+  Trouble trouble = {};
+  bool is_automatic = false;  // With sockets, the step follows from the earlier ones.
 
   std::uint32_t id = 0;
   std::uint32_t seed = 1;
@@ -74,7 +84,8 @@ struct Step {
   [[nodiscard]] bool has_message() const { return kind >= Kind::deliver && kind <= Kind::drop; }
   [[nodiscard]] bool is_of_client() const { return kind >= Kind::put && kind <= Kind::last_get; }
   [[nodiscard]] bool is_at_store() const {
-    return kind == Kind::serve || kind == Kind::close || kind == Kind::cut;
+    return kind == Kind::serve || kind == Kind::close || kind == Kind::cut ||
+           kind >= Kind::arrive || (kind == Kind::start && node == no_server);
   }
   [[nodiscard]] node::ClientCall call() const {
     SCRUTINEER_REQUIRES(is_of_client());

@@ -35,8 +35,11 @@ class Recording::Writer {
     auto event = cluster_.events.begin();
     for (std::size_t k = 0; k < cluster_.steps.size(); ++k) {
       const Step& step = cluster_.steps[k];
-      if (step.kind == Kind::timer && is_silent(*event, step) && k + 1 < cluster_.steps.size()) {
-        nodes_[at(step.node)].silent_lines += event++->request + '\n';
+      const bool may_be_idle =
+          step.kind == Kind::timer || step.kind == Kind::wait || step.kind >= Kind::expire;
+      if (may_be_idle && is_silent(*event, step) && k + 1 < cluster_.steps.size()) {
+        if (event->party != no_server) nodes_[at(step.node)].silent_lines += event->request + '\n';
+        ++event;
         continue;
       }
       if (k >= cluster_.setup.parties() && step.kind != Kind::lose) show(step);
@@ -64,9 +67,10 @@ class Recording::Writer {
 
   [[nodiscard]] bool is_silent(const Event& event, const Step& step) const {
     const Reply reply = Reply::of(event.answer);
-    return step.twist == Twist() && event.view == nodes_[at(step.node)].view &&
-           reply.send.size() <= 2 && reply.exit.empty() && reply.panic.empty() &&
-           reply.gave_up.empty() && reply.replies.empty();
+    return step.twist == Twist() && event.view == nodes_[at(event.party)].view &&
+           event.traffic.event.empty() && event.traffic.sent.empty() &&
+           event.traffic.lost.empty() && reply.send.size() <= 2 && reply.exit.empty() &&
+           reply.panic.empty() && reply.gave_up.empty() && reply.replies.empty();
   }
 
   [[nodiscard]] bool has_success(const Event& event) const {
@@ -86,12 +90,24 @@ class Recording::Writer {
     shown.call_body = node::number_of_text(cluster_.messages[step.message].body);
   }
 
+  // A store with sockets has no requests on the wire. Its own steps count as those of n1.
+  [[nodiscard]] node::Request request_at_store(const Step& step) const {
+    if (step.kind == Kind::start) {
+      return {.service = node::number_of_json(cluster_.setup.program.environment().service)};
+    }
+    return {node::Request::Kind::deliver, std::max(step.node, 1),
+            node::number_of_json(nlohmann::json::object())};
+  }
+
   [[nodiscard]] node::Request request_of(const Event& event, const Step& step) {
     const Node& own = nodes_[at(event.party)];
     std::string input = step.kind == Kind::cut ? "" : step.input;
     if (step.kind == Kind::timer)
       input = View::of(own.view).status.leads() ? "heartbeat" : "timeout";
     if (step.kind == Kind::resume) input = "resume";
+    if (step.kind == Kind::wait) input = "look";
+    if (step.kind == Kind::receive) input = "socket";
+    if (event.request.empty()) return request_at_store(step);
     if (step.kind == Kind::fail && !recording_.shown_.back().is_store_step) input = "fail";
     if (!input.empty() && !event.is_preview) {
       answers_[own.last]["inputs"].push_back(input);
@@ -115,7 +131,7 @@ class Recording::Writer {
     }
     if (event.party == no_server && whole.contains("inputs")) answer["inputs"] = whole["inputs"];
     own.preempted += whole.contains("preempted") ? 1 : 0;
-    if (own.preempted > 0 && cluster_.setup.is_lease) answer["due"].push_back("resume");
+    if (own.preempted > 0 && cluster_.setup.has_ticks()) answer["due"].push_back("resume");
     if (event.crash_point > 0) {
       const nlohmann::json& point = whole["crash_points"][event.crash_point - 1];
       answer["crash_points"] = {{{"sent", point.value("sent", 0)}, {"disk", own.disk = ++disks_}}};
@@ -141,6 +157,8 @@ class Recording::Writer {
     one.crash_point = std::min<std::size_t>(event.crash_point, 1);
     one.line = std::exchange(own.silent_lines, {}) + event.request;
     add_twists(event, step, one);
+    one.traffic = event.traffic;
+    if (cluster_.setup.has_sockets) one.traffic.microseconds = step.time.count();
     if (!event.is_preview && one.step > 0) {
       recording_.shown_.back().request = one.request;
       if (step.kind == Kind::start) restarts_.emplace_back(own.last, run_.size());
@@ -184,10 +202,12 @@ Recording::Recording(const Cluster& cluster, const node::Vocabulary& words)
   SCRUTINEER_REQUIRES(cluster.can_become_trace());
   nlohmann::json greeting = node::object_in(setup_.program.greeting());
   greeting.erase("reads");  // In a simulation, any call may become an orphan.
+  if (!setup_.has_sockets) greeting.erase("sockets");
   greeting_ = node::text_of_json(greeting);
   node::Dialect dialect = setup_.program.dialect_for(setup_.servers);
   dialect.has_hashes = true;
   dialect.environment.reads.clear();
+  dialect.environment.has_sockets = setup_.has_sockets;
   answers_ = std::make_shared<node::Program>(nullptr, "", dialect);
   node::load_answers(*answers_, run_, Writer(cluster, *this).write());
 
@@ -222,6 +242,10 @@ bool Recording::is_action_of(const Shown& shown, const kit::Action& action, cons
   const Step& step = shown.step;
   const kit::ActionKinds& kinds = machine.kinds();
   const bool is_own_input = kinds.is_input(action.kind) && action.server == step.node;
+  if (step.kind >= Kind::arrive) {
+    return kinds.is_input(action.kind) && action.server == shown.request.server &&
+           rules.meaning_of(kinds.input_of(action.kind)).step == Means::at_store;
+  }
   if (shown.is_reply)
     return is_own_input && rules.meaning_of(kinds.input_of(action.kind)).step == Means::answer;
   if (step.kind == Kind::crash || step.kind == Kind::start)

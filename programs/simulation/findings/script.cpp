@@ -1,9 +1,11 @@
 #include "programs/simulation/findings/script.h"
 
+#include <algorithm>
 #include <climits>
 
 #include <nlohmann/json.hpp>
 
+#include "programs/simulation/runs/socket_driver.h"
 #include "traces/json/place.h"
 
 namespace scrutineer::simulation {
@@ -14,8 +16,9 @@ using Kind = Step::Kind;
 constexpr auto claim_names =
     std::to_array<std::string_view>({"violation", "no recovery", "short tenure"});
 constexpr auto kind_names = std::to_array<std::string_view>(
-    {"start", "crash", "timer", "input", "resume", "deliver", "fail", "serve", "drop", "tick",
-     "lose", "put", "get", "last get", "close", "break"});
+    {"start", "crash", "timer", "input",   "resume", "deliver", "fail",
+     "serve", "drop",  "tick",  "lose",    "put",    "get",     "last get",
+     "close", "break", "wait",  "receive", "arrive", "expire",  "trouble"});
 
 // Calls visit(name, member) for each plain number of a step. The file leaves out a 0.
 void for_each_number(auto& step, const auto& visit) {
@@ -42,6 +45,13 @@ nlohmann::json step_json(const Step& step) {
     json[kit::operation_of(step.twist.failure)] = step.twist.failure_at;
   if (step.twist.has_crash_point) json["crash_point"] = true;
   if (step.is_copy) json["copy"] = true;
+  if (step.may_stall) json["stall"] = true;
+  if (step.is_automatic) json["automatic"] = true;
+  if (step.trouble != Trouble()) {
+    json.update({{"trouble", row_of(step.trouble.form).name},
+                 {"length", step.trouble.length.count()},
+                 {"delay", step.trouble.delay.count()}});
+  }
   return json;
 }
 
@@ -64,8 +74,8 @@ Step step_at(const JsonPlace& place, int servers) {
     return !place.member(name).is_missing() && place.member(name).boolean();
   };
   Step step{static_cast<Kind>(place.member("kind").choice(kind_names))};
-  const bool may_lack_node =
-      step.kind == Kind::start || step.kind == Kind::tick || step.kind == Kind::lose;
+  const bool may_lack_node = step.kind == Kind::start || step.kind == Kind::tick ||
+                             step.kind == Kind::lose || step.kind == Kind::expire;
   step.node = place.member("node").integer(may_lack_node ? 0 : 1, servers);
   step.time = Time(number_at(place.member("time"), time_max));
   step.skew = Time(number_at(place.member("clock"), time_max)) - step.time;
@@ -83,6 +93,14 @@ Step step_at(const JsonPlace& place, int servers) {
   }
   step.twist.has_crash_point = flag("crash_point");
   step.is_copy = flag("copy");
+  step.may_stall = flag("stall");
+  step.is_automatic = flag("automatic");
+  if (place.member("trouble").is_missing()) return step;
+  std::array<std::string_view, trouble_rows.size()> forms;
+  std::ranges::transform(trouble_rows, forms.begin(), &TroubleRow::name);
+  step.trouble = {static_cast<Trouble::Form>(place.member("trouble").choice(forms)),
+                  Time(number_at(place.member("length"), time_max)),
+                  Time(number_at(place.member("delay"), time_max))};
   return step;
 }
 
@@ -103,6 +121,25 @@ bool find_message(const Cluster& cluster, Step& step) {
 
 }  // namespace
 
+void Script::note(const Setup& setup) {
+  std::tie(has_sockets, has_users_property, reads_store) =
+      std::tie(setup.has_sockets, setup.has_users_property, setup.reads_store);
+  orphans_max = setup.faults_max[Fault::orphan];
+  breaks_max = setup.faults_max[Fault::broken_connection];
+}
+
+// A stored run in ticks has the calls of the patched clients.
+void Script::fit(Setup& setup) const {
+  if (has_sockets && !setup.has_sockets)
+    throw kit::Refusal("the trace is a run with sockets, and this program has none");
+  setup.has_sockets = has_sockets;
+  if (!has_sockets) return;
+  setup.has_users_property |= has_users_property;
+  setup.reads_store |= reads_store;
+  setup.faults_max[Fault::orphan] = orphans_max;
+  setup.faults_max[Fault::broken_connection] = breaks_max;
+}
+
 std::string Script::json() const {
   nlohmann::json all = {{"claim", claim_names.at(static_cast<std::size_t>(claim))},
                         {"down", conditions.down.mask()},
@@ -116,7 +153,14 @@ std::string Script::json() const {
       if (conditions.cut.contains(from, to)) all["cut"].push_back({from, to});
     }
   }
-  for (const Step& step : steps) all["steps"].push_back(step_json(step));
+  if (has_sockets) {
+    all["sockets"] = {{"reads_nodes", has_users_property},
+                      {"reads_store", reads_store},
+                      {"orphans", orphans_max},
+                      {"breaks", breaks_max}};
+  }
+  for (const Step& step : has_sockets ? scripted_steps(steps) : steps)
+    all["steps"].push_back(step_json(step));
   return node::text_of_json(all);
 }
 
@@ -129,6 +173,13 @@ Script Script::of_json(const std::string& text, int servers, bool is_lease) {
   const JsonPlace place = run.member("script"), cut = place.member("cut"),
                   steps = place.member("steps");
   Script script{static_cast<Claim>(place.member("claim").choice(claim_names))};
+  if (const JsonPlace sockets = place.member("sockets"); !sockets.is_missing()) {
+    script.has_sockets = true;
+    script.has_users_property = sockets.member("reads_nodes").boolean();
+    script.reads_store = sockets.member("reads_store").boolean();
+    script.orphans_max = sockets.member("orphans").integer(0, INT_MAX);
+    script.breaks_max = sockets.member("breaks").integer(0, INT_MAX);
+  }
   Conditions& conditions = script.conditions;
   conditions.down = servers_at(place.member("down"), servers);
   conditions.is_silent = place.member("silent").boolean();
@@ -143,6 +194,10 @@ Script Script::of_json(const std::string& text, int servers, bool is_lease) {
   if (steps.size("an array of steps") == 0) steps.reject("at least one step");
   for (std::size_t k = 0; k < steps.size(""); ++k) {
     const Step& step = script.steps.emplace_back(step_at(steps.element(k), servers));
+    const bool is_of_ticks = step.has_message() || step.kind == Kind::tick ||
+                             step.kind == Kind::close || step.kind == Kind::cut;
+    if (script.has_sockets ? is_of_ticks : step.kind >= Kind::wait)
+      steps.element(k).reject("a step that this kind of run has");
     const std::size_t first = k + (is_lease ? 0 : 1);
     const bool is_start = step.kind == Kind::start;
     if (first <= at(servers) ? !is_start || at(step.node) != first
@@ -156,6 +211,7 @@ Script Script::of_json(const std::string& text, int servers, bool is_lease) {
 // If a timer comes later than it did, all later steps keep their distance from it.
 void replay(Cluster& cluster, const Steps& steps, FunctionRef<bool()> is_enough) {
   SCRUTINEER_REQUIRES(cluster.steps.empty());
+  if (cluster.setup.has_sockets) return SocketDriver(cluster, {}, 1).replay(steps, is_enough);
   Time shift{};
   for (auto one = steps.begin(); one != steps.end() && !cluster.is_over() && !is_enough(); ++one) {
     Step step = *one;

@@ -20,6 +20,14 @@ struct Script {
   Claim claim = Claim::violation;
   Steps steps = {};
   Conditions conditions = {};
+  bool has_sockets = false;  // Its JSON then has only the steps that are not automatic.
+  /// With sockets, the automatic steps also depend on these members of the setup.
+  bool has_users_property = false, reads_store = false;
+  int orphans_max = 0, breaks_max = 0;
+
+  /// Notes how the setup runs. `fit` makes a setup run like that, or throws kit::Refusal.
+  void note(const Setup& setup);
+  void fit(Setup& setup) const;
 
   /// `docs/json.md` describes the members. `of_json` throws NotATrace.
   [[nodiscard]] std::string json() const;

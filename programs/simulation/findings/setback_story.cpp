@@ -40,9 +40,8 @@ Clue clue_of_two_leaders(const Cluster& cluster, std::span<const Event> late) {
   if (leaders.size() < 2) return {};
   std::ranges::stable_sort(leaders, {}, [&](ServerId i) { return cluster[i].leads_since; });
   for (const Event& event : late) {
-    if (!cluster.setup.is_lease || event.party != leaders[0] ||
-        Reply::of(event.answer).send.size() <= 2)
-      continue;
+    const bool calls = Reply::of(event.answer).send.size() > 2 || !event.traffic.sent.empty();
+    if (!cluster.setup.is_lease || event.party != leaders[0] || !calls) continue;
     if (const auto site = site_of(cluster, event, node::changes_network)) {
       return {site, fmt::format("n{} repeats its call at {}, and never notices that n{} leads too.",
                                 leaders[0], place_text(*site), leaders[1])};

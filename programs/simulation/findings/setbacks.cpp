@@ -65,11 +65,10 @@ class SetbackShrinker {
     span_ = span;
     if (span == Patience().span && !context_.setup.is_lease) runs_ = confirming_runs;
     ease_conditions();
-    script.steps =
-        shrunk(script.steps, context_.setup.parties(), true, budget, [&](const Steps& fewer) {
-          return is_known ? Trial{{}, budget}
-                          : try_script({script.claim, fewer, script.conditions}, runs_);
-        });
+    script.steps = shrunk(context_.setup, script.steps, true, budget, [&](const Steps& fewer) {
+      return is_known ? Trial{{}, budget}
+                      : try_script({script.claim, fewer, script.conditions}, runs_);
+    });
     ease_conditions();
     span_ = Patience().span;
     for (int slowdown = 150; slowdown < script.conditions.slowdown; slowdown += 50)

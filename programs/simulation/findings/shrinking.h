@@ -14,8 +14,11 @@ struct Trial {
 };
 
 /// Returns the steps that remain when the trials have cost `budget`, or one throws WorkStopped.
-/// With `has_idle_tail`, the last steps may be needless too. The first `starts` steps always stay.
-[[nodiscard]] Steps shrunk(Steps steps, std::size_t starts, bool has_idle_tail,
+/// With `has_idle_tail`, the last steps may be needless too. The first starts always stay.
+[[nodiscard]] Steps shrunk(const Setup& setup, Steps steps, bool has_idle_tail,
                            std::uint64_t budget, FunctionRef<Trial(const Steps&)> try_steps);
+/// `shrunk` calls this for a run with sockets.
+[[nodiscard]] Steps shrunk_faults(const Setup& setup, Steps steps, bool has_idle_tail,
+                                  std::uint64_t budget, FunctionRef<Trial(const Steps&)> try_steps);
 
 }  // namespace scrutineer::simulation

@@ -29,6 +29,7 @@ Tracer::Tracer(const Context& context, const Cluster& cluster, Script script, Ti
       context_(context),
       script_(std::move(script)) {
   script_.steps = cluster.steps;
+  script_.note(context.setup);
   common_.loses_state = cluster.has_lost_state && !context.setup.is_lease;
   if (common_.loses_state)
     common_.advice = advice_on_lost_state(faults[Fault::crash] > 0 ? Fault::crash : Fault::signal);

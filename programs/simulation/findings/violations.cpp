@@ -2,9 +2,12 @@
 
 #include <algorithm>
 
+#include <fmt/format.h>
+
 #include "programs/properties/property_list.h"
 #include "programs/simulation/findings/shrinking.h"
 #include "programs/simulation/findings/wrong_reads.h"
+#include "programs/simulation/runs/socket_driver.h"
 
 namespace scrutineer::simulation {
 
@@ -13,8 +16,48 @@ bool replay_until_violated(Cluster& cluster, const Steps& steps, std::size_t pro
     return std::ranges::count(cluster.violations, property, &Violation::property) > 0;
   };
   replay(cluster, steps, is_violated);
+  if (!cluster.setup.has_sockets) return is_violated();
+  // Without one of the faults, or in changed code, the harm may come later.
+  SocketDriver driver(cluster, {}, 1);
+  const Time end = 2 * cluster.now + 4 * cluster.setup.tick();
+  const std::uint64_t last = 3 * cluster.requests + 100;
+  while (!is_violated() && cluster.requests < last && driver.advance(end)) {
+  }
   return is_violated();
 }
+
+namespace {
+
+// Returns how long two nodes go on leading after the last step, if the store stays out of reach.
+std::vector<std::string> length_of_overlap(const Context& context, const Cluster& first,
+                                           std::size_t property) {
+  constexpr int ticks_max = 300;
+  constexpr std::uint64_t requests_max = 15'000;
+  const Setup& setup = context.setup;
+  if (!setup.has_sockets || first.leaders().size() < 2) return {};
+  Steps steps = first.steps;
+  bool is_prolonged = false;
+  for (Step& one : steps) {
+    if (!affects(one.trouble.form, true) && !affects(one.trouble.form, false)) continue;
+    if (one.time + one.trouble.length <= first.now) continue;
+    one.trouble.length += 2 * ticks_max * setup.tick();
+    is_prolonged = true;
+  }
+  Cluster cluster(setup, {});
+  if (!replay_until_violated(cluster, steps, property)) return {};
+  SocketDriver driver(cluster, {}, 1);
+  const Time begin = cluster.now;
+  const std::uint64_t last = cluster.requests + requests_max;
+  while (cluster.leaders().size() > 1 && cluster.requests < last &&
+         driver.advance(begin + ticks_max * setup.tick())) {
+  }
+  if (cluster.is_over()) return {};
+  return {fmt::format("{} {} {}.", is_prolonged ? "If that fault lasts, both" : "Both",
+                      cluster.leaders().size() > 1 ? "still lead after" : "go on leading for",
+                      setup.text_of(cluster.now - begin))};
+}
+
+}  // namespace
 
 Steps shrunk_violation(const Context& context, const Steps& steps, const Violation& first,
                        const Violation& last) {
@@ -34,8 +77,7 @@ Steps shrunk_violation(const Context& context, const Steps& steps, const Violati
     return Trial{fails ? std::optional(std::move(cluster.steps)) : std::nullopt,
                  cluster.requests + (is_slow ? cost_of_hang : 0)};
   };
-  return shrunk(try_steps(steps).taken.value_or(steps), context.setup.parties(), false, budget,
-                try_steps);
+  return shrunk(context.setup, try_steps(steps).taken.value_or(steps), false, budget, try_steps);
 }
 
 TracedViolation trace_violation(const Context& context, const Steps& steps, std::size_t property,
@@ -45,7 +87,8 @@ TracedViolation trace_violation(const Context& context, const Steps& steps, std:
   if (node::is_client_property(context.setup.watched[property].name))
     return trace_wrong_read(context, cluster, property, false);
   const Tracer tracer(context, cluster, {});
-  std::optional<Found> found = tracer.of_violation(context.setup.watched[property]);
+  std::optional<Found> found = tracer.of_violation(context.setup.watched[property],
+                                                   length_of_overlap(context, cluster, property));
   // If a node forgets something as it goes down, each of its writes could have saved it.
   const ServerId last = cluster.steps.back().node;
   if (found && last != no_server && !cluster[last].is_up && !cluster.has_panic)

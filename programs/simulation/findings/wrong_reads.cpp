@@ -121,8 +121,8 @@ Steps shrunk_read(const Context& context, const Steps& steps, std::size_t proper
   Cluster first(context.setup, {});
   (void)replay_until_violated(first, steps, property);
   const std::uint64_t budget = std::max(budget_min, trials_of_long_run * first.steps.size());
-  return shrunk(first.steps, context.setup.parties(), false,
-                tests_loss ? factor_of_loss * budget : budget, try_steps);
+  return shrunk(context.setup, first.steps, false, tests_loss ? factor_of_loss * budget : budget,
+                try_steps);
 }
 
 // To test each trial for the loss is slow. It is needed only if the run may also turn stale. The

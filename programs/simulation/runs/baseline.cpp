@@ -92,7 +92,7 @@ Failover cut_off(Driver& driver, ServerId leader, Tenure& tenure) {
 // Estimates the time of an election in a cluster that has not replaced its first leader.
 Time likely_election(const Cluster& cluster, Time first) {
   if (cluster.top_term() >= terms_max) return 2 * cluster.now / static_cast<int>(terms_max);
-  return std::min(cluster.longest_timer, 10 * std::max(first, tick_time));
+  return std::min(cluster.longest_timer, 10 * std::max(first, cluster.setup.tick()));
 }
 
 // Returns whether the first three nodes ask each other, but never a further node. Their list of
@@ -165,7 +165,7 @@ class Measurer {
   void measure_election() {
     constexpr int runs = 3;
     // The minimum keeps messages far faster than elections.
-    const Time shortest = result_.election = setup_.is_lease ? 4 * tick_time : Time(10'000);
+    const Time shortest = result_.election = setup_.is_lease ? 4 * setup_.tick() : Time(10'000);
     std::vector<Time> times;
     std::optional<Time> panic_time;
     std::string why = "they elect nobody even without faults";

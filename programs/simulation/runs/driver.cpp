@@ -4,6 +4,7 @@
 
 #include "programs/simulation/runs/lease_driver.h"
 #include "programs/simulation/runs/peer_driver.h"
+#include "programs/simulation/runs/socket_driver.h"
 #include "programs/wire/stop_signals.h"
 
 namespace scrutineer::simulation {
@@ -31,7 +32,7 @@ void Driver::start_all() {
 void Driver::end_faults(const Conditions& conditions) {
   // The calls that fail here may exceed a lease's bounds.
   if (setup.is_lease) cluster.leave_bounds();
-  (void)cluster.take({Kind::lose});
+  (void)cluster.take({.kind = Kind::lose, .seed = setup.has_sockets ? chance.seed() : 1});
   impose(conditions);
   for (ServerId i = 1; i <= setup.servers; ++i) {
     if (conditions.down.contains(i)) continue;
@@ -66,7 +67,7 @@ void Driver::restart_exited(bool is_grace_over) {
 }
 
 bool Driver::take(Step step) {
-  if (conditions_.down.contains(step.node) && step.kind != Kind::close) return false;
+  if (conditions_.down.contains(step.node) && !step.is_at_store()) return false;
   if (const auto most = setup.inputs_max.find(step.input); most != setup.inputs_max.end()) {
     // As in a sample of recovery, only a budget of 0 lasts beyond the bounds.
     const auto spent = cluster.is_within_bounds()
@@ -74,7 +75,7 @@ bool Driver::take(Step step) {
                            : 0;
     if (spent >= most->second) return false;
   }
-  step.seed = chance.seed();
+  if (!step.is_automatic) step.seed = chance.seed();
   if (!cluster.take(std::move(step))) return false;
   count_faults(cluster.steps.back(), cluster.faults);
   return true;
@@ -108,7 +109,9 @@ ServerId Driver::likely_leader(int odds) {
 
 std::unique_ptr<Driver> fault_free_driver(Cluster& cluster, Time election, std::uint64_t seed) {
   std::unique_ptr<Driver> driver;
-  if (cluster.setup.is_lease) {
+  if (cluster.setup.has_sockets) {
+    driver = std::make_unique<SocketDriver>(cluster, election, seed);
+  } else if (cluster.setup.is_lease) {
     driver = std::make_unique<LeaseDriver>(cluster, election, seed);
   } else {
     driver = std::make_unique<PeerDriver>(cluster, election, seed);
@@ -120,7 +123,11 @@ std::unique_ptr<Driver> fault_free_driver(Cluster& cluster, Time election, std::
 FaultCounts faults_in(const Cluster& cluster) {
   FaultCounts counts;
   std::map<std::pair<ServerId, ServerId>, std::size_t> latest;
-  counts[Fault::slow_call] = cluster.slow_ticks;
+  for (const Fault one : {Fault::slow_clock, Fault::failed_call, Fault::broken_connection,
+                          Fault::orphan, Fault::store_error, Fault::store_restart}) {
+    if (cluster.connections) counts[one] = cluster.faults[one];
+  }
+  counts[Fault::slow_call] = cluster.slow_calls();
   counts[Fault::pause] = cluster.paused_ticks;
   for (const Step& step : cluster.steps) {
     count_faults(step, counts);

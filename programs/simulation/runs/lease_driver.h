@@ -55,7 +55,7 @@ void cause_lease_faults(Cluster& cluster, Time election, std::uint64_t seed,
 /// One fault that outlasts the lease. Many bugs need just that, and random faults seldom make it.
 struct Outage {
   enum class Scope : std::uint8_t { leader, follower, all };
-  Fault fault;  // It is `pause` or `failed_call`.
+  Fault fault;  // In ticks, it is `pause` or `failed_call`.
   Scope scope;
 };
 /// Starts a new cluster, lets it elect, and causes the outage as far as the bounds allow. Returns

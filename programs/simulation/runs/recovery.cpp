@@ -14,10 +14,10 @@ using recovery::Goal;
 
 constexpr std::uint64_t requests_of_recovery = 60'000;
 constexpr int longest_timers = 3;  // A thorough run lasts this many times its longest timer.
-// A lease does not report its timers, so a thorough run waits this long for a leader.
-constexpr Time longest_backoff = 2048 * tick_time;
+// A lease does not report its timers, so a thorough run waits this many ticks for a leader.
+constexpr int longest_backoff = 2048;
 // Each tick takes requests, so the other runs of a long lease wait for fewer elections.
-constexpr Time usual_wait_max = 400 * tick_time;
+constexpr int usual_wait_max = 400;
 
 class Waiter {
  public:
@@ -32,7 +32,8 @@ class Waiter {
     if (patience_.known != nullptr && patience_.known->contains(result_.stuck_state))
       return result_;
     Time end = begin_ + patience_.span * election;
-    if (cluster_.setup.is_lease) end = std::max(short_end, std::min(end, begin_ + usual_wait_max));
+    if (cluster_.setup.is_lease)
+      end = std::max(short_end, std::min(end, begin_ + usual_wait_max * cluster_.setup.tick()));
     if (end > short_end && recovers_by(end)) return result_;
     if (cluster_.now < end && !cluster_.is_over()) {
       result_.inconclusive_reason = fmt::format("a run with real timers takes {} steps for {}",
@@ -63,7 +64,7 @@ class Waiter {
   }
   [[nodiscard]] Time thorough_end() const {
     if (cluster_.setup.is_lease)
-      return begin_ + (result_.has_two_leaders ? longest_backoff / 4 : longest_backoff);
+      return begin_ + cluster_.setup.tick() * longest_backoff / (result_.has_two_leaders ? 4 : 1);
     return begin_ + longest_timers * cluster_.longest_timer * conditions_.slowdown / 100;
   }
 

@@ -6,6 +6,7 @@
 
 #include "programs/simulation/runs/lease_driver.h"
 #include "programs/simulation/runs/peer_faults.h"
+#include "programs/simulation/runs/socket_faults.h"
 #include "traces/explain/wording.h"
 
 namespace scrutineer::simulation {
@@ -34,7 +35,12 @@ constexpr auto outage_forms =
                                {{Fault::failed_call, Outage::Scope::leader}, true},
                                {{Fault::failed_call, Outage::Scope::follower}, true},
                                {{Fault::failed_call, Outage::Scope::all}, false},
-                               {{Fault::pause, Outage::Scope::leader}, true}});
+                               {{Fault::pause, Outage::Scope::leader}, true},
+                               {{Fault::slow_call, Outage::Scope::leader}, false},
+                               {{Fault::broken_connection, Outage::Scope::leader}, false},
+                               {{Fault::store_restart, Outage::Scope::leader}, false},
+                               {{Fault::store_error, Outage::Scope::leader}, false}});
+constexpr std::size_t forms_in_ticks = 7;  // The other forms need sockets.
 
 class Runner {
  public:
@@ -56,15 +62,15 @@ class Runner {
  private:
   // Returns the conditions under which the cluster then has to recover.
   Conditions cause_trouble(std::uint64_t number) {
-    const bool has_outages = setup_.asks_recovery && setup_.is_lease;
-    if (has_outages && number < outage_forms.size()) return cause_outage(number);
+    const bool has_outages = setup_.has_sockets || (setup_.asks_recovery && setup_.is_lease);
+    if (has_outages && number < forms_) return cause_outage(number);
     if (number % runs_of_cycle == failover_run && !baseline_.replacements.empty()) {
       const auto driver = new_driver();
       driver->start_all();
       result_.failover = measure_failover(*driver, baseline_.resigns() && chance_.percent(50));
       return {{driver->conditions().down}};
     }
-    if (has_only_lasting_faults(number) && setup_.asks_recovery)
+    if (has_only_lasting_faults(number) && (has_outages || setup_.asks_recovery))
       return has_outages ? cause_outage(number / 2) : await_lasting_fault();
     const ServerSet pair = cause_faults();
     if (!takes_last_reads())
@@ -107,7 +113,8 @@ class Runner {
   ServerSet cause_faults() {
     const Avoided avoided = draw_avoided();
     if (setup_.is_lease) {
-      cause_lease_faults(cluster_, baseline_.election, chance_.seed(), avoided);
+      (setup_.has_sockets ? cause_socket_faults : cause_lease_faults)(cluster_, baseline_.election,
+                                                                      chance_.seed(), avoided);
       return {};
     }
     const FaultsOutcome outcome =
@@ -119,9 +126,9 @@ class Runner {
   }
 
   Conditions cause_outage(std::uint64_t turn) {
-    const OutageForm& form = outage_forms.at(turn % outage_forms.size());
-    const ServerId struck =
-        cause_lease_outage(cluster_, baseline_.election, chance_.seed(), form.outage);
+    const OutageForm& form = outage_forms.at(turn % forms_);
+    const ServerId struck = (setup_.has_sockets ? cause_socket_outage : cause_lease_outage)(
+        cluster_, baseline_.election, chance_.seed(), form.outage);
     Conditions conditions;
     for (ServerId i = 1; i <= setup_.servers && form.is_left_alone; ++i) {
       if (i != struck) conditions.down.insert(i);
@@ -279,6 +286,7 @@ class Runner {
   const Setup& setup_;
   const Baseline& baseline_;
   const Knowledge& known_;
+  const std::size_t forms_ = setup_.has_sockets ? outage_forms.size() : forms_in_ticks;
   Chance chance_;
   Cluster cluster_;
   RunRecord result_;
