@@ -54,6 +54,7 @@ target_sources(scrutineer_words PRIVATE
   confinement/confinement.cpp confinement/culprit.cpp confinement/held_call.cpp
   confinement/limits.cpp
   subject/basis.cpp subject/first_exchanges.cpp subject/program_subject.cpp subject/remarks.cpp
+  subject/whole_clients.cpp
   sweep/condition_margins.cpp sweep/estimates.cpp sweep/known_violations.cpp
   sweep/lease_searches.cpp sweep/lease_sweep.cpp sweep/linger_margin.cpp
   sweep/margin_estimator.cpp sweep/margin_section.cpp sweep/margins.cpp

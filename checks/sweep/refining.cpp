@@ -238,6 +238,16 @@ LeastBounds least_bounds_of(const Check& check, const served::Settings& settings
 }
 
 LeastBounds least_bounds_of(const Attempt& violation) {
+  // A simulated run may use all that its bounds allow.
+  if (violation_in(violation).simulated_model) {
+    LeastBounds all;
+    for (const kit::FaultRow& row : kit::faults) {
+      const Settings& settings = violation.check.settings;
+      if (const Setting* const setting = row.setting_in(settings.table()))
+        all[row.fault] = settings.get(*setting);
+    }
+    return all;
+  }
   const auto [here, path] = violating_run(violation);
   return least_bounds_of(violation.check, here, path);
 }

@@ -200,7 +200,8 @@ bool Scheduler::validate(BoundsResult& result) {
     result.seconds += Seconds(searches.now() - begin).count();
     if (result.proof->attempt.is_exhaustive()) result.proof->stage = Proof::Stage::validated;
   }
-  if (!result.is_validated()) result.proof.reset();
+  // The whole client of a store may refute a proof, and the caller then takes that finding.
+  if (!result.is_validated() && result.proof->attempt.violated() == nullptr) result.proof.reset();
   return result.is_validated();
 }
 

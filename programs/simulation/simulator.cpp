@@ -34,9 +34,10 @@ bool is_due_for_a_look(std::uint64_t times, Harm harm) {
 class ProgramSimulator final : public Simulator {
  public:
   ProgramSimulator(node::CheckedProgram& program, const Check& check, SubjectMaker subject_of,
-                   std::vector<Remark> remarks, LatestRemarks latest_remarks)
+                   std::vector<Remark> remarks, LatestRemarks latest_remarks, Measure measure)
       : setup_(program, check.settings, check.simulation),
         seed_(check.simulation.seed),
+        measure_(measure),
         subject_of_(std::move(subject_of)),
         latest_remarks_(std::move(latest_remarks)) {
     program.require_runnable(check.settings);
@@ -139,7 +140,7 @@ class ProgramSimulator final : public Simulator {
     Deadline deadline = effort.of_finding;
     if (!std::exchange(has_begun_, true))
       deadline = deadline.not_after(effort.deadline.later_by(effort.deadline.left()).end());
-    const Baseline& baseline = baseline_.emplace(measure_baseline(setup_, deadline));
+    const Baseline& baseline = baseline_.emplace(measure_baseline(setup_, deadline, measure_));
     if (!baseline.obstacle.empty()) {
       tally_.obstacle = "runs with real timers show nothing, since " + baseline.obstacle;
       return;
@@ -399,6 +400,7 @@ class ProgramSimulator final : public Simulator {
 
   Setup setup_;
   const std::uint64_t seed_;
+  const Measure measure_;
   const SubjectMaker subject_of_;
   const LatestRemarks latest_remarks_;
   std::ptrdiff_t renewed_remarks_ = 0;  // The tally begins with this many of them.
@@ -426,10 +428,10 @@ class ProgramSimulator final : public Simulator {
 
 std::unique_ptr<Simulator> make_simulator(node::CheckedProgram& program, const Check& check,
                                           SubjectMaker subject_of, std::vector<Remark> remarks,
-                                          LatestRemarks latest_remarks) {
+                                          LatestRemarks latest_remarks, Measure measure) {
   SCRUTINEER_REQUIRES(program.has_simulation() && program.is_live());
   return std::make_unique<ProgramSimulator>(program, check, std::move(subject_of),
-                                            std::move(remarks), std::move(latest_remarks));
+                                            std::move(remarks), std::move(latest_remarks), measure);
 }
 
 std::optional<node::Departure> departure_from(const node::Run& recorded, const std::string& script,

@@ -28,7 +28,8 @@ using LatestRemarks = std::function<std::vector<Remark>()>;
 [[nodiscard]] std::unique_ptr<Simulator> make_simulator(node::CheckedProgram& program,
                                                         const Check& check, SubjectMaker subject_of,
                                                         std::vector<Remark> remarks,
-                                                        LatestRemarks latest_remarks);
+                                                        LatestRemarks latest_remarks,
+                                                        Measure measure);
 
 /// Takes the script of a recorded run in a live program, and returns the first difference. Throws
 /// NotATrace and kit::Refusal.

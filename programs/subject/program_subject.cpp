@@ -305,6 +305,11 @@ WalkOutcome ProgramSubject::simulate(const Values& values, const PropertyChoice&
 }
 
 std::unique_ptr<simulation::Simulator> ProgramSubject::simulator(const Check& check) const {
+  return simulator(check, simulation::Measure::all);
+}
+
+std::unique_ptr<simulation::Simulator> ProgramSubject::simulator(
+    const Check& check, simulation::Measure measure) const {
   std::vector<std::string> asked;
   for (const std::string_view one : check.properties.names)
     asked.push_back(asked_as(properties, one));
@@ -315,11 +320,12 @@ std::unique_ptr<simulation::Simulator> ProgramSubject::simulator(const Check& ch
     const std::lock_guard lock(making);
     return all.emplace_back(recorded).asking(asked);
   };
-  return simulation::make_simulator(*program_, check, subject_of,
-                                    view_errors(program_->rules(check.settings)->words(), check),
-                                    [program = program_->program_for(check.settings), check] {
-                                      return remarks_on_store(*program, check);
-                                    });
+  return simulation::make_simulator(
+      *program_, check, subject_of, view_errors(program_->rules(check.settings)->words(), check),
+      [program = program_->program_for(check.settings), check] {
+        return remarks_on_store(*program, check);
+      },
+      measure);
 }
 
 HuntOutcome ProgramSubject::direct_runs(const Values& values, const PropertyChoice& choice,
@@ -416,6 +422,7 @@ void ProgramSubject::check_vacuity(const Check& check, const CheckOptions& optio
   outcome.coverage = coverage_of(rules->program());
   KitSubject::check_vacuity(check, options, outcome);
   add_remarks(program_->rules(check.settings), check, options, tests, outcome);
+  compare_with_whole_clients(check, options, outcome);
 } catch (const WorkStopped& stopped) {
   std::erase_if(outcome.properties, [&](const CheckedProperty& one) {
     return std::ranges::count(check.properties.witnesses, one.name) > 0;

@@ -9,6 +9,7 @@
 
 #include "checks/protocols/kit_subject.h"
 #include "programs/checked_program.h"
+#include "programs/simulation/runs/baseline.h"
 
 namespace scrutineer::node {
 
@@ -85,6 +86,10 @@ class ProgramSubject final : public served::KitSubject {
 
   [[nodiscard]] HuntOutcome direct_runs(const Values& values, const PropertyChoice& choice,
                                         const SearchOptions& options) const;
+  [[nodiscard]] std::unique_ptr<simulation::Simulator> simulator(const Check& check,
+                                                                 simulation::Measure measure) const;
+  void compare_with_whole_clients(const Check& check, const CheckOptions& options,
+                                  CheckOutcome& outcome) const;  // See `whole_clients.cpp`.
   void count_calls(const Values& values, SearchOptions& options) const;
   [[nodiscard]] std::string fit_options(const Values& values, CheckOptions& options) const;
   void require_searchable(const Values& values, const PropertyChoice& choice) const;
@@ -97,6 +102,8 @@ class ProgramSubject final : public served::KitSubject {
   std::shared_ptr<CheckedProgram> program_;
   std::shared_ptr<const served::Phrases> phrases_;
   std::shared_ptr<const sweep::Offer> offer_;
+  mutable std::mutex comparing_;
+  mutable std::set<std::string> agreed_;  // The whole clients have found nothing in these bounds.
 };
 
 }  // namespace scrutineer::node

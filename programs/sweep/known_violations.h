@@ -18,7 +18,9 @@ struct KnownViolation {
   sweep::Bounds least;
   sweep::Attempt attempt;
 
-  [[nodiscard]] bool is_shortest() const { return attempt.check.method == Method::check; }
+  [[nodiscard]] bool is_shortest() const {
+    return attempt.check.method == Method::check && !attempt.violated()->simulated_model;
+  }
   /// Lists the raised bounds as the finding's needs. `raised` is an axis whose next lower value is
   /// known to hold, or null.
   [[nodiscard]] sweep::Finding finding(const sweep::ResultTable& table,

@@ -53,7 +53,14 @@ void LeaseSearches::search_once(BoundsResult& result, double share) try {
 }
 
 bool LeaseSearches::validate(const Bounds& bounds) {
-  if (!lease_.scheduler.validate(lease_.table.result_at(bounds))) return false;
+  BoundsResult& result = lease_.table.result_at(bounds);
+  if (!result.proof) return false;
+  if (!lease_.scheduler.validate(result)) {
+    if (!result.proof) return false;
+    result.status = Status::violated;
+    lease_.violations.add(bounds, std::exchange(result.proof, {}).value().attempt);
+    return false;
+  }
   if (!lease_.holds(bounds)) return true;
   for (BoundsResult& one : lease_.table.results) {
     if (bounds.includes(one.bounds)) one.status = std::max(one.status, Status::proved);

@@ -103,9 +103,10 @@ class MarginSearch {
 
   // The base has no proof, so larger bounds would not get one either.
   void only_estimate() {
-    if (!estimator_.is_available()) return;
     const auto is_violated = [&] { return lease_.is_violated(lease_.base); };
-    if (!is_violated() && lease_.time_left() > Seconds()) estimator_.estimate(schedule::half);
+    if (is_violated()) return lease_.report(lease_.finding_at(lease_.base));
+    if (!estimator_.is_available()) return;
+    if (lease_.time_left() > Seconds()) estimator_.estimate(schedule::half);
     if (!is_violated()) conditions_.try_together(schedule::half);
     if (is_violated()) return lease_.report(lease_.finding_at(lease_.base));
     conditions_.report_known_bugs();
@@ -136,7 +137,12 @@ class MarginSearch {
     const auto finishes = [&](std::size_t position, double part) {
       const double spare = 1 - reserved / std::max(lease_.time_left(), Seconds(1e-9));
       if (spare <= 0) return false;
-      const Result result = searches_.search(lease_.base.with(axis, position), spare * part);
+      const Bounds bounds = lease_.base.with(axis, position);
+      Result result = searches_.search(bounds, spare * part);
+      // Only the validation counts the time of a client's dials, so it may move this margin.
+      if (result == Result::finished && lease_.environment.has_sockets &&
+          axis.fault == kit::Fault::slow_call && !searches_.validate(bounds))
+        result = lease_.is_violated(bounds) ? Result::violated : Result::undecided;
       if (result == Result::violated) violated = position;
       if (result == Result::finished) finished = position;
       return result == Result::finished;
@@ -182,8 +188,8 @@ class MarginSearch {
     for (const Axis* axis : lease_.time_axes()) {
       Bounds more = passing.with(*axis, reached.position_on(*axis));
       const Result result = searches_.search(more, schedule::half);
-      if (result == Result::violated) lease_.report(lease_.finding_at(more));
-      if (result == Result::finished && searches_.validate(more)) passing = std::move(more);
+      if (result == Result::finished && searches_.validate(more)) passing = more;
+      if (lease_.is_violated(more)) lease_.report(lease_.finding_at(more));
       if (result == Result::undecided) are_margins_exact_ = false;
     }
     return passing;

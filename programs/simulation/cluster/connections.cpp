@@ -69,13 +69,15 @@ void Connections::post(ServerId i, std::string_view sockets) try {
     const auto own = std::ranges::find_if(all_, [&](const auto& one) {
       return one.second.node == i && one.second.socket == socket && one.second.has_node;
     });
+    const Time keepalive(number_in(member(R"("keepalive")"), "keepalive"));
     if (event == "dial") {
-      dial(i, socket, text_in(member(R"("address")")),
-           Time(number_in(member(R"("keepalive")"), "keepalive")));
+      dial(i, socket, text_in(member(R"("address")")), keepalive);
+    } else if (event == "keepalive") {
+      if (own != all_.end()) own->second.keepalive = keepalive;
     } else if (event != "data" && event != "end") {
       throw kit::Refusal(
           fmt::format("the node program has {} among its sockets; accepted: the "
-                      "events dial, data and end",
+                      "events dial, keepalive, data and end",
                       node::quoted_line(text)));
     } else if (own != all_.end() && event == "data") {
       write(own->second, boost::algorithm::unhex(text_in(member(R"("data")"))));

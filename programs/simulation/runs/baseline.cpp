@@ -134,9 +134,9 @@ class Measurer {
  public:
   Measurer(const Setup& setup, const Deadline& deadline) : setup_(setup), deadline_(deadline) {}
 
-  Baseline run() && {
+  Baseline run(Measure measure) && {
     measure_election();
-    if (!result_.obstacle.empty()) return result_;
+    if (!result_.obstacle.empty() || measure == Measure::election) return result_;
     result_.demand = {Goal::steady};
     for (int k = 0; k < watches; ++k) with_cluster([&](Driver& driver) { watch_one(driver); });
     if (has_loss_) measure_tenure();
@@ -334,8 +334,8 @@ std::string Baseline::tenure_warning(const Setup& setup) const {
       has_heartbeats ? ", in spite of its heartbeats" : "; leaders send no heartbeats");
 }
 
-Baseline measure_baseline(const Setup& setup, const Deadline& deadline) {
-  return Measurer(setup, deadline).run();
+Baseline measure_baseline(const Setup& setup, const Deadline& deadline, Measure measure) {
+  return Measurer(setup, deadline).run(measure);
 }
 
 }  // namespace scrutineer::simulation

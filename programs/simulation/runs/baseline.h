@@ -54,8 +54,11 @@ struct Baseline {
 inline constexpr int long_runs = 3;
 inline constexpr int long_span = 50;
 
+/// Runs that only test invariants need no more than the time of an election.
+enum class Measure : std::uint8_t { all, election };
 /// Throws what a cluster throws.
-[[nodiscard]] Baseline measure_baseline(const Setup& setup, const Deadline& deadline);
+[[nodiscard]] Baseline measure_baseline(const Setup& setup, const Deadline& deadline,
+                                        Measure measure = Measure::all);
 
 /// Waits until all nodes have joined the cluster, or until it is clear that some never will.
 void await_members(Driver& driver);
