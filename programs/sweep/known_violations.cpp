@@ -23,8 +23,8 @@ Finding KnownViolation::finding(const sweep::ResultTable& table, const Environme
         &axis == raised || sweep::has_proof(table, least.with(axis, least.position_on(axis) - 1));
     if (axis.counts_ticks()) {
       made.add_need(time_texts(axis, least.position_on(axis), environment).need, is_sure);
-    } else if (axis.is_switch()) {
-      made.add_need(axis.fault.value(), is_sure);
+    } else if (axis.fault) {
+      made.add_need(*axis.fault, is_sure);
     } else {
       made.add_need(std::string(condition_text(axis)), is_sure);
     }
