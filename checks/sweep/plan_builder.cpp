@@ -35,7 +35,7 @@ constexpr auto bounds_presets = std::to_array<BoundsPreset>({
     {.servers = 3, .terms = 1, .inputs = 2, .preemptions = 1},
     {.servers = 3, .terms = 2, .inputs = 3, .preemptions = 1, .is_likely = true},
     {.servers = 3, .terms = 1, .crashes = 1, .inputs = 2, .switches = 1},
-    {.servers = 3, .terms = 1, .inputs = 2, .has_each_event = true},
+    {.servers = 3, .terms = 1, .inputs = 2, .events = 1, .has_events_alone = true},
     {.servers = 4, .terms = 1, .inputs = 2},
     {.servers = 5, .terms = 1, .inputs = 2},
     {.servers = 3, .terms = 1, .inputs = 2, .queue = 2},
@@ -45,7 +45,7 @@ constexpr auto bounds_presets = std::to_array<BoundsPreset>({
     {.servers = 3, .terms = 3, .inputs = 4},
     {.servers = 3, .terms = 2, .entries = 3, .inputs = 4, .clients = 2},
     {.servers = 3, .terms = 2, .crashes = 1, .inputs = 3, .switches = 1},
-    {.servers = 3, .terms = 2, .inputs = 3, .has_each_event = true},
+    {.servers = 3, .terms = 2, .inputs = 3, .events = 1, .has_events_alone = true},
     {.servers = 3, .terms = 1, .entries = 3, .crashes = 1, .inputs = 12, .queue = 1},
     {.servers = 4, .terms = 2, .inputs = 3},
     {.servers = 3, .terms = 2, .entries = 2, .inputs = 24, .queue = 1},
@@ -111,7 +111,6 @@ void PlanBuilder::push(Axis axis, Column column) {
 // Gives the axis the values that the presets have in this column, clamped to the setting's range.
 void PlanBuilder::add_column(Axis axis, const Setting& setting, Column column) {
   std::set<int> values;
-  if (axis.is_event()) values.insert(1);
   for (const BoundsPreset& one : bounds_presets) {
     values.insert(std::clamp(column.first + one.*column.member, setting.min, setting.max));
   }
@@ -236,11 +235,13 @@ void PlanBuilder::list_bounds() {
       return preset.*column > 0 && std::ranges::count(columns_, column, &Column::member) == 0;
     };
     if (lacks(&BoundsPreset::switches) || lacks(&BoundsPreset::clients)) continue;
-    add_once(plan.bounds_to_try, bounds_for(preset));
-    if (preset.is_likely) add_once(plan.likely, bounds_for(preset));
+    BoundsPreset common = preset;
+    if (preset.has_events_alone) common.events = 0;
+    add_once(plan.bounds_to_try, bounds_for(common));
+    if (preset.is_likely) add_once(plan.likely, bounds_for(common));
     for (const Axis& axis : plan.axes) {
-      if (preset.has_each_event && axis.is_event())
-        add_once(plan.bounds_to_try, plan.with_one_more(bounds_for(preset), axis));
+      if (preset.has_events_alone && axis.is_event())
+        add_once(plan.bounds_to_try, plan.with_one_more(bounds_for(common), axis));
     }
   }
 }

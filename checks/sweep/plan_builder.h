@@ -23,11 +23,11 @@ struct BoundsPreset {
   int inputs = 2;  // Each input that keeps making new states gets this budget.
   int queue = 0;   // This number is added to the target's own max_queue.
   int preemptions = 0;
-  int events = 0;               // Each fault that comes from the operating system gets this bound.
-  int switches = 0;             // The program turns on its own faults, such as a power loss.
-  int clients = 0;              // A run has at most this many puts, and as many gets.
-  bool has_each_event = false;  // The preset is tried with each of those faults alone.
-  bool is_likely = false;       // The bounds also go into `BoundsPlan::likely`.
+  int events = 0;    // Each fault that comes from the operating system gets this bound.
+  int switches = 0;  // The program turns on its own faults, such as a power loss.
+  int clients = 0;   // A run has at most this many puts, and as many gets.
+  bool has_events_alone = false;  // The sweep tries each kind of event without the others.
+  bool is_likely = false;         // The bounds also go into `BoundsPlan::likely`.
 };
 
 /// The functions throw Unfit if the target rejects some settings.

@@ -127,8 +127,7 @@ void RealSearches::validate(Attempt& attempt) {
 
 Searches::Simulating RealSearches::simulating(const BoundsPlan::Simulation& plan,
                                               std::uint64_t seed, bool asks_recovery) {
-  // The first walks only tell a simulation which members the view has.
-  limit_preparation(time_left() * schedule::little * schedule::little);
+  limit_preparation(time_left() * schedule::first_walks);
   Check check = target.check_with(plan.settings);
   check.method = Method::simulate;
   check.simulation.seed = seed;

@@ -33,6 +33,9 @@ inline constexpr double little = 0.1;   // It seldom does, or it only improves a
 inline constexpr double glance = 0.03;  // The user is waiting for a finding.
 inline constexpr std::chrono::seconds glance_max{6};
 
+/// Before a simulation, the first walks only have to tell which members the view has.
+inline constexpr double first_walks = 0.01;
+
 /// A proof with a second election takes at least this many times as long. One that has run out of
 /// time gets this many times as much.
 inline constexpr double growth = 3;
