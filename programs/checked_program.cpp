@@ -148,7 +148,7 @@ void CheckedProgram::read_settings(const json& hello) {
 void CheckedProgram::add_settings(const std::set<std::string>& keys) {
   std::vector<Setting>& settings = described_.settings;
   settings.push_back(bound_setting("max_entries", "the length of a log, at most"));
-  // A stored trace may have one of the following names as its program's own setting, which wins.
+  // A program may have declared one of the following names itself. Its own setting then wins.
   const auto add = [&](Setting setting) {
     if (find_setting(settings, setting.stored_key()) != nullptr) return;
     if (find_setting(settings, setting.key) != nullptr)

@@ -162,8 +162,7 @@ void Rules::add_decided(const Answer& answer, kit::Value node, kit::Outcome& out
   const bool keeps_leading =
       before != nullptr && leads(node) && leads(outcome.node) && before->term == answer.term;
   const auto log_in = [&](const Answer& one) {
-    return LogView{log_of(one.log, words_.is_literal), words_.is_literal ? 0 : one.log_start,
-                   one.commit};
+    return LogView{log_of(one.log, words_.is_literal), one.log_start, one.commit};
   };
   const auto mark = [&](const LogEntry& one, std::uint64_t index) {
     outcome.marks.push_back(kit::value_of(mark_, std::array{one.entry, index, answer.term}));

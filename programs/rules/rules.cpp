@@ -391,7 +391,7 @@ int Rules::glance(const kit::Cluster& cluster, ServerId me) const {
 // ---- bounds
 
 std::uint64_t Rules::log_length(const Answer& answer) const {
-  return (words_.is_literal ? 0 : answer.log_start) + log_of(answer.log).size();
+  return answer.log_start + log_of(answer.log).size();
 }
 
 // A bound that is `any` has no counter, so we repeat the steps under wide finite bounds.

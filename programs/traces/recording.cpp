@@ -310,7 +310,9 @@ std::shared_ptr<CheckedProgram> recorded_program(const json& document, std::stri
     auto checked = std::make_shared<CheckedProgram>(nullptr, text_of_json(hello_in(recordings[0])),
                                                     setting_keys(document));
     const Environment& environment = checked->environment();
-    const auto program = std::make_shared<Program>(nullptr, "", checked->dialect_for(servers));
+    Dialect dialect = checked->dialect_for(servers);
+    dialect.reads_log_start = !words_in(recordings[0].at("words")).is_literal;
+    const auto program = std::make_shared<Program>(nullptr, "", dialect);
     for (const json& recording : recordings) {
       if (recording.at("wire") != 1) throw std::invalid_argument("its wire is not 1");
       Run run;

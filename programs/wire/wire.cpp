@@ -66,7 +66,7 @@ Sent message_in(const json& one, const Dialect& dialect) {
   return sent;
 }
 
-void read_view(const json& view, int servers, bool is_recorded, Answer& answer) {
+void read_view(const json& view, const Dialect& dialect, Answer& answer) {
   if (view.is_null()) return;
   if (!view.is_object()) reject("view", view, "an object");
   for (const auto& [name, value] : view.items()) answer.view[name] = number_of_json(value);
@@ -76,14 +76,11 @@ void read_view(const json& view, int servers, bool is_recorded, Answer& answer) 
     std::ranges::replace_if(answer.role, [](char c) { return c == '"' || c == '\\'; }, '_');
   }
   answer.term = count_in(member_of(view, "term"), "view.term");
-  // Traces of release de478f2 may have any value under this name.
-  if (const json& start = member_of(view, "log_start");
-      start.is_number_unsigned() || !is_recorded) {
-    answer.log_start = count_in(start, "view.log_start");
-  }
+  if (dialect.reads_log_start)
+    answer.log_start = count_in(member_of(view, "log_start"), "view.log_start");
   answer.commit = count_in(member_of(view, "commit"), "view.commit");
   if (const json& vote = member_of(view, "voted_for"); !vote.is_null()) {
-    answer.voted_for = server_in(vote, "view.voted_for, unless it is null,", servers);
+    answer.voted_for = server_in(vote, "view.voted_for, unless it is null,", dialect.servers);
   }
   for (const json& entry : list_in(view, "log")) {
     if (entry.is_object() && member_of(entry, "term").is_number_unsigned()) continue;
@@ -190,7 +187,7 @@ void read_members(const json& all, const Dialect& dialect, Answer& answer) {
   answer.choices[kit::StepVariant::delay] = count_in(member_of(all, "choices"), "choices");
   if (dialect.has_events) read_events(all, dialect, answer);
   if (!dialect.coverage.empty()) answer.ran = number_of_json(member_of(all, "ran"));
-  read_view(member_of(all, "view"), dialect.servers, dialect.has_hashes, answer);
+  read_view(member_of(all, "view"), dialect, answer);
   for (const json& one : list_in(all, "send")) answer.sent.push_back(message_in(one, dialect));
   answer.inputs = names_in(all, "inputs");
   // A program without time or a service may use the name `due` for something else.
