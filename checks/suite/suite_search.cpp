@@ -54,7 +54,8 @@ class SuiteSearch {
         options_(options),
         threads_(options.threads != 0 ? options.threads : default_threads()),
         results_(suite.runs.size()),
-        states_(suite.runs.size(), State::waiting) {}
+        states_(suite.runs.size(), State::waiting),
+        doubts_(suite.runs.size()) {}
 
   std::vector<RunResult> run() {
     try_small_runs();
@@ -116,7 +117,7 @@ class SuiteSearch {
     return result;
   }
 
-  bool falls_again(std::size_t k, const SuiteRun& run) {
+  bool falls_again(std::size_t k, const SuiteRun& run) try {
     const Clock::time_point begin = Clock::now();
     const auto limit = run.protocol->limit_rules(Deadline::after(run.budget.time_max, begin));
     std::optional<CheckOutcome> outcome = follow_kept_finding(run);
@@ -126,6 +127,9 @@ class SuiteSearch {
     result.is_of_schedule = true;
     finish(k, std::move(result));
     return true;
+  } catch (const ScheduleUndecided& doubt) {
+    doubts_[k] = doubt.what();
+    return false;
   }
 
   void search(std::size_t k, const SuiteRun& run, bool is_first) {
@@ -213,6 +217,9 @@ class SuiteSearch {
   }
 
   void finish(std::size_t k, RunResult result) {
+    // Random runs may miss the bug of a kept finding, so they cannot pass it alone.
+    if (result.status == RunStatus::passed && !doubts_[k].empty())
+      std::tie(result.status, result.reason) = std::pair(RunStatus::undecided, doubts_[k]);
     const std::lock_guard lock(mutex_);
     results_[k] = std::move(result);
     states_[k] = State::done;
@@ -230,6 +237,7 @@ class SuiteSearch {
   std::vector<RunResult> results_;
   std::vector<State> states_;
   std::size_t told_ = 0;
+  std::vector<std::string> doubts_;  // Only the thread that works on a run touches its entry.
 };
 
 }  // namespace

@@ -113,17 +113,18 @@ class ReplayCommand : public Command {
     std::optional<std::string> why;
     try {
       const std::optional<node::SimulatedRun>& simulated = trace.node_program->simulated_run();
-      if (!simulated) {
+      if (!simulated && !live.simulates_walks()) {
         why = live.objection_to_setback(values, actions_of(trace.path), *trace.sequel->setback);
-      } else if (!live.simulator({&live, "", "", values})->follow(simulated->script)) {
+      } else if (simulated ? !live.simulator({&live, "", "", values})->follow(simulated->script)
+                           : !live.follow_walk(values, {actions_of(trace.path), trace.sequel})) {
         why = "the cluster recovers";
       }
     } catch (const TraceRejected& error) {
       why = error.what();
+    } catch (const ScheduleUndecided&) {
+      replay.sequel.reset();
     }
     if (!why) return;
-    // The trace may rest on real timers, and a simulation cannot go on from a search's steps.
-    if (!trace.node_program->simulated_run() && live.has_simulator()) return replay.sequel.reset();
     replay.fault = {ReplayFaultKind::claim,
                     std::nullopt,
                     "every step is legal, but " + denial_text(*trace.sequel, *why),

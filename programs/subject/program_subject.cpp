@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 
 #include "checks/check.h"
+#include "checks/simulated_check.h"
 #include "checks/subject/search_obstacle.h"
 #include "explorer/work_clock.h"
 #include "model/packed/known.h"
@@ -13,6 +14,7 @@
 #include "programs/directed/directed_hunt.h"
 #include "programs/properties/view_properties.h"
 #include "programs/recovery/program_nodes.h"
+#include "programs/simulation/findings/walks.h"
 #include "programs/simulation/simulator.h"
 #include "programs/subject/basis.h"
 #include "programs/subject/first_exchanges.h"
@@ -20,6 +22,7 @@
 #include "programs/sweep/program_offer.h"
 #include "programs/traces/phrases.h"
 #include "programs/traces/recording.h"
+#include "traces/judge.h"
 
 namespace scrutineer::node {
 namespace {
@@ -357,9 +360,41 @@ std::shared_ptr<const Coverage> ProgramSubject::coverage(const Values& values) c
   return coverage_of(*program_->program_for(values));
 }
 
+// Among peers, only real timers can tell whether the cluster recovers.
+bool ProgramSubject::simulates_walks() const {
+  return has_simulator() && !program_->environment().has_time();
+}
+
+std::optional<CheckOutcome> ProgramSubject::follow_walk(const Values& values,
+                                                        const Schedule& schedule) const {
+  Run walk;
+  program_->with_all_words(values, {}, [&] {
+    const served::Settings here = rulebook()->for_traces(values, no_property);
+    for (const Schedule& one : {schedule, after_first_starts(*program_->rules(values), schedule)}) {
+      try {
+        walk = run_of(*program_, here, served::path_after(served::Model(here), one.actions));
+        return;
+      } catch (const TraceRejected&) {  // The code may no longer have these steps.
+      }
+    }
+  });
+  if (walk.empty()) return std::nullopt;
+  const auto [script, is_exact] =
+      simulation::script_of_walk(walk, schedule.sequel.value().setback.value(), *program_, values);
+  const auto runs = simulator({this, "", "", values});
+  if (const auto found = runs->follow(script)) return outcome_with(*found, runs->tally());
+  if (is_exact) return std::nullopt;
+  throw ScheduleUndecided(
+      "a simulation cannot take the steps of this trace, so its bug may still be there; sweep the "
+      "code that had the bug again, and keep that trace instead");
+}
+
 std::optional<CheckOutcome> ProgramSubject::follow(const Values& values,
                                                    const PropertyChoice& choice,
                                                    const Schedule& schedule) const {
+  if (simulates_walks() && choice.recovery() != nullptr && schedule.sequel &&
+      schedule.sequel->setback)
+    return follow_walk(values, schedule);
   std::optional<CheckOutcome> outcome;
   program_->with_all_words(values, {}, [&] {
     const auto rules = program_->rules(values);

@@ -65,6 +65,12 @@ class ProgramSubject final : public served::KitSubject {
   [[nodiscard]] std::optional<CheckOutcome> follow(const Values& values,
                                                    const PropertyChoice& choice,
                                                    const Schedule& schedule) const override;
+  /// Returns whether `follow_walk` decides a stored walk that violates `recovers`.
+  [[nodiscard]] bool simulates_walks() const;
+  /// Takes the walk's steps in a simulated cluster, and waits for a leader. Returns and throws like
+  /// `follow`. REQUIRES: `simulates_walks`, and the schedule has a setback.
+  [[nodiscard]] std::optional<CheckOutcome> follow_walk(const Values& values,
+                                                        const Schedule& schedule) const;
   [[nodiscard]] CheckOutcome rehearse(Check trial, CheckOptions options,
                                       FunctionRef<void(const std::string&)> show) const override;
 

@@ -137,6 +137,31 @@ class Recovery(unittest.TestCase):
         source.write_text(broken)
         expect(run("suite", gate, "--only", "simulated"), 3, "violated: recovers")
 
+    def gate_of(self, walk, code):
+        gate = self.folder / "gate.toml"
+        gate.write_text(f'[[run]]\ntrace = "{walk}"\ngo = "{code}"\nsituations = 1\n')
+        return run("suite", gate, "--no-cache")
+
+    # Version 0.17.0 wrote these with `check --property recovers --set max_crashes=1`. The first
+    # needs a silent node, and the second real timers.
+    def test_a_stored_walk_fails_its_gate_by_its_own_steps(self):
+        for name in "electing-flag-cleared", "denial-resets-timer":
+            with self.subTest(name):
+                program, _ = self.planted(name)
+                walk = HERE / "recovery" / "walks" / f"{name}.json"
+                expect(self.gate_of(walk, program[1]), 3, "the steps of its trace")
+                expect(run("replay", walk, *program), 0, "so recovers is violated")
+        walk = HERE / "recovery" / "walks" / "electing-flag-cleared.json"
+        expect(self.gate_of(walk, INCIDENT / "correct"), 0)
+        expect(run("replay", walk, "--go", INCIDENT / "correct"), 1, "the cluster recovers")
+
+    def test_a_walk_that_no_simulation_can_repeat_does_not_pass(self):
+        walk = json.loads((HERE / "recovery" / "walks" / "electing-flag-cleared.json").read_text())
+        walk["settings"]["max_delays"] = 1
+        walk["steps"][0]["action"]["text"] = "DelayIn_timeout(n1)"
+        (self.folder / "walk.json").write_text(json.dumps(walk))
+        expect(self.gate_of("walk.json", INCIDENT / "correct"), 2, "its bug may still be there")
+
     def test_the_open_call_of_a_dead_client_does_not_stop_the_clock(self):
         done = run("check", *python(ROOT / "examples" / "nodes" / "lease" / "node.py"),
                    *sets(servers=2, max_delay=2, max_orphans=1), "--property", "recovers")
