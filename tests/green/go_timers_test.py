@@ -1,4 +1,4 @@
-"""What Go's runtime gives to recovery: a simulation's timers, `waits` and `abandons`."""
+"""What Go's runtime gives to recovery: a simulation's timers, and `waits`."""
 import functools
 import json
 import math
@@ -109,10 +109,10 @@ class Go(unittest.TestCase):
         before, *_, after = go("timers", START, {**START, "seed": 1, "now": 200_000}, START)
         self.assertEqual(before, after)
 
-    def test_a_step_says_that_it_abandons_a_call(self):
+    def test_a_step_of_a_search_says_that_it_drops_a_call(self):
         first, second = go("beats", event("heartbeat"), event("heartbeat"))
-        self.assertNotIn("abandons", first)
-        self.assertTrue(second["abandons"])
+        self.assertNotIn("bound", first)
+        self.assertIn("call", second["bound"])
 
     def test_equal_calls_all_stay_open(self):
         _, sent = simulated("beats", 35)

@@ -165,9 +165,6 @@ func (s *server) appendEffects(text []byte, done *effects) []byte {
 	if done.Writes+done.Dials > 0 {
 		text = appendFaults(text, &done.Record)
 	}
-	if done.Abandons {
-		text = append(text, `,"abandons":true`...)
-	}
 	text = appendFailedSQL(text, &done.Record)
 	bounds := append([]string(nil), done.Bounds...)
 	for _, one := range s.bounds {

@@ -1,4 +1,4 @@
-"""Tests what recovery needs of a node: real timers and draws, `waits` and `abandons`."""
+"""Tests what recovery needs of a node: real timers and draws, and `waits`."""
 import unittest
 
 from driver import Driver, line_of
@@ -68,8 +68,8 @@ class Timers(unittest.TestCase):
         node = self.node("holds_lock")
         node.start()
         *_, third, fourth = (node.ask("deliver", **BEAT) for _ in range(4))
-        self.assertNotIn("abandons", third)
-        self.assertTrue(fourth["abandons"])
+        self.assertNotIn("bound", third)
+        self.assertIn("a message is lost", fourth["bound"])
         self.assertEqual(node.waits(), [
             f"{at('handler')} waits for the lock that {at('holder')} holds",
             f"{at('holder')} waits for its timer (100ms) or for an Event"])

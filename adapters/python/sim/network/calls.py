@@ -93,7 +93,6 @@ def has_room(waiting: int, what: str) -> bool:
     """A search loses a message if too many wait, since its copies would pile up."""
     if waiting < (most := Time.clock.waiting_handlers_max):
         return True
-    Scheduler.abandons = True
     wire.bound(f"a message is lost if {most} {what} wait at its node")
     return False
 
@@ -141,7 +140,6 @@ def call(peer: int, shown: Json, packet: Json, owner: object) -> None:
     key = digest_of(packet)
     # A call of this step stays open, or else two loops that retry would fail each other for ever.
     if is_searching() and (older := find(peer, key)) and older.owner not in Network.drafts:
-        Scheduler.abandons = True
         wire.bound("of two equal open calls to one peer, the older fails")
         end(older, None)
     Network.calls.append(Call(peer, key, owner))

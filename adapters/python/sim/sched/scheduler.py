@@ -136,7 +136,6 @@ class SchedulerGlobals:
     before_slice: Callable[[], None]
     after_slice: Callable[[Strand], None]
     switches = 0
-    abandons = False  # This step has dropped a message that real code would handle.
     is_viewing = False
     is_dropping = False
     cleanups: list[Callable[[], object]] = []

@@ -162,7 +162,6 @@ class NodeParty:
                       for one in Scheduler.strands.values())
         waiting += sum(task in handler_tasks for task in loop.tasks) if loop else 0
         if waiting >= (most := Time.clock.waiting_handlers_max):
-            Scheduler.abandons = True
             wire.bound(f"a message is lost if {most} handlers wait at its node")
         elif loop:
             task = loop.create_task(handle_in_loop(handler, src, body), name="on_message")

@@ -272,7 +272,7 @@ class Server(wire.WireServer):
             WireStep.gaps |= self.remarks[1]
             members = {"state": self.state, **self.party.report()}
         more = {"faults": faults_of_step(), "tokens": Tokens.report(),
-                "ran": coverage.report(is_start), "abandons": Scheduler.abandons,
+                "ran": coverage.report(is_start),
                 "replies": Scheduler.replies, "failed_sql": Calls.failed_sql,
                 "fixed": isinstance(self.party, NodeParty) and choice.report()}
         members.update((name, one) for name, one in more.items() if one)
@@ -482,7 +482,7 @@ def begin_step(request: Json, is_replay: bool) -> None:
     coverage.RAN.clear()
     Failure.answer, Scheduler.ran, Scheduler.created, Scheduler.served = None, [], [], None
     Time.readings = Scheduler.switches = Writes.count = 0
-    Scheduler.abandons = Scheduler.has_resumed = False
+    Scheduler.has_resumed = False
     Scheduler.replies, Calls.failed_sql = [], {}
     choice.Step.is_start, choice.Step.fixed = request.get("type") == "start", []
     choice.Step.may_preempt = WireStep.choice > 0
