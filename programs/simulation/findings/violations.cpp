@@ -86,7 +86,11 @@ TracedViolation trace_violation(const Context& context, const Steps& steps, std:
   if (!replay_until_violated(cluster, steps, property)) return {};
   if (node::is_client_property(context.setup.watched[property].name))
     return trace_wrong_read(context, cluster, property, false);
-  const Tracer tracer(context, cluster, {});
+  // Shrinking drops timers, so the remaining steps mostly find one overdue. The rules about terms
+  // and logs must hold at any speed of the timers, and a search does not call that a pause either.
+  const node::PropertyRow* const row = node::property_row(context.setup.watched[property].name);
+  const bool ignores_time = row != nullptr && row->default_for == node::DefaultFor::peers;
+  const Tracer tracer(context, cluster, {}, ignores_time ? TimeNeeds::none : TimeNeeds::pauses);
   std::optional<Found> found = tracer.of_violation(context.setup.watched[property],
                                                    length_of_overlap(context, cluster, property));
   // If a node forgets something as it goes down, each of its writes could have saved it.
