@@ -246,6 +246,22 @@ class Findings(Case):
 
         self.assertEqual(answer(1), answer(3))
 
+    def test_overdue_timers_are_no_pause_that_two_leaders_of_a_term_need(self):
+        done = self.simulate(["--go", ROOT / "examples/go/incident/split-brain"])
+        expect(done, 1, "A simulation has found this run")
+        self.assertNotIn("a pause", done.stdout)
+
+    def test_a_long_trace_has_only_its_last_state_and_opens(self):
+        target, file = self.program("numbers-run-out.py"), self.folder / "t.json"
+        expect(self.simulate(target, "--servers", 2, "--property", "no_panic", "--depth", 2000,
+                             "--trace", file), 1, "no_panic in 240 steps")
+        trace = json.loads(file.read_text())
+        self.assertEqual(["state" in one for one in trace["steps"]], [False] * 239 + [True])
+        expect(self.call("replay", file, *target), 0, "replays: 240 steps")
+        del trace["steps"][100]
+        file.write_text(json.dumps(trace))
+        expect(self.call("replay", file, *target), 1, "step 239")
+
     def test_a_damaged_script_is_refused_with_its_place(self):
         target = self.program("second-cause-is-hidden")
         expect(self.simulate(target, "--trace", "t.json"), 1)

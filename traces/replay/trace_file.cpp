@@ -26,31 +26,40 @@ std::string dumped(const Json& json, int indent) {
   return json.dump(indent, ' ', false, Json::error_handler_t::replace);
 }
 
-Json steps_json(const TraceModel& model, const Trace& path) {
+// A state lists each message that may still arrive, so the states of a run grow with the square of
+// its steps. A long simulated run keeps only its last state, and a reader computes the others.
+bool leaves_out_states(const TraceModel& model, const Trace& path) {
+  constexpr std::size_t steps_with_states_max = 200;
+  return model.is_simulated() && path.steps.size() > steps_with_states_max;
+}
+
+Json steps_json(const TraceModel& model, const Trace& path, bool has_all_states) {
   Json json = {{"initial", model.state_json(path.initial)}, {"steps", Json::array()}};
   for (const auto& [action, state] : path.steps) {
     Json step = {{"action", model.action_json(action)}};
     const std::string place =
         model.protocol.place_of_step(step["action"]["name"].get<std::string>());
     if (!place.empty()) step["place"] = place;
-    step["state"] = model.state_json(state);
+    if (has_all_states || &state == &path.steps.back().second)
+      step["state"] = model.state_json(state);
     json["steps"].push_back(std::move(step));
   }
   return json;
 }
 
 int version_of(const TraceFile& trace) {
-  if (trace.model->is_simulated()) return trace_file_version;
+  if (leaves_out_states(*trace.model, trace.path)) return trace_file_version;
+  if (trace.model->is_simulated()) return 4;
   if (!trace.sequel) return 1;
   return trace.sequel->setback ? 3 : 2;
 }
 
-// Everything but the digest.
-Json content_json(const TraceFile& trace, bool has_recording = true) {
+// Returns everything but the recording and the digest.
+Json content_json(const TraceFile& trace, int file_version) {
   const Catalogue& protocol = trace.model->protocol;
   Json json = Json::object();
   json["schema"] = trace_schema;
-  json["version"] = version_of(trace);
+  json["version"] = file_version;
   json["program"] = trace.program.empty() ? fmt::format("scrutineer {}", version) : trace.program;
   json["model"] = trace.reference.empty() ? protocol.reference : std::string_view(trace.reference);
   json["variant"] = trace.variant;
@@ -58,9 +67,13 @@ Json content_json(const TraceFile& trace, bool has_recording = true) {
   json["settings"] = settings_json(trace.model->settings);
   json["property"] = asked_as(protocol.properties, trace.property);
   if (trace.sequel) json["sequel"] = sequel_json(*trace.sequel, trace.length());
-  json.update(has_recording ? path_json(*trace.model, trace.path)
-                            : steps_json(*trace.model, trace.path));
+  json.update(steps_json(*trace.model, trace.path, file_version < trace_file_version));
   return json;
+}
+
+void add_recording(Json& json, const TraceModel& model, const Trace& path) {
+  const std::string member(model.protocol.recording_member);
+  if (!member.empty()) json[member] = model.recording(path);
 }
 
 // ---- reading
@@ -93,6 +106,15 @@ void require_model(const JsonPlace& place, const Catalogue& protocol) {
   if (name_of(place.string(accepted)) != name_of(protocol.reference)) place.reject(accepted);
 }
 
+// After an illegal action the state stays as it is, and `replay` names that step.
+TraceState state_of_step(const JsonPlace& place, const TraceFile& trace,
+                         const TraceAction& action) {
+  const TraceModel& model = *trace.model;
+  if (!place.is_missing() || !model.is_simulated()) return model.read_state(place);
+  const TraceState& before = state_after(trace.path, trace.length());
+  return successor(model, before, action).value_or(before);
+}
+
 // Reads the members `initial` and `steps`.
 void read_path(const JsonPlace& place, TraceFile& trace) {
   const TraceModel& model = *trace.model;
@@ -107,7 +129,7 @@ void read_path(const JsonPlace& place, TraceFile& trace) {
     step.allow_members(std::span(members).first(has_places ? 3 : 2));
     const TraceAction action = model.read_action(step.member("action"));
     const std::string given = step.member("action").member("text").string();
-    trace.path.steps.emplace_back(action, model.read_state(step.member("state")));
+    trace.path.steps.emplace_back(action, state_of_step(step.member("state"), trace, action));
     if (kit::is_same_action(given, action.text)) continue;
     trace.contradictions.push_back(
         {k + 1,
@@ -142,11 +164,9 @@ TraceFile read_own_file(const JsonPlace& top, std::string_view property, const C
   const bool has_setback = !sequel.is_missing() && sequel.value("").contains("down");
   const bool is_simulated =
       top.value("").contains(nlohmann::json::json_pointer("/node/simulation"));
-  const int its_version = is_simulated          ? trace_file_version
-                          : has_setback         ? 3
-                          : sequel.is_missing() ? 1
-                                                : 2;
-  (void)top.member("version").integer(its_version, its_version);
+  const int least = is_simulated ? 4 : has_setback ? 3 : sequel.is_missing() ? 1 : 2;
+  const int its_version =
+      top.member("version").integer(least, is_simulated ? trace_file_version : least);
   TraceFile trace;
   trace.program = top.member("program").string();
   if (!trace.program.starts_with("scrutineer ")) {
@@ -165,7 +185,7 @@ TraceFile read_own_file(const JsonPlace& top, std::string_view property, const C
   read_path(top, trace);
   add_sequel(top.member("sequel"), trace);
   const std::string given = top.member("digest").string("the digest, a string");
-  if (given != digest_of(trace)) {
+  if (given != digest_of_content(content_json(trace, its_version))) {
     trace.contradictions.push_back(
         {std::nullopt,
          "the file was changed after it was written, or an earlier version wrote it: "
@@ -220,9 +240,8 @@ TraceFile read_result(const JsonPlace& top, std::string_view property, const Cat
 Json TraceModel::recording(const Trace&) const { return {}; }
 
 Json path_json(const TraceModel& model, const Trace& path) {
-  Json json = steps_json(model, path);
-  const std::string member(model.protocol.recording_member);
-  if (!member.empty()) json[member] = model.recording(path);
+  Json json = steps_json(model, path, !leaves_out_states(model, path));
+  add_recording(json, model, path);
   return json;
 }
 
@@ -240,11 +259,12 @@ std::string digest_of_content(Json content, std::string_view recording_member) {
 }
 
 std::string digest_of(const TraceFile& trace) {
-  return digest_of_content(content_json(trace, false), trace.model->protocol.recording_member);
+  return digest_of_content(content_json(trace, version_of(trace)));
 }
 
 std::string trace_file_text(const TraceFile& trace) {
-  Json json = content_json(trace);
+  Json json = content_json(trace, version_of(trace));
+  add_recording(json, *trace.model, trace.path);
   json["digest"] = digest_of_content(json, trace.model->protocol.recording_member);
   return dumped(json, 2) + "\n";
 }

@@ -21,8 +21,9 @@
 namespace scrutineer {
 
 /// Grows when a member is added, removed or changes its meaning. A file has the least one that
-/// has its members: 2 if it has a sequel, 3 if that is about `recovers`, and 4 if it is simulated.
-inline constexpr int trace_file_version = 4;
+/// has its members: 2 if it has a sequel, 3 if that is about `recovers`, 4 if it is simulated, and
+/// 5 if it leaves out states.
+inline constexpr int trace_file_version = 5;
 
 /// Returns the file's text: one JSON object, indented, with a newline at its end.
 [[nodiscard]] std::string trace_file_text(const TraceFile& trace);
