@@ -109,7 +109,7 @@ class Link:
     def finish(self) -> None:
         if self.number:
             self.tell("Close")
-            calls.end_call(f"c{self.number}", None, 0)
+            calls.end_call({"call": f"c{self.number}", "body": None})
         self.status, self.statement = pq.ConnStatus.BAD, None
         self.drop_number()
 
