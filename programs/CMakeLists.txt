@@ -22,6 +22,7 @@ target_sources(scrutineer_nodes PRIVATE
 
 target_sources(scrutineer_stores PRIVATE stores/http.cpp stores/party.cpp stores/private_server.cpp stores/store_list.cpp)
 target_sources(scrutineer_stores PRIVATE stores/protobuf.cpp)
+target_sources(scrutineer_stores PRIVATE stores/first_bytes.cpp)
 
 target_sources(scrutineer_postgres PRIVATE
   stores/postgres/connection.cpp stores/postgres/contents.cpp stores/postgres/database.cpp stores/postgres/engine.cpp

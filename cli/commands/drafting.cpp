@@ -37,6 +37,7 @@ class Drafting {
                       request_.name.empty() ? "" : ". For a new draft, delete it first"));
     }
     require_free(offer_.path, "init");
+    if (!request_.skips_trial) find_store();
     write(offer_.drafts.at(0).text);
     streams_.out << fmt::format("wrote {}\n\n", printable(offer_.path));
     say(candidates_text());
@@ -121,6 +122,17 @@ class Drafting {
     return {.summary = error.what()};
   }
 
+  // A client that the drafter does not know shows its store by the first bytes that it writes.
+  void find_store() {
+    if (offer_.probe.empty()) return;
+    write(offer_.probe);
+    const std::string store = try_file().store;
+    // The drafter only tries an adapter that exists, and this one must not outlast a failure.
+    std::filesystem::remove(offer_.path);
+    written_.clear();
+    if (!store.empty()) offer_ = draft_adapter(request_.code, request_.name, store);
+  }
+
   // Tries the drafts in turn, and leaves the one that comes closest to an election.
   node::Trial keep_best_draft() {
     node::Trial best;
@@ -142,7 +154,7 @@ class Drafting {
 
   const DraftRequest& request_;
   const Streams& streams_;
-  const AdapterDrafts offer_;
+  AdapterDrafts offer_;
   std::string written_;
   int servers_ = 0;  // The trial had this many. A sweep would also try fewer than a project lists.
 };

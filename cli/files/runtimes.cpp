@@ -109,26 +109,28 @@ nlohmann::json tool_answer(const std::string& name, const std::vector<std::strin
   throw ConfigurationError(text.empty() ? name + " " + heard.end : text);
 }
 
+using Words = std::vector<std::string>;
+
 // The runtimes of Go and Java each have a script that finds the compiler, and builds with it.
 nlohmann::json run_builder(const std::string& verb, const node::Code& code,
-                           const Deadline& deadline, const std::string& name = "") {
+                           const Deadline& deadline, const Words& more = {}) {
   const Activity building(
       [&] { return (verb == "draft" ? "reading " : "building ") + printable(code.path); });
   const bool is_go = code.language == "go";
   const fs::path script = is_go ? unpacked("go", go_sources()) / "rewriter/run"
                                 : unpacked("java", java_sources()) / "run";
   std::vector<std::string> words = {"/bin/sh", script, verb, code.path};
-  if (!name.empty()) words.push_back(name);
+  words.insert(words.end(), more.begin(), more.end());
   if (is_go && verb != "draft") words.emplace_back("confined");
   return tool_answer(is_go ? "the rewriter of Go" : "the build of Java", words, deadline);
 }
 
 nlohmann::json run_python_script(const char* script, const std::string& file,
-                                 const Deadline& deadline, const std::string& name = "") {
+                                 const Deadline& deadline, const Words& more = {}) {
   const std::string python = chosen_tool("PYTHON", "python3");
   std::vector<std::string> words = {
       python, "-B", unpacked("python", python_sources()) / "sim/scripts" / script, file};
-  if (!name.empty()) words.push_back(name);
+  words.insert(words.end(), more.begin(), more.end());
   try {
     return tool_answer(python, words, deadline);
   } catch (const kit::Refusal&) {
@@ -178,10 +180,14 @@ std::string build_go_package_to_debug(const std::string& folder, bool has_socket
   return run_builder(has_sockets ? "debug-sockets" : "debug", {"go", folder}, {});
 }
 
-AdapterDrafts draft_adapter(const node::Code& code, const std::string& name) {
+AdapterDrafts draft_adapter(const node::Code& code, const std::string& name,
+                            std::string_view store) {
+  Words words;
+  if (!name.empty()) words.push_back(name);
+  if (!store.empty()) words.push_back(fmt::format("store={}", store));
   const nlohmann::json answer = code.language == "python"
-                                    ? run_python_script("draft.py", code.path, {}, name)
-                                    : run_builder("draft", code, {}, name);
+                                    ? run_python_script("draft.py", code.path, {}, words)
+                                    : run_builder("draft", code, {}, words);
   const fs::path path = answer.at("path").get<std::string>();
   const bool takes_folder = !node::find_language(code.language)->adapter_file.empty();
   const fs::path folder = path.has_parent_path() ? path.parent_path() : ".";
@@ -192,6 +198,7 @@ AdapterDrafts draft_adapter(const node::Code& code, const std::string& name) {
     all.drafts.push_back({with_needed_migrations(one.at("text"), folder),
                           with_needed_migrations(one.at("confirmed"), folder)});
   }
+  all.probe = answer.value("probe", "");
   return all;
 }
 

@@ -7,6 +7,7 @@
 
 #include <memory>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "explorer/deadline.h"
@@ -44,9 +45,13 @@ struct AdapterDrafts {
   std::vector<Candidate> candidates =
       {};                          // These may be the election. The drafts are for the first.
   std::vector<Draft> drafts = {};  // There is at least one, and the likeliest comes first.
+  /// If the code does not show its store, this draft runs its client, so that a trial can tell.
+  std::string probe = {};
 };
-/// Unless it is empty, `name` chooses the type or the function.
-[[nodiscard]] AdapterDrafts draft_adapter(const node::Code& code, const std::string& name);
+/// Unless they are empty, `name` chooses the type or the function, and `store` is the one that a
+/// trial has found.
+[[nodiscard]] AdapterDrafts draft_adapter(const node::Code& code, const std::string& name,
+                                          std::string_view store = {});
 
 /// Returns the program that a variable of the environment names, or else the usual one.
 [[nodiscard]] std::string chosen_tool(const char* variable, const char* usual);

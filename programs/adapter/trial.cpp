@@ -10,6 +10,7 @@
 
 #include "programs/properties/view_properties.h"
 #include "programs/simulation/runs/driver.h"
+#include "programs/stores/first_bytes.h"
 #include "programs/wire/plain_text.h"
 #include "traces/explain/wording.h"
 #include "traces/text/amounts.h"
@@ -43,7 +44,9 @@ class TrialRun {
     do {
       note_leaders();
     } while (!is_settled() && cluster_.requests < requests_max && driver_->advance(Time::max()));
+    note_opening();
     Trial trial = result();
+    trial.store = stores::store_addressed_by(opening_);
     if (trial.stage != Stage::elected && !cluster_.is_over()) describe_nodes(trial.nodes);
     // A search also asks whether the term has another name, but a trial has no vocabulary.
     if (trial.stage == Stage::elected && !setup_.is_lease && !cluster_[1].view.has_term)
@@ -73,6 +76,14 @@ class TrialRun {
     } else if (leaders.size() == 1 && !election_) {
       election_ = {leaders[0], cluster_.now, cluster_.requests};
     }
+    note_opening();
+  }
+
+  // A service may set up its database before it elects, and a leader's work may call anything. So
+  // the last connection before a node leads is the likeliest to be the election's.
+  void note_opening() {
+    if (cluster_.connections && (opening_.empty() || (!election_ && rivals_.empty())))
+      opening_ = cluster_.connections->first_bytes;
   }
 
   // With a wrong list of peers, each node leads alone. That shows only after its own timeout.
@@ -176,6 +187,7 @@ class TrialRun {
   const std::unique_ptr<simulation::Driver> driver_;
   std::optional<Election> election_;
   std::vector<ServerId> rivals_;
+  std::string opening_;
 };
 
 // Code often catches the error that an adapter causes, and only logs it. Logs slow a run down, so

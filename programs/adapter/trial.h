@@ -37,6 +37,7 @@ struct Trial {
   Topics suspects = {};  // Guesses with these topics may explain a failure, the likeliest first.
   std::vector<std::string> log = {};  // These lines quote the end of one node's log.
   std::string warning = {};           // It says what the adapter lacks, although a node leads.
+  std::string store = {};             // The first bytes on a socket were meant for this store.
 };
 
 /// Throws kit::Refusal. REQUIRES: the program has a simulation.

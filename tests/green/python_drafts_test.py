@@ -118,6 +118,12 @@ def serve(client, owner): mailer.Mailer(client, topic_in(input()), owner, table[
         self.init("once")
         expect(self.done, 0, "XLEN", "Remove that obstacle")
 
+    def test_a_draft_makes_the_client_as_the_project_does(self):
+        self.assertRegex(self.texts("pooled")[0], r'(?s)BlockingConnectionPool.*"cache.internal",'
+                         r"\s+timeout=3,\s+socket_timeout=2,\s+health_check_interval=8")
+        self.assertRegex(self.texts("engine")[0],
+                         r'(?s)db/billing", pool_timeout=7.*sim\.postgres\.Store\(\)')
+
     def test_a_trial_keeps_the_draft_with_an_unused_argument(self):
         self.assertIn('sim.Unused("reporter")', self.init("watching").read_text())
         self.assertRegex(self.done.stdout, r"n\d leads")

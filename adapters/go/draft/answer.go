@@ -27,6 +27,8 @@ type Answer struct {
 	Editor     string      `json:"editor"`
 	Candidates []Candidate `json:"candidates"`
 	Drafts     []Variant   `json:"drafts"`
+	// This draft runs a client without a patch, so that a trial can read its first bytes.
+	Probe string `json:"probe"`
 }
 
 // A Candidate is a type, a function or a package that may hold the election.
@@ -41,11 +43,11 @@ const noElection = "has no struct with methods and a term or a role, and no func
 // answer drafts the adapter in a type-checked package.
 func (r *request) answer(a *attempt, p *load.Project) {
 	a.Answer = Answer{filepath.Join(p.TypedDir, adapterFile), editorSettings(p.Workspace),
-		[]Candidate{}, []Variant{}}
+		[]Candidate{}, []Variant{}, ""}
 	if hasAdapter(p.UserDir) {
 		return
 	}
-	o := newOutline(p, r.project)
+	o := newOutline(p, r.project, r.store)
 	subjects := o.subjects()
 	chosen := o.subjectNamed(a.name, subjects)
 	a.Candidates = o.candidates(append([]*subject{chosen}, subjects...))
@@ -61,6 +63,20 @@ func (r *request) answer(a *attempt, p *load.Project) {
 			p.TypedDir, noElection)
 	}
 	a.first, a.Drafts = o.variants(chosen)
+	if chosen.shares && chosen.client == nil && chosen.code.has(o.isOfOtherStore) {
+		a.Probe = newOutline(p, r.project, "redis").probe(chosen.name())
+	}
+}
+
+// probe may name any store, since all addresses lead to it.
+func (o *outline) probe(name string) string {
+	if s := o.subjectNamed(name, o.subjects()); s != nil && s.client != nil {
+		_, text, err := o.compiling(s, noDoubt)
+		if err == nil && !strings.Contains(text, "sim.FillIn[") {
+			return variantOf(text).Text
+		}
+	}
+	return ""
 }
 
 func (o *outline) candidates(subjects []*subject) (all []Candidate) {

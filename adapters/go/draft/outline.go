@@ -7,10 +7,12 @@ import (
 	"go/constant"
 	"go/token"
 	"go/types"
+	"strings"
 
 	"scrutineer/draft/survey"
 	"scrutineer/loggers"
 	"scrutineer/rewriter/load"
+	"scrutineer/rewriter/patch"
 	"scrutineer/rewriter/query"
 )
 
@@ -119,6 +121,8 @@ type outline struct {
 	mayBeNil   map[string]bool           // Some code compares these lower-case names with nil.
 
 	hasPostgres bool // The server behind the project's SQL is PostgreSQL.
+	// The libraries that match otherStores call the store of this client, unless it is nil.
+	ofOthers *patch.Client
 
 	// These maps keep answers.
 	reaches map[*types.Func]reach
@@ -127,7 +131,7 @@ type outline struct {
 	hasLoop map[types.Object]bool
 }
 
-func newOutline(p *load.Project, project *survey.Project) *outline {
+func newOutline(p *load.Project, project *survey.Project, store string) *outline {
 	o := &outline{Project: p, bodies: map[types.Object]*ast.BlockStmt{},
 		assigned: map[types.Object][]ast.Expr{}, isSource: map[*types.Package]bool{},
 		project: project, ifZero: map[types.Object]zeroRule{}, methods: map[string][]types.Object{},
@@ -135,6 +139,9 @@ func newOutline(p *load.Project, project *survey.Project) *outline {
 		behind: map[*types.Named]reach{}, makers: map[*types.Named][]*types.Func{},
 		hasLoop: map[types.Object]bool{}, isSelected: map[types.Object]bool{},
 		mayBeNil: map[string]bool{}}
+	o.ofOthers = firstOf(patch.Clients, func(c *patch.Client) bool {
+		return strings.EqualFold(c.Name, store)
+	})
 	for i := len(p.Packages) - 1; i >= 0; i-- {
 		if !p.Packages[i].IsOwn && !loggers.Has(p.Packages[i].Path, true) {
 			continue

@@ -28,6 +28,7 @@ type request struct {
 	typedDir string
 	project  *survey.Project
 	load     Loader
+	store    string // A trial has shown that a client without a patch calls this store.
 }
 
 // A plan says where to draft an adapter, and for what. The name may be "".
@@ -75,8 +76,17 @@ func hasAdapter(folder string) bool {
 
 // Search looks for the election in and below a folder, and drafts its adapter. It goes on to the
 // next package if one does not load, has no election, or leaves much of that to its callers.
-func Search(typedDir, name string, loader Loader) Answer {
-	r := &request{typedDir, survey.Read(typedDir), loader}
+//
+// The words may name the election, and may have store=STORE.
+func Search(typedDir string, words []string, loader Loader) Answer {
+	r, name := &request{typedDir: typedDir, project: survey.Read(typedDir), load: loader}, ""
+	for _, word := range words {
+		if strings.HasPrefix(word, "store=") {
+			r.store = strings.TrimPrefix(word, "store=")
+		} else {
+			name = word
+		}
+	}
 	var chosen *attempt
 	var failures []string
 	var skipped []Candidate

@@ -47,7 +47,7 @@ func (d *drafter) differsByNode(s slot) bool {
 	if d.shares {
 		// All replicas share a literal id, which is a bug. One with a digit is only a sample.
 		isShared := s.used != nil && s.used.IsFixed && matches(`"\D+"`, s.used.String())
-		return isIdentity(s.name) && !isShared || matches(serverNames, s.name)
+		return isIdentity(s.name) && !isShared
 	}
 	return !isDuration(s.Type()) && !matches(".*(tick|timeout|interval).*", s.name) &&
 		d.basicValue(s.name, s.Type(), "$i") != ""
@@ -70,7 +70,9 @@ func (d *drafter) constantText(s slot) (text string) {
 		return ""
 	} else if isDuration(t) {
 		length, _ := constant.Int64Val(v)
-		if length < int64(time.Millisecond) {
+		if length == -1 {
+			return text // Clients take this for "never".
+		} else if length < int64(time.Millisecond) {
 			return "" // This number belongs to another field of the same name.
 		}
 		text, d.lengths = d.durationText(time.Duration(length)),

@@ -7,24 +7,29 @@ import (
 	"go/ast"
 	"go/types"
 	"path"
+	"strconv"
 	"strings"
 
+	"scrutineer/draft/survey"
 	"scrutineer/rewriter/importpath"
 	"scrutineer/rewriter/patch"
 	"scrutineer/rewriter/query"
 )
 
-// The runtime does not simulate the stores behind these packages.
-const otherStores = `database/sql|.*/(pgx|sqlx|gorm|bun|consul/api|zk|rueidis|valkey-go|` +
+// These packages have no patch. Unless a trial shows that one calls a store that Scrutineer plays,
+// a draft replaces its calls.
+const otherStores = `database/sql|.*/(pgx|sqlx|gorm|bun|consul/api|zk|rueidis|valkey-go|radix|` +
 	`mongo|dynamodb|s3|gocql|jetstream|spanner|firestore|go-redis/redis|etcd/client)(/.*)?`
 
 func (o *outline) clientOf(x types.Object) *patch.Client {
 	if x == nil || x.Pkg() == nil || o.isSource[x.Pkg()] {
 		return nil
 	} else if x.Pkg().Path() == patch.GoRedis6 && x.Pkg().Scope().Lookup("Limiter") == nil {
-		return nil // No patch fits a release before 6.15.
+		return o.ofOthers // No patch fits a release before 6.15.
+	} else if c := o.clientAt(x.Pkg().Path()); c != nil || !matches(otherStores, x.Pkg().Path()) {
+		return c
 	}
-	return o.clientAt(x.Pkg().Path())
+	return o.ofOthers
 }
 
 func (o *outline) clientAt(path string) *patch.Client {
@@ -148,20 +153,13 @@ var connections = []struct{ library, function string }{
 // connection drafts a client of the store, or its options. The type may be the user's own
 // interface.
 func (d *drafter) connection(t types.Type) string {
-	options := ""
-	switch plain := query.Pointee(t).String(); {
-	case d.client == nil || isAny(t):
+	if d.client == nil || isAny(t) {
 		return ""
-	case matches("("+goRedis+`)\.Options`, plain):
-		options = fmt.Sprintf("{Addr: %q}", d.storeAddress(""))
-	case matches(`.*/redigo/redis\.Pool`, plain):
-		options = fmt.Sprintf("{Dial: func() (%s.Conn, error) {\nreturn %[1]s.Dial(%q, %q)\n}}",
-			d.qualifier(query.Pointee(t).(*types.Named).Obj().Pkg()), "tcp", d.storeAddress(""))
-	case matches(etcd+`\.Config`, plain):
-		options = fmt.Sprintf("{Endpoints: []string{%q}}", d.storeAddress(""))
 	}
-	if options != "" {
-		return pointerAs(t, query.Pointee(t), d.typeText(query.Pointee(t))+options)
+	if f := d.ownMaker(t); f != nil {
+		return d.callOfMaker(f, t)
+	} else if options := d.clientOptions(t); options != "" {
+		return pointerAs(t, query.Pointee(t), options)
 	}
 	for _, one := range connections {
 		library := d.library(one.library)
@@ -169,19 +167,76 @@ func (d *drafter) connection(t types.Type) string {
 			continue
 		}
 		f, ok := library.Scope().Lookup(one.function).(*types.Func)
-		if !ok || !types.AssignableTo(signatureOf(f).Results().At(0).Type(), t) {
-			continue
+		if ok && types.AssignableTo(signatureOf(f).Results().At(0).Type(), t) {
+			return d.callOfMaker(f, t)
 		}
-		call := d.nameText(f) + "(" + d.shortArguments(f, self) + ")"
-		if signatureOf(f).Results().Len() == 1 {
-			return call
-		}
-		variable := d.fresh(strings.ToLower(typeNameOf(signatureOf(f).Results().At(0).Type())))
-		d.addLine("%s, $err := %s\n%s", variable, call, panicOnError)
-		d.variables[t.String()] = variable
-		return variable
 	}
 	return ""
+}
+
+// ownMaker returns the function of a client's library by which the project itself gets this type.
+func (d *drafter) ownMaker(t types.Type) *types.Func {
+	named, _ := query.Pointee(t).(*types.Named)
+	if named == nil || d.clientOf(named.Obj()) != d.client {
+		return nil
+	}
+	library, pattern := named.Obj().Pkg(), "ParseURL"
+	if matches(otherStores, library.Path()) && d.client == d.ofOthers {
+		pattern = "new.*|dial|open|connect|(must)?parse.*"
+	}
+	for _, name := range library.Scope().Names() {
+		f, ok := library.Scope().Lookup(name).(*types.Func)
+		if ok && f.Exported() && matches(pattern, name) && signatureOf(f).Results().Len() > 0 &&
+			types.AssignableTo(signatureOf(f).Results().At(0).Type(), t) && d.project.IsCalled(f) {
+			return f
+		}
+	}
+	return nil
+}
+
+func (d *drafter) callOfMaker(f *types.Func, t types.Type) string {
+	call := d.nameText(f) + "(" + d.shortArguments(f, self) + ")"
+	if signatureOf(f).Results().Len() == 1 {
+		return call
+	}
+	variable := d.fresh(strings.ToLower(typeNameOf(signatureOf(f).Results().At(0).Type())))
+	d.addLine("%s, $err := %s\n%s", variable, call, panicOnError)
+	d.variables[t.String()] = variable
+	return variable
+}
+
+// clientOptions repeats the project's own constants, such as timeouts, in the options of a client.
+func (d *drafter) clientOptions(t types.Type) string {
+	named, _ := query.Pointee(t).(*types.Named)
+	if named == nil || d.clientOf(named.Obj()) != d.client {
+		return ""
+	}
+	isPool := matches(`.*/redigo/redis\.Pool`, named.String())
+	if !isPool && !matches("("+goRedis+`)\.Options|`+etcd+`\.Config`, named.String()) &&
+		(d.client != d.ofOthers || !matches(".*(options?|config)", named.Obj().Name())) {
+		return ""
+	}
+	var all []setting
+	if isPool {
+		all = append(all, setting{name: "Dial", value: fmt.Sprintf(
+			"func() (%s.Conn, error) {\nreturn %[1]s.Dial(%q, %q)\n}",
+			d.qualifier(named.Obj().Pkg()), "tcp", d.storeAddress(""))})
+	}
+	for _, f := range fieldsIn(t) {
+		value, s := "", slot{f, f.Name(), d.project.Field(named.Obj(), f.Name())}
+		if s.used != nil && s.used.Purpose == survey.Production && !matches(".*password", s.name) {
+			value = d.constantText(s)
+		}
+		if value == "" && matches("(init)?addr(ess)?|endpoints", s.name) && f.Exported() {
+			if value = strconv.Quote(d.storeAddress("")); f.Type().String() == "[]string" {
+				value = "[]string{" + value + "}"
+			}
+		}
+		if value != "" {
+			all = append(all, setting{name: s.name, value: value})
+		}
+	}
+	return d.literal(named, all)
 }
 
 func (d *drafter) storeAddress(name string) string {

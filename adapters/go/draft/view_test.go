@@ -20,7 +20,7 @@ func draftFor(t *testing.T, code string) string {
 	p.ReadPackages([]*load.ListedPackage{
 		{Dir: folder, ImportPath: "p", Name: "p", GoFiles: []string{"node.go"}}})
 	p.TypeCheckWith(nil)
-	o := newOutline(p, survey.Read(folder))
+	o := newOutline(p, survey.Read(folder), "")
 	return o.newDrafter(o.subjects()[0], noDoubt, nil).text()
 }
 

@@ -54,7 +54,7 @@ func run() {
 	}
 	verb, answer := os.Args[3], any(nil)
 	if verb == "draft" {
-		answer = draft.Search(os.Args[4], strings.Join(os.Args[5:], " "), loaderForDrafts())
+		answer = draft.Search(os.Args[4], os.Args[5:], loaderForDrafts())
 	} else {
 		answer = program(verb)
 	}

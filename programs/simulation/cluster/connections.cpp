@@ -102,6 +102,8 @@ void Connections::dial(ServerId i, std::uint64_t socket, std::string address, Ti
 void Connections::write(Connection& connection, std::string_view bytes) {
   Link& link = links_[at(connection.node)];
   connection.written += bytes;
+  if (connection.id > newest_writer_) first_bytes.clear(), newest_writer_ = connection.id;
+  if (connection.id == newest_writer_ && first_bytes.size() < 100) first_bytes += bytes;
   while (connection.has_store && !connection.written.empty()) {
     std::optional<stores::Frame> frame;
     try {

@@ -70,6 +70,7 @@ class Connections {
 
   int slow_calls = 0;
   bool has_written = false;  // The latest `arrive` has changed the store.
+  std::string first_bytes;   // The newest connection that has carried any has begun with these.
 
  private:
   struct Segment {
@@ -136,7 +137,7 @@ class Connections {
   Time store_time_{}, down_until_{}, viewed_at_{};
   std::map<int, Connection> all_;
   std::array<Link, servers_max + 1> links_;
-  int last_id_ = 0, last_packet_ = 0;
+  int last_id_ = 0, last_packet_ = 0, newest_writer_ = 0;
   node::Traffic traffic_;
 };
 

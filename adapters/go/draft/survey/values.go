@@ -118,6 +118,10 @@ func (t tracer) evaluate(e ast.Expr, depth int) *Value {
 		return t.value(e.X, depth+1)
 	case *ast.StarExpr:
 		return t.value(e.X, depth+1)
+	case *ast.UnaryExpr:
+		if number, ok := e.X.(*ast.BasicLit); ok && e.Op == token.SUB {
+			return &Value{Value: constant.UnaryOp(e.Op, t.evaluate(number, depth).Value, 0), Pos: e.Pos()}
+		}
 	case *ast.BinaryExpr:
 		return combine(t.value(e.X, depth+1), e.Op, t.value(e.Y, depth+1))
 	case *ast.CallExpr:

@@ -238,7 +238,8 @@ class Draft:
                 caller = next((f"{ast.unparse(one.func)} ({place_of(scope_of(one), one)})"
                                for one in candidate.claims), "your client")
                 sheet.start.append(fill_in(f"code that lets {caller} call store.get and so on"))
-        if candidate.store == "kubernetes" and (self.rank > 1 or clients.needs_api_server(near)):
+        if candidate.store == "kubernetes" and (
+                self.rank > 1 or candidate.has_unknown_client or clients.needs_api_server(near)):
             sheet.package = "sim.apiserver"
         if candidate.store:
             stores.write_store(sheet, candidate)

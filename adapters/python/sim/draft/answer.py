@@ -1,10 +1,11 @@
 """Answers `init python`: where the adapter belongs, the candidates, and the drafts of the first."""
+import copy
 import os
 import sys
 from pathlib import Path
 from typing import Any
 
-from . import adapter, candidates, leadership, programs
+from . import adapter, candidates, clients, leadership, programs
 from .candidates import Candidate
 from .flow import class_of
 from .project import ADAPTER, Project
@@ -32,7 +33,21 @@ def resolved(chosen: Candidate, found: list[Candidate]) -> tuple[Candidate, Scop
     return chosen, None
 
 
-def answer(typed: str, name: str) -> dict[str, Any]:
+def probe_of(node: Candidate, factory: Scope | None) -> str:
+    """Returns a draft that runs an unknown client, so that a trial can read its first bytes."""
+    has_peers = node.has_peers or node.term or node.receiver or clients.listens(node.reach) or (
+        node.reach.library_calls(clients.NETWORK) and not node.reach.library_calls(clients.DIALS))
+    if node.store != "keys" and (node.store or has_peers):
+        return ""
+    probe = copy.copy(node)
+    # Any store takes the bytes, but a driver in C needs the stand-in that sim.postgres has.
+    probe.use_store("postgres" if node.module.loaded(clients.MAY_USE_POSTGRES) else "redis")
+    probe.is_probe = True
+    texts = (one["text"] for one in adapter.drafts(probe, factory))
+    return next((one for one in texts if "sim.fill_in" not in one), "")
+
+
+def answer(typed: str, name: str, store: str) -> dict[str, Any]:
     path = Path(os.path.abspath(typed))
     if path.exists() and not path.is_dir() and path.suffix != ".py":
         sys.exit(f"{typed} is not a file *.py; accepted: the file or folder that has your election")
@@ -60,6 +75,8 @@ def answer(typed: str, name: str) -> dict[str, Any]:
     for one in node, *found:
         if not one.store and programs.lacks_peers(one):
             one.store = "keys"
+    if store:
+        node.use_store(store)
     # `init` shows only the first few, so each shape comes before any second one of its kind.
     shapes = [one.shape() for one in found]
     listed = [found[at] for at in sorted(range(len(found)),
@@ -70,4 +87,4 @@ def answer(typed: str, name: str) -> dict[str, Any]:
                  "place": f"{shown(one.module.path, typed)}:"
                           f"{getattr((one.entry or one.scope).tree, 'lineno', 1)}"}
                 for one in (chosen, *(one for one in listed if one.name != chosen.name))],
-            "drafts": adapter.drafts(node, factory)}
+            "drafts": adapter.drafts(node, factory), "probe": probe_of(node, factory)}

@@ -4,6 +4,7 @@ A draft refers to the project's settings where it can, so that it still fits whe
 """
 import ast
 import builtins
+import contextlib
 import re
 from typing import Any
 
@@ -15,12 +16,15 @@ from .flow import (annotated, base_names, calls_of, class_of, constant, function
 from .project import module_of
 from .reach import (Reach, aliases, constructors, is_awaited, is_interface, is_result_used,
                     is_set_at_import, is_spawned, lookup_in)
-from .scopes import Scope, Variable, is_required, last_name, scope_of
+from .scopes import Scope, Variable, is_required, last_name, parent_of, scope_of
 from .sheet import Sheet, call_text, fill_in, quoted
 
 DEPTH_MAX = 8
-REDIS_OPTIONS = r"decode_responses|socket_(connect_)?timeout|retry\w*|protocol|encoding"
-REDIS_CLIENT = r"redis\.[\w.]*(Redis|from_url|ConnectionPool)$"
+# Every address leads to the store, so a draft may leave out such an argument if it cannot copy it.
+ADDRESS = r"host|port|db|url|dsn|(db|user)_?name|user|database|password|ssl\w*|\w*cert\w*"
+ADDRESS_OF_DATABASE = r"\w*(dsn|conninfo|conn(ection)?_str\w*|url|uri)"
+URLS = {"redis": "redis://store", "postgres": "postgresql://app@postgres/app",
+        "etcd": "http://store:2379"}
 DRAWN = r"uuid|random|secrets|getpid|gethostname|platform\.node"
 # These values fit wherever the project gives none.
 USUAL = {names.KEY: "leader", r"(\w+_)?namespace": "default", "redis_host|host": "store",
@@ -88,7 +92,7 @@ class Arguments:
         # A factory would also make the leader's work, which the election does not need.
         if kind is self.candidate.scope and kind not in self.open and is_needed:
             return self.made_up(parameter)
-        if text := self.of_node(parameter, given) or self.of_world(parameter, is_needed):
+        if text := self.of_node(parameter, given) or self.of_world(parameter, given, is_needed):
             return text
         if names.fits(parameter.name, r"(\w*(election|ha)_)?enabled?") and (
                 constant(given or parameter.default) is not True
@@ -170,7 +174,8 @@ class Arguments:
 
     def is_key(self, parameter: Variable) -> bool:
         keys = [one for call in self.candidate.claims for one in call.args[:1]
-                if clients.claimed_store(call) in ("redis", "kubernetes", "etcd")]
+                if clients.claimed_store(call) in ("redis", "kubernetes", "etcd")
+                or self.candidate.has_unknown_client and self.candidate.store == "redis"]
         return parameter.name == "name" and any(
             one is not parameter and names.fits(one.name, names.OWN_ID)
             for one in parameter.scope.parameters) or any(
@@ -226,7 +231,7 @@ class Arguments:
                    for one in self.candidate.reach.nodes()) or not parameter.kind and (
                        names.fits(parameter.name, r"\w*[^su]s"))
 
-    def of_world(self, parameter: Variable, is_needed: bool) -> str:
+    def of_world(self, parameter: Variable, given: ast.expr | None, is_needed: bool) -> str:
         """Returns a client, a transport, a callback or an event."""
         name, store = parameter.name, self.candidate.store
         if names.fits(name, r"(stop|shutdown|cancel|exit|done)\w*_event") or (
@@ -249,19 +254,10 @@ class Arguments:
         has_type = type_of(parameter) or re.search("str|int|Callable", parameter.kind)
         is_client = not has_type and (
             names.fits(name, r"r|redis|db|database|(\w+_)?(client|conn|connection|api)"))
-        if store == "redis" and (re.match(clients.REDIS, library) or is_client and (
-                uses or is_needed)) and (is_needed or not self.redis_calls(self.candidate.reach)):
-            return self.redis_client(parameter)
         if store == "sql" and is_needed and (is_client or library.startswith("sqlite3")):
             return "sim.sql.AsyncConnection()" if self.is_async else "sim.sql.connect()"
-        if store == "postgres" and is_needed and (text := self.of_postgres(parameter, is_client)):
+        if store in clients.MAKERS and (text := self.client(parameter, given, is_client)):
             return text
-        if store == "etcd" and is_needed and (is_client or re.match(clients.ETCD, library)
-                                              or name == "etcd"):
-            found = re.search(f"(?:import|from) {clients.ETCD}",
-                              self.candidate.module.loaded_text())
-            self.sheet.libraries.add(package := found[1] if found else "etcd")
-            return f"{package}.{'client' if '3' in package else 'Client'}()"
         if store == "kubernetes" and is_needed and (is_client or library.startswith(store)):
             self.sheet.libraries.add(package := (library.partition(".")[0] or store) + ".client")
             usual = "CoreV1Api" if "config_map" in str([*map(last_name, uses)]) else (
@@ -269,19 +265,100 @@ class Arguments:
             return f"{package}." + (library.rpartition(".")[2] or usual + "()")
         return ""
 
-    def of_postgres(self, parameter: Variable, is_client: bool) -> str:
-        """Returns a connection, a pool, or the text that says where the server is."""
-        kind = outside_name(parameter) + parameter.kind
-        dsn = quoted("postgresql://app@postgres/app")
-        if names.fits(parameter.name, r"\w*(dsn|conninfo|conn(ection)?_str\w*|url|uri)"):
-            return dsn
-        if "Pool" in kind or parameter.name.endswith("pool"):
-            self.sheet.libraries.add("psycopg_pool")
-            return f"psycopg_pool.{'Async' * self.is_async}ConnectionPool({dsn}, min_size=1)"
-        if not (is_client or re.match(clients.POSTGRES, kind)):
+    def client(self, parameter: Variable, given: ast.expr | None, is_client: bool) -> str:
+        """Returns the project's own client of the store, or else a plain one."""
+        store, reach = self.candidate.store, self.candidate.reach
+        makers, kind = clients.MAKERS[store], outside_name(parameter) + parameter.kind
+        is_client = is_client or bool(re.match(clients.LIBRARIES[store], kind)) or names.fits(
+            parameter.name, r"etcd|(\w+_)?pool" if store != "redis" else "redis")
+        if not (given or is_required(parameter) or store == "redis" and is_client
+                and reach.uses(parameter) and not reach.library_calls(makers)):
             return ""
-        self.sheet.libraries.add("psycopg")
-        self.sheet.is_async |= self.is_async
+        made = [one for one in trail(given or ast.Pass()) if isinstance(one, ast.Call) and (
+            re.match(makers, outside_name(one.func))
+            or is_client and self.candidate.has_unknown_client and outside_name(one.func))]
+        is_async = any(map(is_awaited, self.candidate.claims)) or "async" in kind.lower() or (
+            self.is_async and not self.candidate.claims)
+        if not made and is_client:
+            made = self.makers_in_project(is_async, kind)
+        if made:
+            with contextlib.suppress(Unknown):
+                return self.remade(made[0])
+        if store == "postgres" and not given and names.fits(parameter.name, ADDRESS_OF_DATABASE):
+            return quoted(URLS[store])
+        if not is_client or self.candidate.has_unknown_client:
+            return ""
+        return self.plain_client("Pool" in kind or parameter.name.endswith("pool"), is_async)
+
+    def makers_in_project(self, is_async: bool, kind: str) -> list[ast.Call]:
+        project, store = self.candidate.module.project, self.candidate.store
+        modules = [one for word in ("Redis(", "from_url(", "connect(", "ool(", "engine(", "lient(")
+                   for one in project.mentioning(word)]
+        calls = Reach((scope for module in dict.fromkeys(modules) for scope in module.walk()),
+                      depth=0).library_calls(clients.MAKERS[store])
+        if store == "redis":
+            calls = [one for one in calls if ("asyncio" in outside_name(one)) == is_async
+                     and "Pool" not in outside_name(one)]
+        # A connection is no use to code that wants a pool or an engine.
+        elif store == "postgres":
+            calls = [one for one in calls if all(
+                (word in kind.lower()) == (word in last_name(one).lower())
+                for word in ("pool", "engine"))]
+        near = set(trail(*(one.func.value for one in self.candidate.claims
+                           if isinstance(one.func, ast.Attribute))))
+        return sorted(calls, key=lambda one: one not in near)
+
+    def remade(self, call: ast.Call) -> str:
+        """Repeats the call that makes a client. Only its address may be left out or made up."""
+        words = []
+        for one in *(ast.keyword("", one) for one in call.args), *call.keywords:
+            name, value = one.arg, one.value
+            inner = [part for part in trail(value) if isinstance(part, ast.Call)
+                     and re.match(clients.MAKERS[self.candidate.store], outside_name(part.func))]
+            is_address = not name or names.fits(name, ADDRESS)
+            try:
+                if is_address and self.has_plain_values and not inner:
+                    raise Unknown
+                text = self.remade(inner[0]) if inner else self.copy(value)
+                self.copied += [one] * bool(name)
+            except Unknown:
+                takes_url = self.candidate.store == "postgres" or "url" in last_name(call)
+                is_url = takes_url and (value in call.args[:1] or name in ("url", "dsn"))
+                text = (self.url_for(call) if is_url else "" if is_address else
+                        fill_in(f"the client's {name}"))
+                if name is None and self.decodes() and "decode_responses" not in ast.unparse(call):
+                    name, text = "decode_responses", "True"
+            if text:
+                words.append(("**" if name is None else name and f"{name}=") + text)
+        is_async = isinstance(parent_of(call), (ast.Await, ast.withitem)) and self.is_async
+        head = outside_name(call.func)
+        if module := re.fullmatch(r"([a-z_0-9.]+)(\.[A-Z]\w*)?\.\w+", head):
+            self.sheet.libraries.add(module[1])
+        return "await " * is_async + call_text(head if module else self.copy(call.func), words)
+
+    def url_for(self, call: ast.Call) -> str:
+        driver = "+asyncpg" * ("async_engine" in last_name(call))
+        return quoted(URLS[self.candidate.store].replace(":", driver + ":", 1))
+
+    def decodes(self) -> bool:
+        return self.candidate.store == "redis" and not re.search(
+            r"\.(de|en)code\(", self.candidate.reach.text)
+
+    def plain_client(self, is_pool: bool, is_async: bool) -> str:
+        """The project is a library, and leaves the client to its callers."""
+        store, libraries = self.candidate.store, self.sheet.libraries
+        if store == "redis":
+            libraries.add(package := "redis.asyncio" if is_async else "redis")
+            return f"{package}.Redis({'decode_responses=True' * self.decodes()})"
+        if store == "etcd":
+            found = re.search(f"(?:import|from) {clients.ETCD}",
+                              self.candidate.module.loaded_text())
+            libraries.add(package := found[1] if found else "etcd")
+            return f"{package}.{'client' if '3' in package else 'Client'}()"
+        libraries.add("psycopg_pool" if is_pool else "psycopg")
+        dsn = quoted(URLS[store])
+        if is_pool:
+            return f"psycopg_pool.{'Async' * self.is_async}ConnectionPool({dsn}, min_size=1)"
         opens = "await psycopg.AsyncConnection" if self.is_async else "psycopg"
         commits = bool(self.candidate.reach.calls("commit"))
         return f"{opens}.connect({dsn}{', autocommit=True' * (not commits)})"
@@ -317,46 +394,14 @@ class Arguments:
         return "lambda *_: asyncio." + (
             "Event().wait()" if any(map(is_spawned, calls)) else "sleep(0)")
 
-    def redis_calls(self, reach: Reach) -> list[ast.Call]:
-        return reach.library_calls(REDIS_CLIENT)
-
-    def redis_client(self, parameter: Variable) -> str:
-        """Keeps the options of the project's own client that matter to an election."""
-        is_async = any(map(is_awaited, self.candidate.claims)) or "asyncio" in outside_name(
-            parameter) or self.is_async and not self.candidate.claims
-        package = "redis.asyncio" if is_async else "redis"
-        self.sheet.libraries.add(package)
-        project = self.candidate.module.project
-        modules = [*project.mentioning("Redis("), *project.mentioning("from_url(")]
-        made = [one for one in self.redis_calls(Reach(
-            (scope for module in modules for scope in module.walk()), depth=0))
-            if ("asyncio" in outside_name(one)) == is_async]
-        near = set(trail(*(one.func.value for one in self.candidate.claims
-                           if isinstance(one.func, ast.Attribute))))
-        made.sort(key=lambda one: one not in near)
-        decodes = not re.search(r"\.(de|en)code\(", self.candidate.reach.text)
-        words = {"decode_responses": "True"} if decodes and (
-            not made or any(one.arg is None for one in made[0].keywords)) else {}
-        for node in trail(*made[:1], with_parts=True):
-            if isinstance(node, ast.keyword) and re.fullmatch(REDIS_OPTIONS, node.arg or ""):
-                self.copied.append(node)
-                try:
-                    words.setdefault(str(node.arg), self.copy(node.value))
-                except Unknown:
-                    words.setdefault(str(node.arg), fill_in(f"the client's {node.arg}"))
-        options = [f"{name}={value}" for name, value in words.items()]
-        # A client with its own pool does not get the default retries of Redis().
-        if made and re.search("from_url|(?i:pool)", ast.unparse(made[0])):
-            return call_text(f"{package}.from_url", ['"redis://store"', *options])
-        return call_text(f"{package}.Redis", options)
-
     def made_up(self, parameter: Variable) -> str:
         name, kind = parameter.name, class_of(parameter)
         first = kind and leadership.state_classes(kind).get("follower")
         if first and kind in lineage(first):
             kind = first
         elif kind and is_interface(kind):
-            kind = standins.implementation(kind, self.candidate.store)
+            kind = standins.implementation(kind, self.candidate.store,
+                                           *["keys"] * self.candidate.has_unknown_client)
         if kind and kind not in self.open and len(self.open) < DEPTH_MAX and (
                 "Enum" not in base_names(kind)):
             return self.call(kind)

@@ -31,7 +31,8 @@ class Candidate:
     def __init__(self, scope: Scope, entry: Scope | None = None) -> None:
         self.scope, self.entry, self.module = scope, entry, module_of(scope)
         self.outer: Candidate | None = None  # The user has named this code around the node.
-        self.is_named = False
+        self.is_named = self.is_probe = False
+        self.has_unknown_client = False  # Only its bytes have shown which store it calls.
         self.functions = functions_of(scope)
         self.command = self.functions.get("handle") if "BaseCommand" in base_names(scope) else None
         self.name = ".".join([self.module.dotted, *[scope.name] * scope.is_class,
@@ -69,6 +70,9 @@ class Candidate:
                 not self.module.loaded(rf"\b({clients.LISTENS})\(|Flask\(|FastAPI\(")):
             return "kubernetes"
         return min(kinds, key=lambda one: one == "keys", default="")
+
+    def use_store(self, store: str) -> None:
+        self.store, self.has_unknown_client, self.term, self.tick = store, True, None, None
 
     def is_driven(self) -> bool:
         return bool(self.tick and self.receiver and not self.starters)

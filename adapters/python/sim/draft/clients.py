@@ -25,13 +25,22 @@ PATHS = {"etcd": r"/v2/keys|/(kv/txn|lease/grant)",
 # Code with one of these speaks to the API server by itself, but perhaps only to find its peers.
 IN_CLUSTER = r"/api/v1/namespaces/|KUBERNETES_SERVICE_HOST"
 POSTGRES = r"psycopg(_pool)?\b"
-# The runtime cannot play these stores, so a draft puts sim.keys in their place.
+MAY_USE_POSTGRES = r"(import|from) (psycopg|asyncpg|aiopg|pg8000|sqlalchemy|django\.db)"
+# Unless a trial shows that such a client calls a store that Scrutineer plays, a draft puts sim.keys
+# in its place.
 FOREIGN = (r"(aetcd\w*|aioetcd3|consul|kazoo|psycopg2\w*|asyncpg|aiopg|sqlalchemy|django\.db|"
            r"pymongo|motor|pymysql|aiomysql|mysql|boto3|aioboto3|nats|pymemcache|hazelcast|"
            r"aioredis|valkey|glide|aiosqlite|google\.cloud|azure)\b")
+LIBRARIES = {"redis": REDIS, "postgres": POSTGRES, "etcd": ETCD}
+# These calls make a client of each store.
+MAKERS = {"redis": r"(redis|valkey)\.[\w.]*(Redis|Valkey|from_url|ConnectionPool)$",
+          "postgres": r"(psycopg|asyncpg|aiopg|sqlalchemy)[\w.]*"
+                      r"(connect|ConnectionPool|create_pool|create_(async_)?engine)$",
+          "etcd": ETCD + r"[\w.]*[Cc]lient$"}
 NETWORK = (r"(requests|httpx|aiohttp|urllib3?|http\.client|xmlrpc|grpc|zmq|zerorpc|rpyc|websockets|"
            r"socket\.(socket|create_\w+)|asyncio\.(open_connection|start_server))\b|"
            r".*create_(datagram_endpoint|server|connection)")
+DIALS = r"socket\.(socket|create_connection)|asyncio\.open_connection"
 FOREIGN_NETWORK = r"(zmq|zerorpc)\b"  # The runtime cannot play these.
 LISTENS = ("bind|start_server|create_server|create_datagram_endpoint|serve_forever|TCPSite|run_app|"
            "add_(in)?secure_port|ThreadedServer")
@@ -79,7 +88,7 @@ def claimed_store(call: ast.Call) -> str:
     if re.fullmatch(r"execute|fetch\w*|text", name) and call.args:
         text = str(constant(call.args[0]) or ast.unparse(call.args[0]).lstrip("f'\"\\n"))
         if re.match(STATEMENT, text):
-            if re.match(POSTGRES, library) or not library and has_psycopg(call):
+            if "pg_" in text or re.match(POSTGRES, library) or not library and has_psycopg(call):
                 return "postgres"
             return "keys" if is_foreign or re.search(r"%s|\$1|%\(|_lock\(", text) else "sql"
     is_claim = re.search("(?i)lock|lease|elect|put|create$|transaction|update_|_update", name)

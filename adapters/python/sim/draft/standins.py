@@ -287,12 +287,12 @@ def storage_lines(method: Method, methods: list[Method]) -> list[str]:
             f"return sim.from_body(saved) if saved else {first}"]
 
 
-def implementation(interface: Scope, store: str) -> Scope | None:
+def implementation(interface: Scope, *stores: str) -> Scope | None:
     """Returns the project's class for an interface, unless that keeps its data only in memory."""
     wanted = {name for name, one in functions_of(interface).items() if is_abstract(one)}
     return next((one for module in module_of(interface).project.mentioning(*sorted(wanted))
                  for one in module.children.values() if one.is_class and not is_interface(one)
-                 and wanted <= functions_of(one).keys() and Candidate(one).store == store
+                 and wanted <= functions_of(one).keys() and Candidate(one).store in stores
                  and not names.fits(one.name, names.PRETENDED)), None)
 
 

@@ -157,7 +157,7 @@ def postgres_words(sheet: Sheet, candidate: Candidate) -> list[str]:
                 return [f"migrations={quoted(os.path.relpath(path, sheet.root))}"]
         return [schema]
     text = candidate.reach.text.lower()
-    needs_none = "create table" in text or re.search("advisory_(xact_)?lock", text)
+    needs_none = candidate.is_probe or re.search("create table|advisory_(xact_)?lock", text)
     return [] if needs_none else [fill_in("the SQL that creates the tables")]
 
 
@@ -184,8 +184,9 @@ def errors_of(sheet: Sheet, candidate: Candidate) -> str:
     usual = {"redis": ["redis.RedisError"], "sql": ["sqlite3.Error"], "keys": ["sim.CallFailed"],
              "postgres": ["psycopg.Error"],
              "kubernetes": ["kubernetes.client.rest.ApiException", "urllib3.exceptions.HTTPError"]}
-    if candidate.store == "etcd" or candidate.store == "kubernetes" and (
-            clients.has_other_kubernetes(candidate.reach)):
+    is_foreign = candidate.store != "keys" and candidate.reach.library_calls(clients.FOREIGN)
+    if candidate.has_unknown_client or is_foreign or candidate.store == "etcd" or (
+            candidate.store == "kubernetes" and clients.has_other_kubernetes(candidate.reach)):
         return "Exception"  # Each client has errors of its own, and lets others through.
     found = usual[candidate.store]
     sheet.libraries.update({one.rpartition(".")[0] for one in found} - {"sim"})
