@@ -31,6 +31,10 @@ target_sources(scrutineer_postgres PRIVATE
   stores/postgres/scripts.cpp stores/postgres/server.cpp stores/postgres/stalls.cpp stores/postgres/statements.cpp
   stores/postgres/step.cpp stores/postgres/ties.cpp stores/postgres/values.cpp stores/postgres/views.cpp)
 
+target_sources(scrutineer_redis PRIVATE
+  stores/redis/calls.cpp stores/redis/keyspace.cpp stores/redis/provider.cpp
+  stores/redis/refusals.cpp stores/redis/resp.cpp stores/redis/server.cpp stores/redis/sessions.cpp)
+
 target_sources(scrutineer_simulation PRIVATE
   recovery/program_nodes.cpp
   simulation/cluster/connections.cpp simulation/cluster/socket_steps.cpp

@@ -35,7 +35,7 @@ bool add_tables(const std::string& sql, Targets& targets) {
 bool add_redis_keys(const std::string& command, const json& args, Targets& targets) {
   static const RE2 other(
       "H?GET.*|MGET|H?EXISTS|P?TTL|TYPE|TIME|PING|INFO|(UN)?WATCH|SCRIPT|CLIENT|"
-      "PUBLISH|.*SUBSCRIBE|SELECT|KEYS|SCAN|POLL");
+      "PUBLISH|.*SUBSCRIBE|SELECT|KEYS|SCAN");
   if (args.empty() || RE2::FullMatch(command, other)) return true;
   if (!command.starts_with("EVAL")) {
     targets.insert(args[0].dump());

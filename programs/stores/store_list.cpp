@@ -1,12 +1,13 @@
 // The list of stores. `node::hosted_stores` has their names for the wire.
 #include "model/contract.h"
 #include "programs/stores/postgres/provider.h"
+#include "programs/stores/redis/provider.h"
 #include "programs/stores/store.h"
 
 namespace scrutineer::stores {
 
 std::unique_ptr<Provider> provider_of(std::string_view name, const std::filesystem::path& folder) {
-  // ---- redis
+  if (name == "redis") return redis::make_provider();
 
   // ---- kubernetes
 
