@@ -39,7 +39,7 @@ constexpr std::string_view on_sockets = "+config|get +config|set";
 constexpr std::string_view in_searches =
     "-@blocking -@stream -@pubsub -@connection -@transaction -config -cluster -function -fcall "
     "-fcall_ro -script -move -copy -dump -restore -expiretime -pexpiretime -hexpire -hpexpire "
-    "-hexpireat -hpexpireat -hgetex -hsetex +multi +exec +ping +echo +publish +script|load "
+    "-hexpireat -hpexpireat -hgetex -hsetex +multi +exec +unwatch +ping +echo +publish +script|load "
     "+client|setname +client|setinfo";
 
 // The arguments are the number of a database, and the names of keys.
