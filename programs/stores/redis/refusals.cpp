@@ -69,6 +69,7 @@ void check_settings(const Words& command) {
 void check_command(const Words& command, const Installed& installed) {
   if (command[0] == "SENTINEL") refuse_cluster("Redis Sentinel");
   if (command[0] == "CONFIG") check_settings(command);
+  if (command[0] == "MODULE") check_denial(command[0], false);  // It never gets as far as the ACL.
   Words names = commands_in(script_of(command));
   names.push_back(command[0]);
   for (const Addition& one : additions) {
