@@ -202,6 +202,8 @@ function(add_entry name)
   # A filter that matches no case fails: doctest itself would call that a success.
   set_tests_properties(${name} PROPERTIES LABELS "${labels}" COST ${cost} TIMEOUT 2400
     SKIP_RETURN_CODE 77 FAIL_REGULAR_EXPRESSION "test cases: +0 ")
+  set_property(TEST ${name} APPEND PROPERTY
+    ENVIRONMENT SCRUTINEER_STORE_PROGRAM=${CMAKE_CURRENT_BINARY_DIR}/scrutineer_store)
 endfunction()
 
 foreach(name ${quick_names} ${long_names})

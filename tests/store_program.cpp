@@ -7,6 +7,9 @@
 // stands still, and it answers each line of its input with a line:
 //
 //   advance MICROSECONDS    view    holder    restart    reject on|off
+//
+// With the program's request `hello` as a second argument, it instead answers the wire's requests
+// to the store, as in a search.
 #include <iostream>
 #include <map>
 
@@ -131,12 +134,24 @@ class Listener {
   bool rejects_ = false;
 };
 
+void answer_calls(stores::Provider& provider, const char* hello, const std::string& greeting) {
+  using Use = stores::Options::Use;
+  std::unique_ptr<stores::Store> store;
+  for (std::string line; std::getline(std::cin, line);) {
+    const nlohmann::json request = nlohmann::json::parse(line);
+    const Use use = request.contains("seed") ? Use::ticks : Use::search;
+    if (request.at("type") == "start")
+      store = provider.start(stores::options_of(use, hello, greeting));
+    std::cout << store->take(request) << '\n' << std::flush;
+  }
+}
+
 }  // namespace
 }  // namespace scrutineer::test::of_store
 
 int main(int count, char** words) try {
   using namespace scrutineer;
-  if (count != 2) throw std::runtime_error("expected the store's member of an answer to hello");
+  if (count < 2) throw std::runtime_error("expected the store's member of an answer to hello");
   const auto variable = [](const char* name) -> std::string {
     const char* const value = std::getenv(name);  // NOLINT(concurrency-mt-unsafe)
     return value == nullptr ? "" : value;
@@ -146,6 +161,10 @@ int main(int count, char** words) try {
   nlohmann::json greeting = {{"service", "store"}, {"tick", "1s"}, {"events", true}};
   greeting.update(nlohmann::json::parse(words[1]));
   stores::Host host("");
+  if (count > 2) {
+    test::of_store::answer_calls(host.provider_for(greeting.dump()), words[2], greeting.dump());
+    return 0;
+  }
   const auto store =
       host.provider_for(greeting.dump())
           .start(stores::options_of(stores::Options::Use::sockets,

@@ -1,12 +1,16 @@
 """Drives a node from Scrutineer's side of the wire, for tests that look at single answers."""
 import importlib.util
 import json
+import os
 import subprocess
 import sys
 from pathlib import Path
 
 FOLDER = Path(__file__).resolve().parent
 CHOICES_MAX = 32  # Scrutineer tries at most this many choices in a step.
+HOSTED_STORES = {"postgres", "redis", "kubernetes", "etcd"}
+STORE_PROGRAM = os.environ.get("SCRUTINEER_STORE_PROGRAM",
+                               FOLDER.parents[2] / "build/release/tests/scrutineer_store")
 
 
 class Driver:
@@ -16,15 +20,33 @@ class Driver:
         python = [sys.executable, "-B"] if str(script).endswith(".py") else []
         self.process = subprocess.Popen([*python, FOLDER / script, *arguments],
                                         stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True)
-        self.last = {}
+        self.last, self.greeting = {}, {}
+        self.request_hello = ""
+        self.hosted = None  # This process plays the store if Scrutineer would.
+
+    def end_hosted(self):
+        if self.hosted:
+            self.hosted.communicate(timeout=30)
+        self.hosted = None
 
     def close(self):
+        self.end_hosted()
         self.process.communicate(timeout=30)
         assert self.process.returncode == 0
 
     def ask(self, kind, **members):
-        print(json.dumps({"type": kind, **members}), file=self.process.stdin, flush=True)
-        self.last = json.loads(self.process.stdout.readline())
+        line = json.dumps({"type": kind, **members})
+        if kind == "hello" or kind == "start" and members["node"] != "store":
+            self.end_hosted()
+        elif kind == "start" and HOSTED_STORES & self.greeting.keys() and not self.hosted:
+            self.hosted = subprocess.Popen(
+                [STORE_PROGRAM, json.dumps(self.greeting), self.request_hello],
+                stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True)
+        process = self.hosted or self.process
+        print(line, file=process.stdin, flush=True)
+        self.last = json.loads(process.stdout.readline())
+        if kind == "hello":
+            self.request_hello, self.greeting = line, self.last
         return self.last
 
     def hello(self, explain=False, **settings):
