@@ -276,9 +276,10 @@ set(clock ${PROJECT_SOURCE_DIR}/programs/stores/clock_library.cpp)
 set(embed_clock ${PROJECT_SOURCE_DIR}/programs/stores/embed_clock.cmake)
 add_custom_command(
   OUTPUT clock_bytes.cpp
-  COMMAND ${CMAKE_CXX_COMPILER} -std=c++20 -Os -s -shared -fPIC -Wl,--as-needed -o clock.so ${clock}
+  COMMAND ${CMAKE_CXX_COMPILER} -std=c++20 -Os -s -shared -fPIC -pthread -Wl,--as-needed
+          -I${PROJECT_SOURCE_DIR} -o clock.so ${clock}
   COMMAND ${CMAKE_COMMAND} -DLIBRARY=clock.so -DSOURCE=clock_bytes.cpp -P ${embed_clock}
-  DEPENDS ${clock} ${embed_clock}
+  DEPENDS ${clock} ${embed_clock} programs/stores/postgres/turns.h
   VERBATIM)
 target_sources(scrutineer_stores PRIVATE ${PROJECT_BINARY_DIR}/clock_bytes.cpp)
 # clang-tidy compiles nothing, but it reads the sources that the build writes.

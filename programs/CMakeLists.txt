@@ -29,7 +29,8 @@ target_sources(scrutineer_postgres PRIVATE
   stores/postgres/failures.cpp stores/postgres/journal.cpp stores/postgres/labels.cpp stores/postgres/migrations.cpp
   stores/postgres/observation.cpp stores/postgres/provider.cpp stores/postgres/replay.cpp stores/postgres/schemas.cpp
   stores/postgres/scripts.cpp stores/postgres/server.cpp stores/postgres/stalls.cpp stores/postgres/statements.cpp
-  stores/postgres/step.cpp stores/postgres/ties.cpp stores/postgres/values.cpp stores/postgres/views.cpp)
+  stores/postgres/step.cpp stores/postgres/ties.cpp stores/postgres/values.cpp stores/postgres/views.cpp
+  stores/postgres/backend.cpp stores/postgres/protocol.cpp stores/postgres/relay.cpp stores/postgres/simulation.cpp)
 
 target_sources(scrutineer_redis PRIVATE
   stores/redis/calls.cpp stores/redis/keyspace.cpp stores/redis/provider.cpp

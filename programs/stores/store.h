@@ -46,6 +46,7 @@ struct Call {
   bool is_rejected = false;
   /// The request may stop half way, so that others overtake it. It goes on at `next_timer`.
   bool may_stall = false;
+  Time stall_time = {};  // Its stalls last this long in all.
 };
 
 /// A reply, or an event that the store sends by itself.

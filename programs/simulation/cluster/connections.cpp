@@ -310,8 +310,11 @@ void Connections::arrive(int id, bool may_stall) {
   if (segment.kind == Segment::Kind::data) {
     const bool may_reject =
         !is_within_bounds_ || faults_[Fault::failed_call] < setup_.faults_max[Fault::failed_call];
+    // A stall counts for `max_delay`. Calls of nearly the same moment can overlap in any case.
+    const Time stall_time =
+        std::max(std::min(delay_max(connection, segment), setup_.tick() / 2), 8 * usual_latency);
     store_->serve({id, connection.node, connection.address, bytes, segment.grant,
-                   segment.is_rejected && may_reject, may_stall});
+                   segment.is_rejected && may_reject, may_stall, stall_time});
     if (!connection.has_node && segment.is_troubled) ++faults_[Fault::orphan];
   }
   collect_outputs();

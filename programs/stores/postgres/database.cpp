@@ -15,7 +15,7 @@ namespace {
 
 // Deleted rows stay in their files. A table that grew would be slow, and would change its plans.
 constexpr int restores_between_truncations = 128;
-constexpr int rebuilds_between_vacuums = 32;
+constexpr int rebuilds_between_vacuums = 32, runs_between_vacuums = 256;
 
 // Each statement up to the error has a result. The server counts a position in characters, from 1.
 std::string place_of(const Script& script, const std::vector<Result>& results) {
@@ -116,10 +116,10 @@ void Database::restore_schema(std::uint64_t hash) {
     throw kit::Refusal("the same DDL has led to two different schemas; does it read the clock?");
 }
 
-void Database::restore(const Contents& contents, Milliseconds present) {
+void Database::restore(const Contents& contents, Milliseconds present, bool truncates) {
   restore_schema(contents.base.schema);
   std::string sql;
-  if (++restores_ % restores_between_truncations == 0 && !schema_->tables.empty()) {
+  if ((truncates || ++restores_ % restores_between_truncations == 0) && !schema_->tables.empty()) {
     inserts_.clear();
     sql = "TRUNCATE ";
     for (const auto& [name, columns] : schema_->tables) {
@@ -143,6 +143,24 @@ void Database::restore(const Contents& contents, Milliseconds present) {
   });
   sql += setting_sql(changed);
   if (!sql.empty()) (void)restorer_->run(sql);
+}
+
+const Contents& Database::begin_run(const std::vector<Script>& scripts, Milliseconds present) {
+  std::string key = fmt::to_string(present);
+  for (const Script& one : scripts) key += '\0' + one.sql;
+  if (has_new_ddl() || key != first_key_) first_ = create(scripts, present);
+  first_key_ = key;
+  // Each truncation leaves dead rows in the catalog.
+  if (++runs_ % runs_between_vacuums == 0) (void)restorer_->run("VACUUM pg_class");
+  sequences_.clear();
+  restore(first_, present, true);
+  return first_;
+}
+
+const Schema& Database::latest_schema() {
+  if (!has_new_ddl()) return *schema_;
+  first_key_.clear();
+  return read_schema().schema;
 }
 
 // A statement that still waits may write before the next reset has ended it. And a timestamp that

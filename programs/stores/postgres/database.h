@@ -22,6 +22,8 @@ struct Circumstances {
 /// Not thread-safe. The functions throw kit::Refusal.
 class Database {
  public:
+  explicit Database(Server::Use use) : server_(use) {}
+
   /// Returns an empty database after these scripts.
   [[nodiscard]] Contents create(const std::vector<Script>& scripts, Milliseconds present);
 
@@ -32,6 +34,16 @@ class Database {
 
   /// REQUIRES: some contents have had this hash.
   [[nodiscard]] const Schema& schema(std::uint64_t hash) const;
+
+  // ---- a simulation runs its statements by itself
+
+  /// Puts the server into the state after these scripts, with the rows in the same places of their
+  /// files each time. REQUIRES: no session has a transaction.
+  const Contents& begin_run(const std::vector<Script>& scripts, Milliseconds present);
+  /// REQUIRES: no table is locked.
+  [[nodiscard]] const Schema& latest_schema();
+  [[nodiscard]] Server& server() { return server_; }
+  [[nodiscard]] Connection& restorer() { return *restorer_; }
 
  private:
   // A schema is restored by repeating whatever has first led to it.
@@ -47,7 +59,7 @@ class Database {
   [[nodiscard]] bool has_new_ddl();
   KnownSchema& read_schema();
   void restore_schema(std::uint64_t hash);
-  void restore(const Contents& contents, Milliseconds present);
+  void restore(const Contents& contents, Milliseconds present, bool truncates = false);
   void note_rows(const Outcome& outcome, const Contents& before);
 
   Server server_;
@@ -59,7 +71,10 @@ class Database {
   // The server is known to have these rows, as the SQL that has inserted them, and these sequences.
   std::map<std::string, std::string> inserts_;
   Sequences sequences_;
-  int restores_ = 0, rebuilds_ = 0;
+  int restores_ = 0, rebuilds_ = 0, runs_ = 0;
+  // The latest run has begun with these contents. The key is empty once the schema has changed.
+  Contents first_;
+  std::string first_key_;
 };
 
 }  // namespace scrutineer::postgres

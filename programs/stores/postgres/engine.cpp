@@ -1,6 +1,7 @@
 #include "programs/stores/postgres/engine.h"
 
 #include <algorithm>
+#include <set>
 #include <utility>
 
 #include <fmt/format.h>
@@ -22,7 +23,6 @@ constexpr Milliseconds long_ago = 300 * one_day;
 constexpr int memory_max = 128;
 // A search counts how often a session has taken a lock up to this number, which means "or more".
 constexpr int times_max = 4;
-constexpr std::size_t remembered_bytes_max = std::size_t{64} << 20U;
 
 using EachTime = FunctionRef<void(TimeVisitor)>;
 
@@ -128,17 +128,11 @@ class Engine::Question {
     place_old_arguments(asked_, 0);
   }
 
-  // With `is_for_once`, the answer serves only this moment of a simulation, and needs no second
-  // run.
-  Effect answer(bool is_for_once) {
+  Effect answer() {
     Outcome outcome = database_.play(asked_, {present_}, &may_shorten);
     if (Effect refused = obstacle_in(outcome); !refused.obstacle.empty()) return refused;
     usual_ = effect_in(outcome);
-    if (is_for_once) {
-      depends_on_present = true;
-    } else if (Effect refused = doubt(); !refused.obstacle.empty()) {
-      return refused;
-    }
+    if (Effect refused = doubt(); !refused.obstacle.empty()) return refused;
     Effect effect{{}, outcome.replies, changes_between(asked_, outcome.contents)};
     for (const auto& [name, value] : asked_.sequences) {
       const auto now = outcome.contents.sequences.find(name);
@@ -173,7 +167,7 @@ class Engine::Question {
     }
     const char* const randoms = "scrutineer.randoms";
     if (!timing_.present && outcome.contents.sequences.at(randoms) != asked_.sequences.at(randoms))
-      return {.obstacle = "a search cannot try each value of random()", .stops_only_search = true};
+      return {.obstacle = "a search cannot try each value of random()"};
     return {.obstacle = outcome.obstacle};
   }
 
@@ -184,7 +178,6 @@ class Engine::Question {
                 "older timestamp{}",
                 static_cast<double>(timing_.memory * timing_.tick) / 1000,
                 may_grow ? fmt::format("; try --set memory={}", memory) : ""),
-            .stops_only_search = !may_grow,
             .needed_memory = may_grow ? memory : 0};
   }
 
@@ -222,8 +215,7 @@ class Engine::Question {
     return {.obstacle = fmt::format(
                 "this statement has a time that is not a whole number of ticks of {:g} s, so a "
                 "search would miss the moment; give the adapter a tick that divides it",
-                static_cast<double>(timing_.tick) / 1000),
-            .stops_only_search = true};
+                static_cast<double>(timing_.tick) / 1000)};
   }
 
   [[nodiscard]] Contents aged_by(Milliseconds more, Milliseconds gap) const {
@@ -253,8 +245,7 @@ class Engine::Question {
     if (effect_under(asked_, other) != usual_) {
       return {.obstacle =
                   "this statement rounds the time, or turns it into a number or a text, which "
-                  "cannot age in a search; keep it as a timestamp",
-              .stops_only_search = true};
+                  "cannot age in a search; keep it as a timestamp"};
     }
     int least = 1, most = memory_max + 1;
     while (least < most) {
@@ -293,7 +284,7 @@ class Engine::Question {
 Database& Engine::database() {
   if (database_) return *database_;
   const auto begin = Clock::now();
-  Database& made = database_.emplace();
+  Database& made = database_.emplace(Server::Use::search);
   costs_.start = Clock::now() - begin;
   return made;
 }
@@ -324,19 +315,9 @@ std::shared_ptr<const Effect> Engine::effect_of(const Contents& contents, const 
   }
   Question question(database(), contents, entry, timing);
   const auto begin = Clock::now();
-  // Where a table or a sequence grows, no question comes twice.
-  const bool is_for_once = timing.present && steady_sql_.contains(entry.statement.sql) &&
-                           asked_once_.insert(std::hash<std::string>()(key)).second;
-  auto effect = std::make_shared<const Effect>(question.answer(is_for_once));
+  auto effect = std::make_shared<const Effect>(question.answer());
   costs_.work += Clock::now() - begin;
   ++costs_.effects;
-  if (effect->obstacle.empty()) steady_sql_.insert(entry.statement.sql);
-  // A simulation may meet new contents for as long as it runs.
-  if ((bytes_ += key.size()) > remembered_bytes_max) {
-    effects_.clear();
-    asked_once_.clear();
-    bytes_ = 0;
-  }
   return effects_[question.depends_on_present ? dated_key : key] = std::move(effect);
 }
 

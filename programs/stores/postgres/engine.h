@@ -12,7 +12,6 @@
 #include <memory>
 #include <mutex>
 #include <optional>
-#include <set>
 #include <string>
 #include <unordered_map>
 
@@ -20,7 +19,7 @@
 
 namespace scrutineer::postgres {
 
-/// Either a search or a simulation asks.
+/// A search asks, or the replay of a stored simulation in ticks.
 struct Timing {
   Milliseconds tick = 1000;
   /// A search keeps ages up to this many ticks.
@@ -33,8 +32,7 @@ struct Effect {
   Contents contents = {};
   std::map<std::string, Reply> replies = {};  // The statements of these connections have finished.
   std::vector<std::string> changes = {};      // Traces show these lines.
-  std::string obstacle = {};                  // If set, only the next two members count.
-  bool stops_only_search = false;
+  std::string obstacle = {};                  // If set, only the next member counts.
   int needed_memory = 0;
   std::string bound = {};  // If set, this says what the contents have left out.
 
@@ -71,9 +69,6 @@ class Engine {
   std::optional<Database> database_;
   std::map<std::string, Contents> created_;
   std::unordered_map<std::string, std::shared_ptr<const Effect>> effects_;
-  std::size_t bytes_ = 0;
-  std::set<std::string> steady_sql_;  // These statements have given equal results twice.
-  std::set<std::size_t> asked_once_;  // These are the hashes of keys of `effects_`.
   Costs costs_;
 };
 

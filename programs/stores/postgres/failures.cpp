@@ -5,6 +5,7 @@
 #include <set>
 
 #include <fmt/format.h>
+#include <re2/re2.h>
 #include <nlohmann/json.hpp>
 
 #include "model/user_text.h"
@@ -18,15 +19,23 @@ constexpr auto expected_codes = std::to_array<std::string_view>(
     {"23505", "23P01", "40001", "40P01", "55P03", "57014", "25P02", "42P05", "42P06", "42P07",
      "42701", "42710", "42723", "P0001"});
 
+// Some drivers write the arguments into the SQL, and it is still one statement.
+std::string without_literals(std::string sql) {
+  static const RE2 literal(R"('[^']*'|\b\d+(\.\d+)?\b)", RE2::Latin1);
+  RE2::GlobalReplace(&sql, literal, "?");
+  return sql;
+}
+
 }  // namespace
 
 void Failures::note(const std::string& hello, const std::string& sql, const Error& error) {
   if (!error.empty() && std::ranges::count(expected_codes, error.at("code")) > 0) return;
-  const std::string message = error.empty() ? "" : error.at("message");
+  const Failure failure = error.empty() ? Failure() : Failure(error.at("message"), sql);
+  const std::string key = without_literals(sql);
   const std::lock_guard lock(mutex_);
-  // The least message is kept, so that the order of the threads does not matter.
-  std::string& known = messages_[sql].try_emplace(hello, message).first->second;
-  known = std::min(known, message);
+  // The least one is kept, so that the order of the threads does not matter.
+  Failure& known = failures_[key].try_emplace(hello, failure).first->second;
+  known = std::min(known, failure);
 }
 
 void Failures::read_place(std::string_view answer) {
@@ -36,7 +45,7 @@ void Failures::read_place(std::string_view answer) {
   const std::lock_guard lock(mutex_);
   for (const auto& [sql, place] : all["failed_sql"].items()) {
     if (!place.is_string()) continue;
-    std::string& known = places_.try_emplace(sql, place).first->second;
+    std::string& known = places_.try_emplace(without_literals(sql), place).first->second;
     known = std::min(known, place.get<std::string>());
   }
 }
@@ -44,15 +53,16 @@ void Failures::read_place(std::string_view answer) {
 std::vector<std::string> Failures::sentences(const std::string& hello) {
   const std::lock_guard lock(mutex_);
   std::set<std::string> all;
-  for (const auto& [sql, by_hello] : messages_) {
-    std::set<std::string> messages;
-    for (const auto& [its_hello, message] : by_hello) {
-      if (hello.empty() || its_hello == hello) messages.insert(message);
+  for (const auto& [key, by_hello] : failures_) {
+    std::set<Failure> failures;
+    for (const auto& [its_hello, failure] : by_hello) {
+      if (hello.empty() || its_hello == hello) failures.insert(failure);
     }
-    if (messages.empty() || messages.contains("")) continue;
-    const std::string place = places_.contains(sql) ? " at " + places_[sql] : "";
+    if (failures.empty() || failures.contains({})) continue;
+    const auto& [message, sql] = *failures.begin();
+    const std::string place = places_.contains(key) ? " at " + places_[key] : "";
     all.insert(printable(fmt::format("the statement{} fails each time: {}; it is: {}", place,
-                                     *messages.begin(), one_line(sql, 100))));
+                                     message, one_line(sql, 100))));
   }
   return {all.begin(), all.end()};
 }

@@ -23,9 +23,11 @@ class Failures {
   [[nodiscard]] std::vector<std::string> sentences(const std::string& hello);
 
  private:
+  using Failure = std::pair<std::string, std::string>;  // These are the message and the SQL.
+
   std::mutex mutex_;
-  // The keys are the SQL and the hello. The message is empty after the first success.
-  std::map<std::string, std::map<std::string, std::string>> messages_;
+  // The keys are the SQL without its literals, and the hello. The first success empties the value.
+  std::map<std::string, std::map<std::string, Failure>> failures_;
   std::map<std::string, std::string> places_;
 };
 

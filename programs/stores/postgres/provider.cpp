@@ -1,11 +1,8 @@
 #include "programs/stores/postgres/provider.h"
 
-#include <cmath>
-
 #include <fmt/format.h>
 
-#include "programs/stores/postgres/failures.h"
-#include "programs/stores/postgres/migrations.h"
+#include "programs/stores/postgres/simulation.h"
 #include "programs/stores/postgres/step.h"
 #include "programs/stores/postgres/views.h"
 #include "programs/stores/surroundings.h"
@@ -17,102 +14,46 @@ namespace {
 using nlohmann::json;
 using stores::Options;
 
-struct Shared {
-  std::filesystem::path folder;
-  Engine engine = {};
-  Failures failures = {};
-};
+Setup setup_of(const Options& options, const std::filesystem::path& folder, Failures& failures) {
+  const json greeting = json::parse(options.greeting), &own = greeting.at("postgres");
+  const json settings = json::parse(options.hello).value("settings", json::object());
+  Setup setup{options.hello, failures};
+  if (const std::string path = own.value("migrations", ""); !path.empty())
+    setup.migrations = migrations_in(folder, path);
+  setup.scripts = setup.migrations.scripts;
+  if (const std::string sql = own.value("schema", ""); !sql.empty())
+    std::ranges::move(scripts_in("the adapter's schema", sql), std::back_inserter(setup.scripts));
+  setup.view_sql = own.value("view", "");
+  setup.epoch = own.value("epoch", Milliseconds{1'800'000'000}) * 1000;
+  setup.tick = std::max<Milliseconds>(options.tick.count() / 1000, 1);
+  setup.memory =
+      settings.value("memory", greeting.value("/settings/memory/default"_json_pointer, 0));
+  return setup;
+}
 
-// The store under the settings of one hello. It never changes.
-class Setup {
- public:
-  Setup(Shared& shared, std::string hello, const json& greeting)
-      : shared_(shared), hello_(std::move(hello)) {
-    const json& own = greeting.at("postgres");
-    if (const std::string path = own.value("migrations", ""); !path.empty())
-      migrations_ = migrations_in(shared.folder, path);
-    scripts_ = migrations_.scripts;
-    if (const std::string sql = own.value("schema", ""); !sql.empty())
-      std::ranges::move(scripts_in("the adapter's schema", sql), std::back_inserter(scripts_));
-    view_sql_ = own.value("view", "");
-    epoch_ = own.value("epoch", Milliseconds{1'800'000'000}) * 1000;
-    timing_.tick = std::llround(node::Environment::of(greeting).tick_seconds() * 1000);
-    timing_.memory =
-        json::parse(hello_).value("/settings/memory"_json_pointer,
-                                  greeting.value("/settings/memory/default"_json_pointer, 0));
-  }
-
-  [[nodiscard]] const Migrations& migrations() const { return migrations_; }
-
-  [[nodiscard]] const Timing& timing_of_search() const { return timing_; }
-  [[nodiscard]] Timing first_timing_of_simulation() const { return {timing_.tick, 0, epoch_}; }
-
-  [[nodiscard]] StoreStep take(const StoreState& before, const json& request,
-                               const Timing& timing) {
-    if (request.at("type") == "start")
-      return {shared_.engine, timing, {shared_.engine.create(scripts_, timing)}};
-    StoreStep step(shared_.engine, timing, before);
-    step.take(request);
-    for (const auto& [sql, error] : step.statements) shared_.failures.note(hello_, sql, error);
-    return step;
-  }
-
-  [[nodiscard]] json answer_for(const StoreStep& step, const Timing& timing) {
-    if (step.answer.contains("unsupported")) return step.answer;
-    json answer = view_member(step.state.contents, timing);
-    if (answer.contains("unsupported")) return answer;
-    answer.update(step.answer);
-    answer.update(step.state.members(!timing.present));
-    return answer;
-  }
-
- private:
-  [[nodiscard]] json view_member(const Contents& contents, const Timing& timing) {
-    if (view_sql_.empty()) {
-      const Timing at_start = timing.present ? first_timing_of_simulation() : timing;
-      return {{"view", usual_view(contents, shared_.engine.create(scripts_, at_start))}};
-    }
-    const Snapshot rows{contents.latest.schema, contents.latest.tables};
-    Contents committed{.base = rows, .sequences = contents.sequences, .latest = rows};
-    forget_old_ages(committed, timing);
-    const auto effect = shared_.engine.effect_of(
-        committed, {.connection = "view", .statement = {view_sql_, Row()}}, timing);
-    if (!effect->obstacle.empty()) return refusal_for(*effect, "the adapter's view");
-    const Reply& reply = effect->replies.at("view");
-    shared_.failures.note(hello_, view_sql_, reply.error);
-    // The code may create its tables later, but the first view decides whether `fencing` is on.
-    if (!reply.error.empty() && reply.error.at("code") == "42P01") {
-      const bool has_writes = view_sql_.find("write_term") != std::string::npos;
-      return {{"view", has_writes ? json{{"term", 0}, {"write_term", 0}} : json::object()}};
-    }
-    if (const std::string mistake = mistake_in_view(view_sql_, reply); !mistake.empty())
-      return {{"unsupported", "the adapter's view of the store " + mistake}};
-    return {{"view", view_in(reply.parts.back())}};
-  }
-
-  Shared& shared_;
-  const std::string hello_;
-  Migrations migrations_;
-  std::vector<Script> scripts_;
-  std::string view_sql_;
-  Milliseconds epoch_ = 0;
-  Timing timing_;
-};
-
+// It has either a state of a search, or a simulation.
 class PostgresStore final : public stores::Store {
  public:
-  PostgresStore(Setup& setup, const Options& options)
-      : setup_(setup),
-        timing_(options.use == Options::Use::search ? setup.timing_of_search()
-                                                    : setup.first_timing_of_simulation()),
-        explains_(options.explains) {}
+  PostgresStore(const Setup& setup, Engine& engine, ServerPool& servers, const Options& options)
+      : setup_(setup), engine_(engine), explains_(options.explains) {
+    if (options.use == Options::Use::ticks) timing_ = first_timing_ = {setup.tick, 0, setup.epoch};
+    if (options.use == Options::Use::sockets)
+      simulation_ = std::make_shared<Simulation>(servers, setup, effects, explains_);
+  }
 
   json take(const json& request) override {
     if (timing_.present && request.at("type") == "tick") *timing_.present += timing_.tick;
-    StoreStep step = setup_.take(state_, request, timing_);
-    json answer = setup_.answer_for(step, timing_);
-    if (explains_) answer["note"] = std::move(step.notes);
+    const bool is_start = request.at("type") == "start";
+    StoreStep step(engine_, timing_, is_start ? StoreState{first_contents()} : state_);
+    if (!is_start) step.take(request);
+    for (const auto& [sql, error] : step.statements) setup_.failures.note(setup_.hello, sql, error);
     state_ = std::move(step.state);
+    json answer = step.answer.contains("unsupported") ? step.answer : view_of_state();
+    if (!answer.contains("unsupported")) {
+      answer.update(step.answer);
+      answer.update(state_.members(!timing_.present));
+    }
+    if (explains_) answer["note"] = std::move(step.notes);
     return answer;
   }
 
@@ -120,43 +61,60 @@ class PostgresStore final : public stores::Store {
     return std::make_unique<PostgresStore>(*this);
   }
 
-  json view() override { lacks_sockets(); }
-  ServerId holder() override { lacks_sockets(); }
-  [[nodiscard]] std::optional<stores::Frame> frame_of(std::string_view) const override {
-    lacks_sockets();
+  json view() override { return simulation_->view(); }
+  ServerId holder() override { return simulation_->holder(); }
+  [[nodiscard]] std::optional<stores::Frame> frame_of(std::string_view written) const override {
+    return first_request(written);
   }
-  [[nodiscard]] std::string label_of(stores::ConnectionId, std::string_view) const override {
-    lacks_sockets();
+  [[nodiscard]] std::string label_of(stores::ConnectionId connection,
+                                     std::string_view request) const override {
+    return simulation_->label_of(connection, request);
   }
-  void serve(const stores::Call&) override { lacks_sockets(); }
-  void close(stores::ConnectionId) override { lacks_sockets(); }
-  void restart() override { lacks_sockets(); }
-  void advance(stores::Time) override { lacks_sockets(); }
-  std::optional<stores::Time> next_timer() override { lacks_sockets(); }
+  void serve(const stores::Call& call) override { simulation_->serve(call); }
+  void close(stores::ConnectionId connection) override { simulation_->close(connection); }
+  void restart() override { simulation_->restart(); }
+  void advance(stores::Time now) override { simulation_->advance(now); }
+  std::optional<stores::Time> next_timer() override { return simulation_->next_timer(); }
 
  private:
-  [[noreturn]] static void lacks_sockets() { throw kit::Refusal("PostgreSQL has no sockets"); }
+  [[nodiscard]] Contents first_contents() { return engine_.create(setup_.scripts, first_timing_); }
 
-  Setup& setup_;
-  Timing timing_;
+  [[nodiscard]] json view_of_state() {
+    const Contents& contents = state_.contents;
+    if (setup_.view_sql.empty()) return {{"view", usual_view(contents, first_contents())}};
+    const Snapshot rows{contents.latest.schema, contents.latest.tables};
+    Contents committed{.base = rows, .sequences = contents.sequences, .latest = rows};
+    forget_old_ages(committed, timing_);
+    const auto effect = engine_.effect_of(
+        committed, {.connection = "view", .statement = {setup_.view_sql, Row()}}, timing_);
+    if (!effect->obstacle.empty()) return refusal_for(*effect, "the adapter's view");
+    const Reply& reply = effect->replies.at("view");
+    setup_.failures.note(setup_.hello, setup_.view_sql, reply.error);
+    return view_member(setup_.view_sql, reply);
+  }
+
+  const Setup& setup_;
+  Engine& engine_;
   bool explains_;
+  Timing first_timing_{setup_.tick, setup_.memory}, timing_ = first_timing_;
   StoreState state_;
+  std::shared_ptr<Simulation> simulation_;
 };
 
 class PostgresProvider final : public stores::Provider {
  public:
-  explicit PostgresProvider(std::filesystem::path folder) : shared_{std::move(folder)} {}
+  explicit PostgresProvider(std::filesystem::path folder) : folder_(std::move(folder)) {}
 
   ~PostgresProvider() override {
     if (!stores::surroundings.on_costs) return;
-    const Engine::Costs costs = shared_.engine.costs();
+    const Engine::Costs costs = engine_.costs();
     stores::surroundings.on_costs(fmt::format("start {:.2f} s, work {:.2f} s, {} effects",
                                               costs.start.count(), costs.work.count(),
                                               costs.effects));
   }
 
   std::unique_ptr<stores::Store> start(const Options& options) override {
-    return std::make_unique<PostgresStore>(setup_for(options), options);
+    return std::make_unique<PostgresStore>(setup_for(options), engine_, servers_, options);
   }
 
   std::vector<std::string> assumptions(const Options& options) override {
@@ -169,26 +127,26 @@ class PostgresProvider final : public stores::Provider {
         "that they try, or their commit",
         "a node's own code sees the timestamps of one tick as equal",
         "rows without an ORDER BY are sorted"};
-    std::ranges::copy(setup_for(options).migrations().skipped, std::back_inserter(all));
+    if (options.use == Options::Use::sockets) all.resize(all.size() - 2);
+    std::ranges::copy(setup_for(options).migrations.skipped, std::back_inserter(all));
     return all;
   }
 
   std::vector<std::string> warnings(const Options& options) override {
-    return setup_for(options).migrations().warnings;
+    return setup_for(options).migrations.warnings;
   }
 
   std::vector<std::string> failing_calls(const std::string& hello) override {
-    return shared_.failures.sentences(hello);
+    return failures_.sentences(hello);
   }
 
-  void read_answer(std::string_view line) override { shared_.failures.read_place(line); }
+  void read_answer(std::string_view line) override { failures_.read_place(line); }
 
  private:
   Setup& setup_for(const Options& options) try {
     const std::lock_guard lock(mutex_);
     std::unique_ptr<Setup>& known = setups_[options.hello];
-    if (known == nullptr)
-      known = std::make_unique<Setup>(shared_, options.hello, json::parse(options.greeting));
+    if (known == nullptr) known = std::make_unique<Setup>(setup_of(options, folder_, failures_));
     return *known;
   } catch (const json::exception& error) {
     throw kit::Refusal(fmt::format(
@@ -197,7 +155,10 @@ class PostgresProvider final : public stores::Provider {
         printable(error.what())));
   }
 
-  Shared shared_;
+  const std::filesystem::path folder_;
+  Engine engine_;
+  ServerPool servers_;
+  Failures failures_;
   std::mutex mutex_;
   std::map<std::string, std::unique_ptr<Setup>> setups_;  // The key is a hello.
 };

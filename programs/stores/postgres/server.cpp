@@ -2,7 +2,9 @@
 
 #include <sstream>
 
+#include <fcntl.h>
 #include <fmt/format.h>
+#include <sys/mman.h>
 #include <unistd.h>
 
 #include "model/kit/condition.h"
@@ -22,6 +24,7 @@ constexpr const char* folder_variable = stores::Surroundings::postgres_variable;
 constexpr const char* server_commands = R"sh(
 "$@" "$programs/initdb" -D data -U scrutineer -A trust -E UTF8 --locale=C --wal-segsize=1 \
   --no-sync >/dev/null &&
+head -c 32768 /dev/zero | "$@" tee turns >/dev/null &&
 exec "$@" "$programs/postgres" -D data -k "$PWD" -p 5432 -h '' -F -B 32MB -N 300 \
   -c timezone=UTC -c jit=off \
   -c autovacuum=off -c full_page_writes=off -c synchronous_commit=off -c wal_level=minimal \
@@ -85,6 +88,10 @@ BEGIN
   END LOOP;
 END $$;
 
+-- `simulation_sql` makes up the ids of processes.
+CREATE FUNCTION scrutineer.real_pid() RETURNS int LANGUAGE sql STABLE RETURN pg_backend_pid();
+CREATE FUNCTION scrutineer.shown_pid(int) RETURNS int LANGUAGE sql STABLE RETURN $1;
+
 -- A statement stalls at place 1 or 2 (`stalls.h`) while the restorer holds the lock for that place
 -- and process. Each table gets a trigger for each place, and pg_locks hides these locks.
 CREATE FUNCTION scrutineer.stall_key(place int) RETURNS int LANGUAGE sql IMMUTABLE
@@ -94,13 +101,15 @@ CREATE FUNCTION scrutineer.must_stall(place int) RETURNS bool LANGUAGE sql RETUR
   THEN NOT pg_advisory_unlock_shared(scrutineer.stall_key(place), pg_backend_pid()) ELSE true END;
 CREATE FUNCTION scrutineer.stall_query(place int = 1) RETURNS bool LANGUAGE plpgsql STABLE AS $$
 BEGIN
-  PERFORM pg_advisory_lock_shared(scrutineer.stall_key(place), pg_backend_pid());
-  RETURN pg_advisory_unlock_shared(scrutineer.stall_key(place), pg_backend_pid());
+  PERFORM pg_advisory_lock_shared(scrutineer.stall_key(place), scrutineer.real_pid());
+  RETURN pg_advisory_unlock_shared(scrutineer.stall_key(place), scrutineer.real_pid());
 END $$;
 CREATE FUNCTION scrutineer.stall() RETURNS trigger LANGUAGE plpgsql AS
   'BEGIN PERFORM scrutineer.stall_query(tg_argv[0]::int); RETURN NULL; END';
 SET allow_system_table_mods = on;
-CREATE OR REPLACE VIEW pg_catalog.pg_locks AS SELECT * FROM pg_lock_status() WHERE
+CREATE OR REPLACE VIEW pg_catalog.pg_locks AS SELECT locktype, database, relation, page, tuple,
+  virtualxid, transactionid, classid, objid, objsubid, virtualtransaction,
+  scrutineer.shown_pid(pid) AS pid, mode, granted, fastpath, waitstart FROM pg_lock_status() WHERE
   (locktype = 'advisory' AND objsubid = 2
    AND classid::int IN (scrutineer.stall_key(1), scrutineer.stall_key(2))) IS NOT TRUE;
 
@@ -158,6 +167,15 @@ ALTER ROLE scrutineer NOLOGIN;
 SELECT extract(epoch FROM now())::int8
 )sql";
 
+// A backend serves one client after another, so its real id would mislead (`Turns::shown_pids`).
+constexpr const char* simulation_sql = R"sql(
+CREATE OR REPLACE FUNCTION scrutineer.shown_pid(int) RETURNS int LANGUAGE sql STABLE
+  SECURITY DEFINER RETURN coalesce((pg_read_file('../turns', 0, 8192)::json ->> $1::text)::int, 1);
+ALTER FUNCTION pg_catalog.pg_backend_pid() RENAME TO unused_backend_pid;
+CREATE FUNCTION pg_catalog.pg_backend_pid() RETURNS int LANGUAGE sql STABLE
+  RETURN scrutineer.shown_pid(scrutineer.real_pid());
+)sql";
+
 // Returns the major version of the server in this folder, or 0 if there is none.
 int version_in(const fs::path& folder) {
   if (access((folder / "initdb").c_str(), X_OK) != 0) return 0;
@@ -199,7 +217,7 @@ fs::path find_programs() {
 
 }  // namespace
 
-Server::Server() {
+Server::Server(Use use) {
   const fs::path programs = find_programs();
   if (!stores::may_server_enter(programs)) {
     throw kit::Refusal(fmt::format(
@@ -211,8 +229,15 @@ Server::Server() {
   process_.start({"PostgreSQL", server_commands, "QUIT"}, programs, [&]() -> std::int64_t {
     Connection superuser(process_.folder(), "scrutineer");
     if (!superuser.problem().empty()) return 0;
-    return std::stoll(superuser.run(setup_sql).back().rows.at(0).at(0).value_or(""));
+    const Text second = superuser.run(setup_sql).back().rows.at(0).at(0);
+    if (use == Use::simulation) (void)superuser.run(simulation_sql);
+    return std::stoll(second.value_or(""));
   });
+  const int file = open((folder() / "turns").c_str(), O_RDWR | O_CLOEXEC | O_NOFOLLOW);
+  void* const memory = mmap(nullptr, sizeof(Turns), PROT_READ | PROT_WRITE, MAP_SHARED, file, 0);
+  close(file);
+  if (memory == MAP_FAILED) throw kit::Refusal("cannot share memory with the PostgreSQL server");
+  turns_ = {static_cast<Turns*>(memory), [](Turns* own) { munmap(own, sizeof(Turns)); }};
 }
 
 std::unique_ptr<Connection> Server::connect(const std::string& role) const {

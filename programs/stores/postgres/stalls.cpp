@@ -71,13 +71,22 @@ Stall stall_in_transaction(const Activity& activity, const Statement& statement,
 }  // namespace
 
 // A stable condition without a column is tested once, before the query reads or locks anything.
-Statement statement_to_send(const Entry& entry) {
+std::string able_to_stall(const std::string& sql) {
   static const RE2 query(R"((?is)((?:\s|--[^\n]*\n|/\*.*?\*/)*(?:select|with)\b[^;]*)[;\s]*)");
+  std::string text;
+  if (!tries_lock(sql) || writes(sql) || !RE2::FullMatch(sql, query, &text)) return sql;
+  return "SELECT * FROM (" + text + "\n) AS own WHERE scrutineer.stall_query()";
+}
+
+Statement statement_to_send(const Entry& entry) {
   Statement sent = entry.statement;
-  if (std::string text; entry.stall == Stall::before_write && tries_lock(sent.sql) &&
-                        !writes(sent.sql) && RE2::FullMatch(sent.sql, query, &text))
-    sent.sql = "SELECT * FROM (" + text + "\n) AS own WHERE scrutineer.stall_query()";
+  if (entry.stall == Stall::before_write) sent.sql = able_to_stall(sent.sql);
   return sent;
+}
+
+bool could_stall(const Statement& statement, bool is_in_transaction, bool has_own_sql) {
+  return has_own_sql || writes(statement.sql) ||
+         (tries_lock(statement.sql) && (is_in_transaction || statement.mentions("from")));
 }
 
 Stall stall_of(const Contents& contents, const std::string& connection) {

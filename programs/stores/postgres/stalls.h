@@ -21,7 +21,12 @@ namespace scrutineer::postgres {
 /// kit::Refusal.
 [[nodiscard]] Stall first_stall(Engine& engine, const Contents& contents, Entry entry,
                                 const Timing& timing);
-/// Returns the entry's statement. A query fires no trigger, so one that stalls gets a condition.
+/// A simulation need not save states, so it lets each such statement stall at both places.
+[[nodiscard]] bool could_stall(const Statement& statement, bool is_in_transaction,
+                               bool has_own_sql);
+/// A query fires no trigger, so one that tries a lock gets a condition at which it can stall.
+[[nodiscard]] std::string able_to_stall(const std::string& sql);
+/// Returns the entry's statement, which is able to stall if the entry asks for that.
 [[nodiscard]] Statement statement_to_send(const Entry& entry);
 /// Returns where the connection's statement has stalled.
 [[nodiscard]] Stall stall_of(const Contents& contents, const std::string& connection);

@@ -16,12 +16,13 @@ namespace {
 
 struct Obstacle {
   std::string_view sign, why;
+  bool stops_simulation = true;
 };
 
 constexpr auto refused_tags = std::to_array<Obstacle>({
-    {"LISTEN", no_notifications},
-    {"COPY", "COPY is not played; use INSERT or SELECT"},
-    {"REFRESH", "a state has no rows of materialized views"},
+    {"LISTEN", no_notifications, false},
+    {"COPY", "only a simulation plays COPY", false},
+    {"REFRESH", "a state has no rows of materialized views", false},
     {"ALTER DATABASE", "a state has no settings of the database; set them on the connection"},
     {"ALTER ROLE", "a state has no settings of roles; set them on the connection"},
 });
@@ -38,7 +39,7 @@ constexpr auto refused_errors = std::to_array<Obstacle>({
     {"denied for function array_s", "array_sample and array_shuffle are not played; random() is"},
     {"denied to create temporary tables", "a state has no temporary tables"},
     {"is not yet defined in this session",
-     "currval and lastval last only until the end of their transaction; use RETURNING"},
+     "currval and lastval last only until the end of their transaction; use RETURNING", false},
 });
 
 // Reads "-c search_path=jobs --lock_timeout=5s".
@@ -114,14 +115,20 @@ bool Reply::has_tag(FunctionRef<bool(std::string_view)> fits) const {
   return std::ranges::any_of(parts, [&](const Part& one) { return fits(one.tag); });
 }
 
-std::string Reply::obstacle(const Statement& statement) const {
+std::string Reply::obstacle(const Statement& statement, bool is_simulated) const {
   for (const Obstacle& one : refused_tags) {
+    if (is_simulated && !one.stops_simulation) continue;
     if (has_tag([&](std::string_view tag) { return tag.starts_with(one.sign); }))
       return std::string(one.why);
   }
   for (const Obstacle& one : refused_errors) {
+    if (is_simulated && !one.stops_simulation) continue;
     if (!error.empty() && error.at("message").find(one.sign) != std::string::npos)
       return std::string(one.why);
+  }
+  if (is_simulated) {
+    const bool has_id = statement.mentions("txid_current") || statement.mentions("pg_current_xact");
+    return has_id ? "the id of a transaction differs from run to run; use a sequence" : "";
   }
   const bool declares = has_tag([](std::string_view tag) { return tag == "DECLARE CURSOR"; });
   return declares && statement.mentions("with hold") ? "a cursor ends with its transaction" : "";

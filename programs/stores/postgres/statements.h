@@ -36,8 +36,8 @@ void to_json(nlohmann::json& json, const Statement& statement);
 using Error = std::map<std::string, std::string>;
 
 inline constexpr std::string_view no_notifications =
-    "the server never sends a notification; let the adapter replace the function that listens, so "
-    "that the code polls";
+    "in a search the server never sends a notification; for a proof, let the adapter replace the "
+    "function that listens, so that the code polls";
 
 struct Reply {
   struct Part {
@@ -57,7 +57,7 @@ struct Reply {
                                 Milliseconds present);
   [[nodiscard]] bool has_tag(FunctionRef<bool(std::string_view)> fits) const;
   /// Says why we cannot play what the statement has done, or returns "".
-  [[nodiscard]] std::string obstacle(const Statement& statement) const;
+  [[nodiscard]] std::string obstacle(const Statement& statement, bool is_simulated = false) const;
   /// Returns a text such as "UPDATE 1", "(7)" or "error 42883: ...".
   [[nodiscard]] std::string shown() const;
 };

@@ -68,7 +68,7 @@ json StoreState::members(bool has_state) const {
 
 json refusal_for(const Effect& effect, std::string_view subject) {
   json members = {{"unsupported", fmt::format("{}: {}", subject, effect.obstacle)}};
-  if (effect.stops_only_search) members["search_only"] = true;
+  if (effect.needed_memory == 0) members["search_only"] = true;
   if (effect.needed_memory > 0) members["asks"]["memory"] = effect.needed_memory;
   return members;
 }

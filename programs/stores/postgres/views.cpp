@@ -63,6 +63,48 @@ bool takes_greatest_write(std::string sql) {
   return RE2::PartialMatch(sql, greatest);
 }
 
+nlohmann::json view_in(const Reply::Part& reply) {
+  SCRUTINEER_REQUIRES(reply.columns && reply.rows.size() <= 1);
+  nlohmann::json view = nlohmann::json::object();
+  for (std::size_t k = 0; const auto& [name, type] : reply.columns.value()) {
+    const Value value = reply.rows.empty() ? Value() : reply.rows[0][k++];
+    nlohmann::json& member = view[name] = value;
+    if (value.is_time()) member = nlohmann::json(member["now"]);
+    if (value.kind != Value::Kind::text) continue;
+    if (type == types::boolean) member = value.text == "t";
+    if (types::is_number(type) && nlohmann::json::accept(value.text))
+      member = nlohmann::json::parse(value.text);
+  }
+  return view;
+}
+
+// Returns what is wrong with the reply, as the rest of a sentence, or "".
+std::string mistake_in_view(const std::string& sql, const Reply& reply) {
+  if (!reply.error.empty() || !reply.parts.back().columns || reply.parts.back().rows.size() > 1)
+    return fmt::format("returns {}; accepted: a SELECT with at most one row", reply.shown());
+  const nlohmann::json view = view_in(reply.parts.back());
+  std::set<std::string> names;
+  for (const auto& [name, type] : reply.parts.back().columns.value()) {
+    if (!names.insert(name).second)
+      return fmt::format("has two columns named {}; give each its own name with AS", name);
+    if ((name == "term" || name == "write_term") && !types::is_number(type))
+      return fmt::format("has a {} that is not an integer; cast it, as in token::int", name);
+    if (name.find("writ") != name.npos && !view.contains("write_term"))
+      return fmt::format("has {} and no write_term, so fencing would be off; rename it", name);
+  }
+  if (!view.contains("write_term")) return "";
+  if (!view.contains("term")) return "has write_term and no term; add the latest holder's token";
+  if (takes_greatest_write(sql)) {
+    return "takes the greatest token as write_term, which can never fall; take the token of the "
+           "last write, as with ORDER BY id DESC LIMIT 1";
+  }
+  if (!view["term"].is_number() || view["write_term"] <= view["term"]) return "";
+  return fmt::format(
+      "has write_term {} above term {}; either these two are swapped, or the lease has gone back "
+      "to a lower token",
+      view["write_term"].dump(), view["term"].dump());
+}
+
 }  // namespace
 
 std::string node_of(const std::string& connection) {
@@ -107,45 +149,16 @@ nlohmann::json usual_view(const Contents& contents, const Contents& first) {
   return view;
 }
 
-std::string mistake_in_view(const std::string& sql, const Reply& reply) {
-  if (!reply.error.empty() || !reply.parts.back().columns || reply.parts.back().rows.size() > 1)
-    return fmt::format("returns {}; accepted: a SELECT with at most one row", reply.shown());
-  const nlohmann::json view = view_in(reply.parts.back());
-  std::set<std::string> names;
-  for (const auto& [name, type] : reply.parts.back().columns.value()) {
-    if (!names.insert(name).second)
-      return fmt::format("has two columns named {}; give each its own name with AS", name);
-    if ((name == "term" || name == "write_term") && !types::is_number(type))
-      return fmt::format("has a {} that is not an integer; cast it, as in token::int", name);
-    if (name.find("writ") != name.npos && !view.contains("write_term"))
-      return fmt::format("has {} and no write_term, so fencing would be off; rename it", name);
+nlohmann::json view_member(const std::string& sql, const Reply& reply) {
+  using nlohmann::json;
+  // The code may create its tables later, but the first view decides whether `fencing` is on.
+  if (!reply.error.empty() && reply.error.at("code") == "42P01") {
+    const bool has_writes = sql.find("write_term") != std::string::npos;
+    return {{"view", has_writes ? json{{"term", 0}, {"write_term", 0}} : json::object()}};
   }
-  if (!view.contains("write_term")) return "";
-  if (!view.contains("term")) return "has write_term and no term; add the latest holder's token";
-  if (takes_greatest_write(sql)) {
-    return "takes the greatest token as write_term, which can never fall; take the token of the "
-           "last write, as with ORDER BY id DESC LIMIT 1";
-  }
-  if (!view["term"].is_number() || view["write_term"] <= view["term"]) return "";
-  return fmt::format(
-      "has write_term {} above term {}; either these two are swapped, or the lease has gone back "
-      "to a lower token",
-      view["write_term"].dump(), view["term"].dump());
-}
-
-nlohmann::json view_in(const Reply::Part& reply) {
-  SCRUTINEER_REQUIRES(reply.columns && reply.rows.size() <= 1);
-  nlohmann::json view = nlohmann::json::object();
-  for (std::size_t k = 0; const auto& [name, type] : reply.columns.value()) {
-    const Value value = reply.rows.empty() ? Value() : reply.rows[0][k++];
-    nlohmann::json& member = view[name] = value;
-    if (value.is_time()) member = nlohmann::json(member["now"]);
-    if (value.kind != Value::Kind::text) continue;
-    if (type == types::boolean) member = value.text == "t";
-    if (types::is_number(type) && nlohmann::json::accept(value.text))
-      member = nlohmann::json::parse(value.text);
-  }
-  return view;
+  if (const std::string mistake = mistake_in_view(sql, reply); !mistake.empty())
+    return {{"unsupported", "the adapter's view of the store " + mistake}};
+  return {{"view", view_in(reply.parts.back())}};
 }
 
 }  // namespace scrutineer::postgres

@@ -22,9 +22,7 @@ namespace scrutineer::postgres {
 /// Returns the view of an adapter without a query: the advisory locks, and the rows of each table
 /// that differ from the first ones.
 [[nodiscard]] nlohmann::json usual_view(const Contents& contents, const Contents& first);
-/// Returns what is wrong with the reply to the adapter's query, as the rest of a sentence, or "".
-[[nodiscard]] std::string mistake_in_view(const std::string& sql, const Reply& reply);
-/// Returns a member for each column of the query's row. REQUIRES: the reply has at most one row.
-[[nodiscard]] nlohmann::json view_in(const Reply::Part& reply);
+/// Returns the member `view` of an answer for the reply to the adapter's query, or `unsupported`.
+[[nodiscard]] nlohmann::json view_member(const std::string& sql, const Reply& reply);
 
 }  // namespace scrutineer::postgres
