@@ -36,6 +36,10 @@ target_sources(scrutineer_redis PRIVATE
   stores/redis/calls.cpp stores/redis/keyspace.cpp stores/redis/provider.cpp
   stores/redis/refusals.cpp stores/redis/resp.cpp stores/redis/server.cpp stores/redis/sessions.cpp)
 
+target_sources(scrutineer_etcd PRIVATE
+  stores/etcd/data.cpp stores/etcd/keys.cpp stores/etcd/messages.cpp stores/etcd/provider.cpp
+  stores/etcd/search_calls.cpp stores/etcd/tree.cpp)
+
 target_sources(scrutineer_simulation PRIVATE
   recovery/program_nodes.cpp
   simulation/cluster/connections.cpp simulation/cluster/socket_steps.cpp

@@ -9,7 +9,7 @@ namespace scrutineer::stores {
 std::string_view store_addressed_by(std::string_view first_bytes) {
   constexpr std::pair<std::string_view, const char*> openings[] = {
       {"kubernetes", R"([A-Z]+ /apis?[/ ?])"},
-      {"etcd", R"([A-Z]+ /(v2/(keys|machines|members)|v3(alpha|beta)?/|etcdserverpb\.))"},
+      {"etcd", R"([A-Z]+ /(v2/(keys|machines|members)|v3(alpha|beta)?/)|gRPC hello)"},
       // A client that is written by hand may send a command as a plain line.
       {"redis", R"(\*\d+\r\n\$|(?i:PING|HELLO|SETNX|EVAL|SET \S+ \S+ .*(NX|EX|PX))\s)"},
       // After its length, the message has version 3, or asks for TLS or GSSAPI.

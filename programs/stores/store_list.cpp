@@ -1,5 +1,6 @@
 // The list of stores. `node::hosted_stores` has their names for the wire.
 #include "model/contract.h"
+#include "programs/stores/etcd/provider.h"
 #include "programs/stores/postgres/provider.h"
 #include "programs/stores/redis/provider.h"
 #include "programs/stores/store.h"
@@ -12,6 +13,7 @@ std::unique_ptr<Provider> provider_of(std::string_view name, const std::filesyst
   // ---- kubernetes
 
   // ---- etcd
+  if (name == "etcd") return etcd::make_provider();
 
   SCRUTINEER_REQUIRES(name == "postgres");
   return postgres::make_provider(folder);

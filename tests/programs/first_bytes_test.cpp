@@ -15,6 +15,7 @@ TEST_CASE("the first bytes of a client tell its store") {
   CHECK(store_addressed_by("GET /apis/coordination.k8s.io/v1 HTTP/1.1\r\n") == "kubernetes");
   CHECK(store_addressed_by("PUT /v2/keys/job HTTP/1.1\r\n") == "etcd");
   CHECK(store_addressed_by("POST /v3/lease/grant HTTP/1.1\r\n") == "etcd");
+  CHECK(store_addressed_by("gRPC hello 0 0 \n") == "etcd");
 }
 
 TEST_CASE("the clients of Consul, memcached and ZooKeeper have no store") {
