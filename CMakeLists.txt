@@ -267,6 +267,7 @@ add_part(nodes each_case)      # JSON, for each call of a node program
 add_part(simulation each_case)
 add_part(stores each_case)
 add_part(etcd each_case)
+add_part(kubernetes each_case)
 add_part(postgres each_case)
 add_part(redis each_case)
 add_part(models each_case)

@@ -24,6 +24,12 @@ target_sources(scrutineer_stores PRIVATE stores/http.cpp stores/party.cpp stores
 target_sources(scrutineer_stores PRIVATE stores/protobuf.cpp)
 target_sources(scrutineer_stores PRIVATE stores/first_bytes.cpp)
 
+target_sources(scrutineer_kubernetes PRIVATE
+  stores/kubernetes/calls.cpp stores/kubernetes/encoding.cpp stores/kubernetes/history.cpp
+  stores/kubernetes/objects.cpp stores/kubernetes/patches.cpp stores/kubernetes/provider.cpp
+  stores/kubernetes/resources.cpp stores/kubernetes/selector.cpp stores/kubernetes/server.cpp
+  stores/kubernetes/validation.cpp)
+
 target_sources(scrutineer_postgres PRIVATE
   stores/postgres/connection.cpp stores/postgres/contents.cpp stores/postgres/database.cpp stores/postgres/engine.cpp
   stores/postgres/failures.cpp stores/postgres/journal.cpp stores/postgres/labels.cpp stores/postgres/migrations.cpp

@@ -1,6 +1,7 @@
 // The list of stores. `node::hosted_stores` has their names for the wire.
 #include "model/contract.h"
 #include "programs/stores/etcd/provider.h"
+#include "programs/stores/kubernetes/provider.h"
 #include "programs/stores/postgres/provider.h"
 #include "programs/stores/redis/provider.h"
 #include "programs/stores/store.h"
@@ -11,6 +12,7 @@ std::unique_ptr<Provider> provider_of(std::string_view name, const std::filesyst
   if (name == "redis") return redis::make_provider();
 
   // ---- kubernetes
+  if (name == "kubernetes") return kubernetes::make_provider();
 
   // ---- etcd
   if (name == "etcd") return etcd::make_provider();

@@ -40,7 +40,13 @@ class TroubleMaker : public SocketDriver {
     }
   }
 
-  bool cause(ServerId i, const Trouble& trouble) {
+  bool cause(ServerId i, Trouble trouble) {
+    const Form form = trouble.form;
+    if (!has_connection_errors_ && (form == Form::refused || is_silence(form)))
+      trouble.form = Form::rejected;
+    if (!has_connection_errors_ &&
+        (form == Form::lost_reply || form == Form::reset || form == Form::restart))
+      return false;
     return take({.kind = Kind::trouble, .node = i, .trouble = trouble});
   }
 
@@ -50,6 +56,12 @@ class TroubleMaker : public SocketDriver {
     return cluster.steps.size() < setup.depth_max * at(1 + ticks / 16) &&
            cluster.is_within_bounds();
   }
+
+ private:
+  // The user may check code that survives only the store's own errors.
+  const bool has_connection_errors_ =
+      find_setting(setup.values.table(), "connection_errors") == nullptr ||
+      setup.values["connection_errors"] != 0;
 };
 
 class SocketFaults final : TroubleMaker {
