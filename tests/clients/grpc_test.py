@@ -36,6 +36,15 @@ class Releases(unittest.TestCase):
         expect(simulate(), 1, "VIOLATED: election_safety")
 
     @only_with_all
+    def test_an_idle_channel_needs_connect(self):
+        edit("election.go", "var reply ", "if connections[peer].GetState() != 2 { // Ready\n"
+             "connections[peer].Connect()\nreturn false\n}\nvar reply ")
+        expect(simulate(), 2, "met no violation", "a lost leader is replaced")
+        edit("election.go", "connections[peer].Connect()", "")
+        edit("election.go", "grpc.NewClient", "grpc.Dial")
+        expect(simulate(), 1, "VIOLATED: recovers")
+
+    @only_with_all
     def test_older_ones_elect_a_leader(self):
         edit("election.go", '"google.golang.org/grpc/credentials/insecure"', "")
         edit("election.go", "WithTransportCredentials(insecure.NewCredentials())", "WithInsecure()")

@@ -14,6 +14,11 @@ case $3 in
   python_drafts) need_python redis fakeredis lupa kubernetes flask requests ;;
   debug) need_python && need_package delve && need_package golang-go ;;
   drafts) need_tools gofmt gopls && need_python ;;
+  connections)
+    need_python
+    need_package golang-google-grpc-dev
+    need_package golang-google-protobuf-dev
+    ;;
   go_alarms) need_package golang-github-google-uuid-dev ;;
   python_verdicts) need_python kubernetes ;;
   network) need_python requests httpx aiohttp flask fastapi uvicorn ;;

@@ -166,6 +166,8 @@ func Deliver(src int, m *Message) *sched.Goroutine {
 	if m.isReply {
 		takeReply(src, m)
 		return nil
+	} else if m.route["idle"] != nil {
+		return nil
 	} else if m.route["socket"] != nil {
 		sched.Spawn(handlers, func() { deliverToSocket(src, m) })
 		return nil

@@ -24,6 +24,7 @@ type incarnation struct {
 	givenUp          []int // The contexts of the calls with these ids have ended in the current step.
 	matching         matching
 	onSend           func(Outgoing)
+	connections
 	sockets
 	storeSockets
 	parsed map[string]*Message
@@ -37,7 +38,8 @@ var live = newIncarnation([]string{"127.0.0.1:40000"})
 
 func newIncarnation(addresses []string) *incarnation {
 	return &incarnation{addresses: addresses, services: map[string]any{}, ports: map[int]*Port{},
-		matching: byContent{}, parsed: parsedBodies}
+		matching: byContent{}, parsed: parsedBodies,
+		connections: connections{watches: map[int]*watch{}, isShutDown: map[int]bool{}}}
 }
 
 // Restart forgets all services and calls, and gives the nodes their usual addresses.

@@ -31,6 +31,7 @@ func (o Outgoing) parsed() *Message { return Incoming(o.body, o.id, o.replyTo) }
 // BeginStep empties the outbox.
 func BeginStep() {
 	live.outbox, live.replies, live.givenUp, live.events = nil, nil, nil, live.events[:0]
+	live.touched = live.touched[:0]
 }
 
 // GivenUp returns the ids of the calls that the current step has stopped waiting for.

@@ -165,13 +165,16 @@ func Dial(ctx context.Context, address string) error {
 	if err := ctx.Err(); err != nil {
 		return err
 	}
-	peer := numberOf(address)
-	if peer == node.Index || !sched.Fails(step.DialFault, "dial", address) {
+	if numberOf(address) == node.Index || !sched.Fails(step.DialFault, "dial", address) {
 		return nil
 	}
+	return refusalAt(address)
+}
+
+func refusalAt(address string) error {
 	host, port := split(address)
 	ip := net.ParseIP(host)
-	if peer >= 0 {
+	if peer := numberOf(address); peer >= 0 {
 		ip = TCPAddress(peer).IP
 	}
 	return &net.OpError{Op: "dial", Net: "tcp", Addr: &net.TCPAddr{IP: ip, Port: port},

@@ -29,11 +29,20 @@ func callBody(peer int, method string, args any, suffix string) []byte {
 
 // Call calls "Service.Method" at a peer, and waits for the reply or the end of the context.
 func Call(ctx context.Context, peer int, method string, args, reply any, d codec.Decoder) error {
-	name := method[strings.LastIndexByte(method, '.')+1:]
-	m, err := exchange(ctx, peer, name, callBody(peer, method, args, ""))
+	m, err := callService(ctx, peer, method, args)
 	if err != nil {
 		return err
-	} else if m.route["refused"] != nil {
+	}
+	return m.result(reply, d)
+}
+
+func callService(ctx context.Context, peer int, method string, args any) (*Message, error) {
+	name := method[strings.LastIndexByte(method, '.')+1:]
+	return exchange(ctx, peer, name, callBody(peer, method, args, ""))
+}
+
+func (m *Message) result(reply any, d codec.Decoder) error {
+	if m.route["refused"] != nil {
 		return ErrLost
 	} else if text, hasFailed := m.members["error"]; hasFailed {
 		return errors.New(jsonbuf.StringIn(text))

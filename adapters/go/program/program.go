@@ -46,6 +46,7 @@ type Facts struct {
 	// These say whether the code writes files, and whether it uses HTTP or gRPC.
 	HasFiles, HasServers bool
 	TriesLocks           bool // The code calls TryLock or TryRLock.
+	ReadsChannelStates   bool // The code asks a channel of gRPC for its state.
 	// Loggers has the paths of //scrutineer:logger, separated by spaces.
 	Loggers   string
 	Untested  string    // Untested says which clients are newer than the tested versions.

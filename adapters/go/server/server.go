@@ -182,7 +182,7 @@ func (s *server) waits() []byte {
 	waits := []string{}
 	if s.isNode && node.Intrusion == "" {
 		if s.goBack(); !node.IsOver() {
-			waits = sched.Waits()
+			waits = append(sched.Waits(), network.DeadEnds()...)
 		}
 	}
 	return append(jsonbuf.Member([]byte("{"), "waits", waits), '}')

@@ -86,6 +86,9 @@ func (m *simulation) takeStep(r *request) {
 		m.planPreemption(r)
 		m.runEvent(r)
 	}
+	if !node.IsOver() && network.WatchIdleConnections() {
+		sched.Settle()
+	}
 	crash.EndStep()
 	endStep(0)
 	s.endTrail()

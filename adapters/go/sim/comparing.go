@@ -4,6 +4,9 @@
 package sim
 
 import (
+	"time"
+
+	"scrutineer/network"
 	"scrutineer/program"
 	"scrutineer/sched"
 	"scrutineer/step"
@@ -26,6 +29,15 @@ func SendSignal(name string) {
 func SendFailure(kind string, at int) {
 	requireAlone()
 	sched.BeginStep(step.Options{Fault: step.Fault(kind), FaultAt: at})
+}
+
+// BreakConnections ends that kind of program's connections, as a fault of the network does.
+func BreakConnections() {
+	requireAlone()
+	network.WatchIdleConnections()
+	sched.Sleep(time.Millisecond)
+	network.Fail.Apply()
+	sched.Sleep(time.Millisecond)
 }
 
 // IsQuiet reports whether no goroutine is preempted or waits for a timer, so that the program has

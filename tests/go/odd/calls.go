@@ -5,6 +5,7 @@ package odd
 import (
 	"errors"
 	"fmt"
+	"io"
 	"net"
 	"net/rpc"
 	"reflect"
@@ -93,7 +94,9 @@ func init() {
 		})
 	}
 	oddities["call fails"] = func(n *node) {
-		n.client(func(c *rpc.Client) { n.expect(c.Call("Service.Refuse", 1, nil) != sim.ErrLost) })
+		n.client(func(c *rpc.Client) {
+			n.expect(c.Call("Service.Refuse", 1, nil) != io.ErrUnexpectedEOF)
+		})
 	}
 	oddities["handlers"] = func(n *node) {
 		n.client(func(c *rpc.Client) { _ = c.Call("Service.Wait", 1, nil) })

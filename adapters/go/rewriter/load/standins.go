@@ -66,7 +66,7 @@ func (p *Project) IsWrapped(path, typeName, method string) bool {
 
 // Each file of the stand-in needs this type of gRPC. The server's came with version 1.21.
 var neededOfGRPC = map[string]string{"client.go": "EmptyDialOption",
-	"server.go": "EmptyServerOption"}
+	"peer_links.go": "EmptyDialOption", "server.go": "EmptyServerOption"}
 
 // isTooNewForGRPC reports whether a file of the stand-in does not compile against the project's
 // gRPC. A vendored copy has no version, so a name decides.

@@ -184,6 +184,16 @@ func (r *rewriter) forgetsLoad() bool {
 	return isUsed["Disk"] && !isUsed["Load"]
 }
 
+func (r *rewriter) readsChannelStates() bool {
+	for _, x := range r.Info.Uses {
+		if x.Pkg() != nil && x.Pkg().Path() == importpath.GRPC &&
+			query.HasName("ClientConn.GetState ClientConn.WaitForStateChange", query.NameOf(x)) {
+			return true
+		}
+	}
+	return false
+}
+
 // hasSockets reports whether the nodes may exchange their own bytes. With net/rpc, a connection
 // only names a peer, and the listener must not get it.
 func (r *rewriter) hasSockets() bool {

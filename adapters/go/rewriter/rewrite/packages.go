@@ -271,6 +271,7 @@ import __program "scrutineer/program"
 		r.durations())
 	facts = fmt.Sprintf("HasSockets: %s, ReliesOn: %s, Functions: %s, Obstacles: %s, %s",
 		boolText(hasSockets), r.reliesOnText(), r.functionsText(), r.obstaclesText(), facts)
+	facts = fmt.Sprintf("ReadsChannelStates: %s, %s", boolText(r.readsChannelStates()), facts)
 	facts = fmt.Sprintf("Loggers: %q, Untested: %q, SharedIDs: %q, %s",
 		strings.Join(loggers.Declared, " "), strings.Join(r.Untested, "; "),
 		strings.Join(r.SharedIDs, ", "), facts)

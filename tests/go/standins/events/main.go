@@ -1,4 +1,4 @@
-// Signals, writes and dials that fail, addresses, and a codec of net/rpc.
+// Signals, writes and dials that fail, addresses, and the codecs and connections of net/rpc.
 package main
 
 import (
@@ -98,5 +98,6 @@ func main() {
 	writes()
 	dials()
 	codecs()
+	connections()
 	addresses()
 }

@@ -76,6 +76,7 @@ func show(note *pb.Note, err error) { fmt.Println(note.GetText(), status.Code(er
 func main() {
 	marshalMaps()
 	encoding.RegisterCodec(codec{})
+	states()
 	listener, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		log.Fatal(err)

@@ -1,7 +1,6 @@
 package rpc
 
 import (
-	"errors"
 	"io"
 	"net"
 	"net/rpc"
@@ -14,33 +13,35 @@ import (
 )
 
 type Client struct {
-	peer     int
-	isClosed bool
-	isJSON   bool
-	codec    rpc.ClientCodec // Only NewClientWithCodec sets a codec.
+	connection *network.Connection
+	isClosed   bool
+	isJSON     bool
+	codec      rpc.ClientCodec // NewClientWithCodec sets this instead of a connection.
 }
 
 func Dial(protocol, address string) (*Client, error) {
-	peer := network.Number(address)
+	network.Number(address) // It refuses an address that no node has, even if the dial fails.
 	if _, err := nets.Dial(protocol, address); err != nil {
 		return nil, err
 	}
-	return &Client{peer: peer}, nil
+	return &Client{connection: network.NewConnection(address)}, nil
 }
 
 func DialHTTP(network, address string) (*Client, error)        { return Dial(network, address) }
 func DialHTTPPath(network, address, _ string) (*Client, error) { return Dial(network, address) }
 
-func peerOf(connection io.ReadWriteCloser) int {
+func connectionOf(connection io.ReadWriteCloser) *network.Connection {
 	dialled, ok := connection.(net.Conn)
 	if !ok {
 		sched.Refuse("a client of net/rpc needs the result of net.Dial; use sim.Call for another " +
 			"transport")
 	}
-	return network.Number(dialled.RemoteAddr().String())
+	return network.NewConnection(dialled.RemoteAddr().String())
 }
 
-func NewClient(connection io.ReadWriteCloser) *Client { return &Client{peer: peerOf(connection)} }
+func NewClient(connection io.ReadWriteCloser) *Client {
+	return &Client{connection: connectionOf(connection)}
+}
 
 // AsJSON makes the client encode its calls as jsonrpc does.
 func AsJSON(c *Client) *Client {
@@ -57,6 +58,7 @@ func (c *Client) Close() error {
 	if c.isClosed = true; c.codec != nil {
 		return c.codec.Close()
 	}
+	c.connection.Close()
 	return nil
 }
 
@@ -69,11 +71,7 @@ func (c *Client) Call(method string, args, reply any) error {
 	} else if c.isJSON {
 		pass = codec.PassJSON
 	}
-	err := callWith(pass, c.peer, method, args, reply)
-	if err == nil || errors.Is(err, network.ErrLost) {
-		return err
-	}
-	return rpc.ServerError(err.Error())
+	return callWith(pass, c.connection, method, args, reply)
 }
 
 var site = &program.Site{Where: "the goroutine of rpc.Client.Go", Names: []string{"call"}}

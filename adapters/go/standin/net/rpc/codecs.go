@@ -33,7 +33,7 @@ func NewClientWithCodec(codec rpc.ClientCodec) *Client { return &Client{codec: c
 // response back.
 type codecCall struct {
 	isOpen, isWritten bool
-	peer              int
+	connection        *network.Connection
 	method            string
 	serial            uint64 `state:"-"`
 	args, reply       any
@@ -82,11 +82,11 @@ func callThrough(own rpc.ClientCodec, method string, args, reply any) error {
 	if reply != nil { // A reply may leave fields as they are, so it starts from a copy.
 		p.reply = codec.CopyPublic(reply)
 	}
-	err := callWith(codec.PassJSON, p.peer, p.method, p.args, p.reply)
-	if errors.Is(err, network.ErrLost) {
-		return err
+	err := callWith(codec.PassJSON, p.connection, p.method, p.args, p.reply)
+	if failure, isOfServer := err.(rpc.ServerError); isOfServer {
+		p.failure = string(failure)
 	} else if err != nil {
-		p.failure = err.Error()
+		return err
 	}
 	var response rpc.Response
 	if err := own.ReadResponseHeader(&response); err != nil {
@@ -101,16 +101,19 @@ func callThrough(own rpc.ClientCodec, method string, args, reply any) error {
 }
 
 type jsonCodec struct {
-	peer       int
-	connection io.Closer
+	connection *network.Connection
+	socket     io.Closer
 }
 
 // NewJSONCodec implements jsonrpc.NewClientCodec.
 func NewJSONCodec(connection io.ReadWriteCloser) rpc.ClientCodec {
-	return &jsonCodec{peerOf(connection), connection}
+	return &jsonCodec{connectionOf(connection), connection}
 }
 
-func (c *jsonCodec) Close() error { return c.connection.Close() }
+func (c *jsonCodec) Close() error {
+	c.connection.Close()
+	return c.socket.Close()
+}
 
 func (c *jsonCodec) WriteRequest(request *rpc.Request, args any) error {
 	p := currentCall()
@@ -119,7 +122,8 @@ func (c *jsonCodec) WriteRequest(request *rpc.Request, args any) error {
 	} else if _, err := json.Marshal(args); err != nil {
 		return err
 	}
-	p.isWritten, p.peer, p.method, p.serial = true, c.peer, request.ServiceMethod, request.Seq
+	p.isWritten, p.connection = true, c.connection
+	p.method, p.serial = request.ServiceMethod, request.Seq
 	if args != nil {
 		p.args = codec.CopyPublic(args)
 	}

@@ -1,8 +1,9 @@
 package rpc
 
 import (
-	"context"
 	"fmt"
+	"io"
+	"net/rpc"
 	"reflect"
 
 	"scrutineer/codec"
@@ -23,9 +24,16 @@ func gobFor(args, reply any) encoding {
 
 // callWith makes a call whose messages carry whole values. It passes the arguments through the real
 // encoding before they leave, and the reply after it has arrived.
-func callWith(pass encoding, peer int, method string, args, reply any) error {
+func callWith(pass encoding, c *network.Connection, method string, args, reply any) error {
+	if c.HasEnded() { // The real client never dials again.
+		return rpc.ErrShutdown
+	}
 	call := func(args, reply any, d codec.Decoder) error {
-		return network.Call(context.Background(), peer, method, args, reply, d)
+		err := c.Call(method, args, reply, d)
+		if err == nil || err == io.ErrUnexpectedEOF || err == network.ErrLost {
+			return err
+		}
+		return rpc.ServerError(err.Error())
 	}
 	if pass == nil {
 		return call(args, reply, codec.Decoder{SkipsZeros: true})

@@ -4,6 +4,7 @@
 package outside
 
 import (
+	"net"
 	"os"
 	"syscall"
 	"time"
@@ -28,6 +29,12 @@ func WithoutRoom(at int, f func()) {
 	_ = syscall.Setrlimit(syscall.RLIMIT_FSIZE, &syscall.Rlimit{Max: usual.Max})
 	defer func() { _ = syscall.Setrlimit(syscall.RLIMIT_FSIZE, &usual) }()
 	f()
+}
+
+// Break closes the next connection, and returns when its client has noticed.
+func Break(accepted chan net.Conn) {
+	_ = (<-accepted).Close()
+	time.Sleep(300 * time.Millisecond)
 }
 
 func failNextDial() {}

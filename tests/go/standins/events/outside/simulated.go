@@ -3,6 +3,7 @@
 package outside
 
 import (
+	"net"
 	"syscall"
 	"time"
 
@@ -25,5 +26,7 @@ func WithoutRoom(at int, f func()) {
 	sim.SendFailure("write", at)
 	f()
 }
+
+func Break(chan net.Conn) { sim.BreakConnections() }
 
 func failNextDial() { sim.SendFailure("dial", 1) }
