@@ -8,7 +8,7 @@ RUN /scrutineer/bootstrap dist
 FROM golang:1.26-trixie
 COPY --from=build /scrutineer/build/release/dist/*.deb /tmp/
 RUN apt-get update \
- && apt-get install -y --no-install-recommends /tmp/*.deb python3-venv postgresql \
+ && apt-get install -y --no-install-recommends /tmp/*.deb python3-venv postgresql redis-server \
       openjdk-25-jdk-headless maven \
  && rm -rf /tmp/*.deb /var/lib/apt/lists
 
@@ -19,10 +19,8 @@ ENV XDG_CACHE_HOME=/cache \
     PATH=/cache/python/bin:$PATH \
     PYTHONPATH=/usr/share/doc/scrutineer/adapters/python
 
-# Every check of Python needs greenlet. The other packages are the simulated Redis.
-RUN python3 -m venv /cache/python \
- && pip install greenlet fakeredis lupa \
- && go mod download github.com/alicebob/miniredis/v2@v2.41.0 github.com/yuin/gopher-lua@v1.1.1
+# Every check of Python needs greenlet.
+RUN python3 -m venv /cache/python && pip install greenlet
 
 WORKDIR /src
 ENTRYPOINT ["scrutineer"]

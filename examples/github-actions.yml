@@ -66,6 +66,12 @@ jobs:
           tar -xzf "$RUNNER_TEMP"/package/*.tar.gz -C "$RUNNER_TEMP/scrutineer" --strip-components 1
           echo "$RUNNER_TEMP/scrutineer/bin" >> "$GITHUB_PATH"
 
+      # An election in Redis runs on a private server. Without one, delete this step.
+      - name: Get Redis
+        run: |
+          command -v redis-server ||
+            { sudo apt-get update && sudo apt-get install -y redis-server; }
+
       # Your files pick the steps of each language. The runner has PostgreSQL and Maven.
       # go.mod may name a Go that is too old for Scrutineer. A newer Go keeps its semantics.
       - if: hashFiles('go.mod') != ''
@@ -73,20 +79,18 @@ jobs:
         with:
           go-version: '1.27'
 
-      # A check of Go never uses the network. The second line gets the simulated Redis.
+      # A check of Go never uses the network.
       - name: Get the modules for Go
         if: hashFiles('go.mod') != ''
-        run: |
-          go mod download
-          go mod download github.com/alicebob/miniredis/v2@v2.41.0 github.com/yuin/gopher-lua@v1.1.1
+        run: go mod download
 
       - if: hashFiles('**/*.py') != ''
         uses: actions/setup-python@v6
         with:
           python-version: '3.13'
 
-      # Every check of Python needs greenlet. The other two are the simulated Redis. If you list
-      # your dependencies elsewhere, as in Poetry's own table, install them here.
+      # Every check of Python needs greenlet. If you list your dependencies elsewhere, as in
+      # Poetry's own table, install them here.
       - name: Get the packages for Python
         if: hashFiles('**/*.py') != ''
         run: |
@@ -99,7 +103,7 @@ jobs:
           project = tomllib.load(sys.stdin.buffer).get("project", {})
           print(*project.get("dependencies", []), sep="\n")' < pyproject.toml > "$list"
           fi
-          python3 -m pip install -r "$list" greenlet fakeredis lupa
+          python3 -m pip install -r "$list" greenlet
 
       # Older code needs JDK 25 too. The check lets Maven get the jars.
       - if: hashFiles('pom.xml') != ''

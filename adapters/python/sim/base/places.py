@@ -15,7 +15,7 @@ PACKAGE = __name__.partition(".")[0]  # It is not "sim" if the user has a module
 RUNTIME = (os.path.dirname(os.path.dirname(__file__)) + os.sep, wire.__file__, "<")
 STANDARD_LIBRARY = os.path.dirname(os.__file__) + os.sep
 # The runtime adapts these packages. Loggers run only for traces, so nothing may depend on them.
-SERVICES = {"logging", "loguru", "structlog", "redis", "fakeredis", "kubernetes", "urllib3",
+SERVICES = {"logging", "loguru", "structlog", "redis", "kubernetes", "urllib3",
             "requests", "httpx", "aiohttp", "werkzeug", "uvicorn", "filelock", "psycopg",
             "psycopg_pool"}
 

@@ -12,7 +12,7 @@ import shlex
 import sys
 
 SCRIPTS = os.path.dirname(os.path.abspath(__file__))
-NEEDS = {"sim.redis": ["redis", "fakeredis", "lupa"], "sim.kubernetes": ["kubernetes"]}
+NEEDS = {"sim.kubernetes": ["kubernetes"]}
 
 
 def parsed(path: str) -> ast.Module:

@@ -1,7 +1,7 @@
 """Turns each request to an address that no node has into a call of the store.
 
 Versions and times stay as they are, so no state repeats, and only a simulation runs this. A store
-only answers, so a watch asks it once in each tick, as a subscriber of Redis does.
+only answers, so a watch asks it once in each tick.
 """
 import errno
 import http

@@ -9,12 +9,9 @@ import (
 	"bytes"
 	"context"
 	"reflect"
-	"strconv"
 	"strings"
 
-	_ "scrutineer/clients/redis/engine"
 	"scrutineer/clients/redis/link"
-	"scrutineer/clients/redis/store"
 	"scrutineer/sched"
 	simstate "scrutineer/state"
 )
@@ -54,7 +51,7 @@ func (c *baseClient) simPool() *simPool {
 	p, isOurs := c.connPool.(*simPool)
 	if !isOurs {
 		sched.Refuse("a single connection of go-redis is not supported; use the client itself, or " +
-			store.Replace)
+			link.Replace)
 	}
 	return p
 }
@@ -79,21 +76,23 @@ const (
 func (c *baseClient) simRun(ctx context.Context, cmds []Cmder, batch simBatch) error {
 	replies, err := c.simReplies(ctx, cmds, batch)
 	for _, cmd := range cmds {
-		if err == link.Aborted && simKeepsQueueErrors && store.IsWrite(cmd.Name()) {
+		if err == link.Aborted && simKeepsQueueErrors && link.IsWrite(cmd.Name()) {
 			simSetErr(cmd, simParsed(link.ReadOnly))
 		}
 	}
 	if rejection, ok := err.(link.Rejection); ok {
 		err = simParsed(rejection)
-	} else if err == nil && len(replies) < len(cmds) {
-		err = TxFailedErr
+	} else if err == nil && batch == simTransaction {
+		if _, replies, _ = strings.Cut(replies, "\r\n"); replies == "" && len(cmds) > 0 {
+			err = TxFailedErr
+		}
 	}
 	if err != nil {
 		setCmdsErr(cmds, err)
 		return err
 	}
-	for i, cmd := range cmds {
-		simReader.Reset(strings.NewReader(replies[i]))
+	simReader.Reset(strings.NewReader(replies))
+	for _, cmd := range cmds {
 		simSetErr(cmd, cmd.readReply(simReader))
 	}
 	return cmdsFirstErr(cmds)
@@ -107,24 +106,23 @@ func simParsed(rejection link.Rejection) error {
 	return new(StatusCmd).readReply(simReader)
 }
 
-func (c *baseClient) simReplies(ctx context.Context, cmds []Cmder, batch simBatch,
-) ([]string, error) {
+func (c *baseClient) simReplies(ctx context.Context, cmds []Cmder, batch simBatch) (string, error) {
 	sched.Admit()
-	var commands []store.Command
+	var commands []link.Command
 	for _, cmd := range cmds {
 		var written bytes.Buffer
 		writer := simWriter(&written)
 		if err := writeCmd(writer, cmd); err != nil {
-			return nil, err
+			return "", err
 		} else if old, isBuffered := any(writer).(interface{ Flush() error }); isBuffered {
 			_ = old.Flush() // A Buffer never fails.
 		}
-		_, isUntyped := cmd.(*Cmd)
-		commands = append(commands, link.Command(written.String(), isUntyped && c.opt.simHasRESP3()))
+		commands = append(commands, link.Parse(written.String()))
 	}
 	o, p := c.opt, c.simPool()
 	exchange := link.Exchange{Context: ctx, Pool: p.pool, Session: p.session, Heeds: o.simHeeds(),
-		Server: o.Addr + "/" + strconv.Itoa(o.DB), Timeout: o.ReadTimeout, Retries: o.MaxRetries,
+		Target:  link.Target{Server: o.Addr, Database: o.DB, Protocol: o.simProtocol()},
+		Timeout: o.ReadTimeout, Retries: o.MaxRetries,
 		MinBackoff: o.MinRetryBackoff, MaxBackoff: o.MaxRetryBackoff,
 		FailsWithFirst: batch == simAlone || simPipelineFailsWithFirst}
 	return exchange.Run(commands, batch == simTransaction)

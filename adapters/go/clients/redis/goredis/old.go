@@ -20,7 +20,7 @@ const simPipelineFailsWithFirst = false
 
 var simReader, simWriter, simErrClosed = proto.NewReader(nil), proto.NewWriter, pool.ErrClosed
 
-func (*Options) simHasRESP3() bool { return false }
+func (*Options) simProtocol() int { return 2 }
 
 func simClone(given *Options) *Options {
 	if given.MaxRetries > 0 && given.MinRetryBackoff > 100*time.Millisecond {

@@ -5,7 +5,7 @@
 package redis
 
 import (
-	"scrutineer/clients/redis/store"
+	"scrutineer/clients/redis/link"
 	"scrutineer/sched"
 )
 
@@ -32,12 +32,12 @@ func NewSentinelClient(*Options) *SentinelClient {
 }
 
 func (*Client) pubSub() *PubSub {
-	sched.Refuse("a subscription of Redis is not supported: the store never sends by itself; " +
-		store.Replace)
+	sched.Refuse("a subscription of Redis is not supported: in a search the store only answers; " +
+		link.Replace)
 	return nil
 }
 
 func (*Client) PoolStats() *PoolStats {
-	sched.Refuse("PoolStats is not supported, since the client has no connections; " + store.Replace)
+	sched.Refuse("PoolStats is not supported, since the client has no connections; " + link.Replace)
 	return nil
 }

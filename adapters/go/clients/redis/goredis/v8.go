@@ -25,4 +25,4 @@ func NewClient(options *Options) *Client {
 
 func (*Options) simHeeds() link.Heeds { return link.HeedsAll }
 
-func (*Options) simHasRESP3() bool { return false }
+func (*Options) simProtocol() int { return 2 }

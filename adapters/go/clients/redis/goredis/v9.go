@@ -48,7 +48,10 @@ func (o *Options) simHeeds() link.Heeds {
 	return link.HeedsDeadline
 }
 
-func (o *Options) simHasRESP3() bool {
+func (o *Options) simProtocol() int {
 	protocol := reflect.ValueOf(o).Elem().FieldByName("Protocol") // Early versions lack this field.
-	return !protocol.IsValid() || protocol.Int() != 2
+	if protocol.IsValid() && protocol.Int() == 2 {
+		return 2
+	}
+	return 3
 }

@@ -4,7 +4,6 @@ package link
 
 import (
 	"context"
-	"encoding/json"
 	"fmt"
 	"io"
 	"net"
@@ -12,7 +11,6 @@ import (
 	"syscall"
 	"time"
 
-	"scrutineer/clients/redis/store"
 	"scrutineer/datastore"
 	"scrutineer/program"
 	"scrutineer/random"
@@ -41,7 +39,7 @@ type Exchange struct {
 	Context                         context.Context
 	Pool                            *Pool
 	Session                         *Session // Only calls inside Watch have a session.
-	Server                          string
+	Target                          Target
 	Heeds                           Heeds
 	Retries                         int
 	Timeout, MinBackoff, MaxBackoff time.Duration
@@ -49,9 +47,9 @@ type Exchange struct {
 	// the caller's line, so the state can omit it.
 	FailsWithFirst bool `state:"-"`
 
-	calls   []store.Call
+	calls   []call
 	attempt int
-	values  []json.RawMessage // The current attempt has received these replies.
+	values  []string // The current attempt has received these replies.
 }
 
 var (
@@ -72,8 +70,8 @@ func (d deadlineError) Error() string     { return fmt.Sprint(d.end, ": ", d.OpE
 func (d deadlineError) Is(err error) bool { return err == d.end }
 func (d deadlineError) Unwrap() error     { return d.OpError }
 
-// Run returns the replies in RESP. It returns none if a watched key has aborted the transaction.
-func (e *Exchange) Run(commands []store.Command, isAtomic bool) (replies []string, err error) {
+// Run returns the replies in RESP. A transaction has only the reply to its EXEC.
+func (e *Exchange) Run(commands []Command, isAtomic bool) (replies string, err error) {
 	frame := sched.Enter()
 	defer frame.Leave()
 	frame.At(exchanges, e)
@@ -92,12 +90,10 @@ func (e *Exchange) Run(commands []store.Command, isAtomic bool) (replies []strin
 		}
 	}
 	if err != nil {
-		return nil, err
-	} else if isAtomic {
-		return store.EachToRESP(e.values[0]), nil
+		return "", err
 	}
 	for _, value := range e.values {
-		replies = append(replies, store.ToRESP(value))
+		replies += unescaped(value)
 	}
 	return replies, nil
 }

@@ -3,31 +3,32 @@ package link
 import (
 	"time"
 
-	"scrutineer/clients/redis/store"
+	"scrutineer/clock"
 	"scrutineer/datastore"
+	"scrutineer/jsonbuf"
 	"scrutineer/sched"
 )
 
 func init() {
-	datastore.Offer(datastore.Client{Name: "Redis", NewBackend: store.New, Prepare: refuseFencing,
-		Hides: []string{"script", "server", "rounds", "slot", "watch", "extends"},
+	datastore.Offer(datastore.Client{Name: "Redis", Sockets: true, Prepare: refuseFencing,
+		Announce: func(hello jsonbuf.Object) {
+			hello["redis"] = jsonbuf.Object{"epoch": clock.Now().Add(-clock.SinceEpoch()).Unix()}
+		},
+		Hides: []string{"script", "server", "db", "protocol", "rounds", "watch", "extends", "resp"},
 		LeaveOut: []string{
 			// The hash already identifies the script.
 			"github.com/go-redsync/redsync/v4/redis.Script.Src",
-			"scrutineer/clients/redis/store.Command.Script", // The digest already identifies the script.
-			"github.com/bsm/redislock.Client.tmp"},          // This buffer only holds the last token.
+			"scrutineer/clients/redis/link.Command.Script", // The digest already identifies the script.
+			"github.com/bsm/redislock.Client.tmp"},         // This buffer only holds the last token.
 		ErrorTexts: []string{"EOF", errTimeout.Error(), string(ReadOnly), string(Aborted)},
-		ServerErrors: "the only error of Redis itself is READONLY for a write, which may still have " +
-			"taken effect, as when go-redis has repeated it after a lost reply",
+		ServerErrors: "the only error of Redis itself is READONLY for a write, which in a search takes " +
+			"effect only as an orphan",
 		Assumes: []string{
-			"an address of Redis means the same server at all nodes; go-redis always has a free " +
-				"connection, and its dialer and handshake never run",
-			"go-redis repeats a failed command as MaxRetries says, but no transaction. Each attempt, " +
-				"and each command of a pipeline, is a call; a backoff below a tick is part of the next",
-			"EVALSHA fails at once with NOSCRIPT unless its node has used SCRIPT LOAD",
-			"no code depends on the order of the keys, of a hash or of a set in Redis, or on how Lua " +
-				"writes a number of over 14 digits or a fraction",
-			"a WATCH ends the watch that an earlier, failed transaction of its node has left behind"}})
+			"in a search, go-redis always has a free connection, and its dialer and handshake never run",
+			"in a search, go-redis repeats a failed command as MaxRetries says, but no transaction. Each " +
+				"attempt, and each command of a pipeline, is a call; a backoff below a tick is part of " +
+				"the next",
+			"in a search, EVALSHA fails at once with NOSCRIPT unless its node has used SCRIPT LOAD"}})
 }
 
 func refuseFencing(options datastore.Options) {

@@ -3,10 +3,8 @@
 package link
 
 import (
-	"encoding/json"
 	"regexp"
 
-	"scrutineer/clients/redis/store"
 	"scrutineer/datastore"
 	"scrutineer/program"
 	"scrutineer/random"
@@ -30,12 +28,12 @@ var quotedWord = regexp.MustCompile(`["'](\w+)["']`)
 
 // rejectionOf returns "" for a command that a replica runs. A replica may have old data, so a
 // script can reach any write that it names.
-func rejectionOf(c store.Command) Rejection {
-	if store.IsWrite(c.Name) {
+func rejectionOf(c Command) Rejection {
+	if IsWrite(c.Name) {
 		return ReadOnly
 	}
 	for _, match := range quotedWord.FindAllStringSubmatch(c.Script, -1) {
-		if c.Name == "EVAL" && store.IsWrite(match[1]) {
+		if c.Name == "EVAL" && IsWrite(match[1]) {
 			return ReadOnly + Rejection(" script: "+c.Digest)
 		}
 	}
@@ -44,31 +42,31 @@ func rejectionOf(c store.Command) Rejection {
 
 // rejectionOfCall is like rejectionOf, but also covers transactions. It never aborts a transaction
 // that writes only in scripts: its reads would need results, which a failed call does not have.
-func rejectionOfCall(call store.Call) Rejection {
-	for _, c := range call.Commands {
-		if store.IsWrite(c.Name) {
+func rejectionOfCall(whole call) Rejection {
+	for _, c := range whole.Commands {
+		if IsWrite(c.Name) {
 			return Aborted
 		}
 	}
-	return rejectionOf(resolved(call.Command))
+	return rejectionOf(resolved(whole.Command))
 }
 
 // afterFailure chooses whether the present call has lost its connection or has reached a replica.
 // It makes no choice if go-redis would repeat the call in both cases.
-func (e *Exchange) afterFailure() (json.RawMessage, error) {
-	if !datastore.HasServerErrors() {
-		return nil, sim.ErrLost
+func (e *Exchange) afterFailure() (string, error) {
+	if !datastore.MayBeRejected() {
+		return "", sim.ErrLost
 	}
 	rejection := rejectionOfCall(e.calls[len(e.values)])
 	failsExchange := e.FailsWithFirst && e.values == nil
 	if rejection == "" || failsExchange && e.attempt < e.Retries || !reachesReplica() {
-		return nil, sim.ErrLost
+		return "", sim.ErrLost
 	} else if rejection == Aborted {
-		return nil, Aborted
+		return "", Aborted
 	} else if failsExchange && e.Session != nil { // The real client drops a connection to a replica.
 		e.Session.broken = rejection
 	}
-	return json.Marshal(store.Failure{Text: string(rejection)})
+	return "-" + string(rejection) + "\r\n", nil
 }
 
 var failures = &program.Site{Where: "a failed call of Redis"}

@@ -9,11 +9,9 @@ import (
 	"context"
 	"errors"
 	"net"
-	"strconv"
 	"strings"
 	"time"
 
-	_ "scrutineer/clients/redis/engine"
 	"scrutineer/clients/redis/link"
 )
 
@@ -35,8 +33,8 @@ func DialContext(ctx context.Context, _, address string, options ...DialOption) 
 		return nil, ctx.Err()
 	}
 	link.Begin()
-	return &simConn{link.Connection{Address: address, Database: strconv.Itoa(all.db)},
-		all.readTimeout}, nil
+	target := link.Target{Server: address, Database: all.db, Protocol: 2}
+	return &simConn{link.Connection{Target: target}, all.readTimeout}, nil
 }
 
 func (c *simConn) Err() error { return c.link.Broken }

@@ -17,10 +17,9 @@ import redis.asyncio
 from wire import Json
 
 from ... import store, versions
-from ...base import patching, remarks
+from ...base import patching
 from ...base.replacing import refuse_call
 from ...base.unsupported import refusal
-from ...redis_commands import SEE_LIST
 from ...sched.scheduler import Scheduler
 from ...state.registry import PARTS, ClientFrames, make_opaque, omit_frames
 from .. import backoff, calls
@@ -87,28 +86,21 @@ class SimulatedConnection:
     def fail(self, body: Json, error: BaseException) -> None:
         """Raises what the real connection raises, or leaves the server's error as the reply."""
         if isinstance(error, store.CallFailed):
-            kind = calls.pick_failure(["connection_error"],
-                                      [one for one in REJECTIONS if rejection_of(body, one)])
+            kind = calls.pick_failure(["connection_error"], [
+                one for one in REJECTIONS
+                if rejection_of(body, one) and not isinstance(error, calls.ReplyLost)])
             if kind in REJECTIONS:
                 return self.link.end_call(body, rejection_of(body, kind))
         self.link.close()
         if isinstance(error, TimeoutError):
-            self.note_slow_connect()
             raise redis.TimeoutError(str(error)) from error
         if isinstance(error, store.CallFailed):
             raise redis.ConnectionError(str(error)) from error
         raise error
 
-    def note_slow_connect(self) -> None:
-        limit = getattr(self, "socket_connect_timeout", None)
-        if self.retry._retries and limit and self.socket_timeout and limit > self.socket_timeout:
-            remarks.omit_runs(
-                f"redis-py connects again at once after a timeout, but a real connect may "
-                f"take {limit:g}s; let socket_connect_timeout be at most socket_timeout")
-
     def next_reply(self, disable_decoding: bool) -> Any:
         reply = self.link.replies.pop(0)
-        value = parsed(reply, self.link.protocol, self.encoder, disable_decoding)
+        value = parsed(reply, self.link.target["protocol"], self.encoder, disable_decoding)
         if isinstance(value, redis.ResponseError):
             raise value from (store.CallFailed() if reply in REJECTIONS.values() else None)
         return value
@@ -137,7 +129,7 @@ class Connection(SimulatedConnection):
             except BaseException as error:
                 self.fail(body, error)
             else:
-                self.link.take(body, reply["value"])
+                self.link.take(body, reply)
         return self.next_reply(disable_decoding)
 
 
@@ -161,7 +153,7 @@ class AsyncConnection(SimulatedConnection):
             except BaseException as error:
                 self.fail(body, error)
             else:
-                self.link.take(body, reply["value"])
+                self.link.take(body, reply)
         return self.next_reply(disable_decoding)
 
 
@@ -187,10 +179,10 @@ def connect_pool(kind: Any, ours: type) -> None:
 
     def make_connection(pool: Any) -> Any:
         if getattr(pool, "cache", None) is not None:
-            refuse_call("redis-py's client-side cache is used", "the fake never invalidates it")
+            refuse_call("redis-py's client-side cache is used", "a search never invalidates it")
         pool.connection_class = simulated_class(ours, pool.connection_class)
         connection = real(pool)
-        connection.link = Link(int(getattr(connection, "protocol", None) or 2))
+        connection.link = Link(connection)
         connection.pid = getattr(pool, "pid", None)
         at_restart(functools.partial(renew, pool))
         return connection
@@ -216,7 +208,7 @@ def without_random_id(real: Callable[..., None]) -> Callable[..., None]:
 
 class Info(dict[str, Any]):
     def __missing__(self, name: str) -> Any:
-        refuse_call(f"{name} is read from the INFO of Redis", f"the fake has {', '.join(self)}")
+        refuse_call(f"{name} is read from the INFO of Redis", f"the store has {', '.join(self)}")
 
     def get(self, name: str, default: Any = None) -> Any:
         return self[name]
@@ -264,8 +256,8 @@ def connect_clients(store_class: type[store.Store]) -> None:
         patching.wrap(module.ConnectionPool, "__init__", without_random_id)
         for pool in module.ConnectionPool, module.BlockingConnectionPool:
             connect_pool(pool, ours)
-        patching.replace(module.Redis, "monitor", refusal(
-            "the Redis command MONITOR is used", SEE_LIST))
+        patching.replace(module.client.PubSub, "execute_command", refusal(
+            "a subscription of Redis is used", "in a search the store only answers"))
         patching.wrap(module.Redis, "info", guarding_info)
         describe_state(module)
     patching.replace(redis.client.Pipeline, "__del__", drop_pipeline)

@@ -3,6 +3,7 @@
 Each command is one call, and so is a whole transaction. A script travels with each call.
 """
 import asyncio
+import contextlib
 import hashlib
 import re
 from collections.abc import Sequence
@@ -11,17 +12,16 @@ from typing import Any
 from wire import Json
 
 from ...base.replacing import refuse_call
+from ...clock import timestamps
 from ...clock.interface import Time
-from ...redis_commands import ALL_SHAPES, READS_CLOCK, SEE_LIST
 from ...sched.scheduler import Scheduler
 from ...standin import jitter
 from ...standin.chance.sources import Draws
 from .. import calls
 from ..calls import Calls
-from .replies import replies_to
+from .replies import OK, replies_to
 
-POLL = "POLL"  # This command is our own; see polling.py.
-COMMANDS = {*ALL_SHAPES, POLL}
+IN_HEX = "hex:"
 ROUNDINGS = {"ttl_is_exact": 0, "ttl_rounds_up": 1, "ttl_rounds_down": -1}
 imported_scripts: dict[str, str] = {}  # Imports have loaded these scripts. The keys are hashes.
 
@@ -37,31 +37,38 @@ def with_whole_ticks(arguments: Sequence[Any]) -> list[Any]:
     return words
 
 
+def escaped(word: bytes) -> str:
+    """JSON carries only texts, so other bytes travel as their digits."""
+    with contextlib.suppress(UnicodeDecodeError):
+        if not (text := word.decode()).startswith(IN_HEX):
+            return text
+    timestamps.to_wire(word.decode("latin-1"), False, "a call")  # The digits would hide one.
+    return IN_HEX + word.hex()
+
+
+def unescaped(text: str) -> bytes:
+    return bytes.fromhex(text[len(IN_HEX):]) if text.startswith(IN_HEX) else text.encode()
+
+
 def body_of(encoder: Any, arguments: Sequence[Any]) -> Json:
     command, rest = arguments[0], with_whole_ticks(arguments)[1:]
     texts: list[str] = (command.decode() if isinstance(command, bytes) else command).split()
-    name, *words = texts + [bytes(encoder.encode(one)).decode("latin-1") for one in rest]
+    name, *words = texts + [escaped(bytes(encoder.encode(one))) for one in rest]
     body: Json = {"type": name.upper(), "args": words}
     if body["type"] == "EVALSHA" and words and (script := script_of(words[0])):
         body["type"], words[0] = "EVAL", script
-    used = [] if body["type"] in ("EVALSHA", "SCRIPT", "WATCH", "UNWATCH") else [body["type"]]
     if body["type"] == "EVAL" and words:
         used = re.findall(r"""redis\.p?call\(\s*["'](\w+)["']\s*[,)]""", words[0])
         body.update(script=words.pop(0), calls=" ".join(dict.fromkeys(used)))
-    for one in used:
-        if one.upper() not in COMMANDS:
-            refuse_call(f"the Redis command {one.upper()} is used", SEE_LIST)
-    if body["type"] == "TTL" or re.search("""["']ttl["']""", body.get("script", ""), re.I):
-        body["rounds"] = ROUNDINGS[calls.pick_before_call(*ROUNDINGS)]
-    if timed := READS_CLOCK.intersection(map(str.upper, used)):
-        need_simulation(f"{min(timed)} reads the clock of Redis")
-        body["reads_clock"] = True
     return body
 
 
-def need_simulation(what: str) -> None:
-    if not Time.clock.has_shared_epoch:
-        refuse_call(what, "only a simulation can run this", search_only=True)
+def with_rounding(body: Json) -> Json:
+    """A real call falls between two ticks, so TTL may round either way."""
+    if any(one["type"] == "TTL" or re.search("""["']ttl["']""", one.get("script", ""), re.I)
+           for one in body.get("commands", [body])):
+        body["rounds"] = ROUNDINGS[calls.pick_before_call(*ROUNDINGS)]
+    return body
 
 
 def script_of(digest: str) -> str | None:
@@ -69,25 +76,28 @@ def script_of(digest: str) -> str | None:
     return imported_scripts.get(digest.lower()) or Calls.kept.get(f"script {digest.lower()}")
 
 
-def answer_locally(body: Json) -> Any:
+def answer_locally(body: Json) -> bytes:
     """Returns the reply to SCRIPT."""
     verb, *words = body["args"] or [""]
     if verb.upper() == "EXISTS" and words:
-        return [int(script_of(digest) is not None) for digest in words]
+        answers = [b":%d\r\n" % (script_of(digest) is not None) for digest in words]
+        return b"*%d\r\n%b" % (len(answers), b"".join(answers))
     if verb.upper() != "LOAD" or len(words) != 1:
-        refuse_call(f"the Redis command SCRIPT {verb.upper()} is used", SEE_LIST)
-    digest = hashlib.sha1(words[0].encode("latin-1")).hexdigest()
+        refuse_call(f"the Redis command SCRIPT {verb.upper()} is used",
+                    "a search has no state for it")
+    digest = hashlib.sha1(unescaped(words[0])).hexdigest()
     if Scheduler.current is Scheduler.outside:
         imported_scripts[digest] = words[0]
     else:
         Calls.kept[f"script {digest}"] = words[0]
-    return digest
+    return f"$40\r\n{digest}\r\n".encode()
 
 
 def bodies_of(encoder: Any, commands: Sequence[Sequence[Any]]) -> list[Json]:
     if len(commands) < 2 or (commands[0][0], commands[-1][0]) != ("MULTI", "EXEC"):
-        return [body_of(encoder, one) for one in commands]
-    return [{"type": "EXEC", "commands": [body_of(encoder, one) for one in commands[1:-1]]}]
+        return [with_rounding(body_of(encoder, one)) for one in commands]
+    queued = [body_of(encoder, one) for one in commands[1:-1]]
+    return [with_rounding({"type": "EXEC", "commands": queued})]
 
 
 def owner_name() -> str:
@@ -98,28 +108,31 @@ def owner_name() -> str:
 class Link:
     """Holds the state of one connection, which is empty while the connection is idle."""
 
-    def __init__(self, protocol: int) -> None:
-        self.protocol = protocol
+    def __init__(self, connection: Any) -> None:
+        server = getattr(connection, "path", "") or f"{connection.host}:{connection.port}"
+        # Each call has these members.
+        self.target: Json = {"server": server, "db": int(connection.db or 0),
+                       "protocol": int(getattr(connection, "protocol", None) or 2)}
         self.bodies: list[Json] = []  # Each becomes a call once the client waits for its reply.
         self.replies: list[bytes] = []
-        self.watch = ""  # The module watches.py explains the name of a watch.
+        self.watch = ""  # A watch has the name of its thread or task, and a token.
 
     def next_call(self) -> Json | None:
         """Returns the call that brings the next reply, or None if that reply is there."""
         if self.replies:
             return None
         if not self.bodies:
-            refuse_call("a connection of Redis is read without a command", "the fake never pushes")
+            refuse_call("a connection of Redis is read without a command",
+                        "in a search the store only answers")
         body = self.bodies.pop(0)
         if body["type"] == "SCRIPT":
-            self.take(body, answer_locally(body))
+            self.end_call(body, [answer_locally(body)])
         elif body["type"] == "UNWATCH" and (not self.watch or Scheduler.is_dropping):
-            self.take(body, "OK")
-        elif body["type"] in ("MGET", "WATCH") and not body["args"]:
-            text = f"wrong number of arguments for '{body['type'].lower()}' command"
-            self.take(body, {"error": text})
+            self.end_call(body, [OK])
+        elif body["type"] == "WATCH" and not body["args"]:
+            self.end_call(body, [b"-ERR wrong number of arguments for 'watch' command\r\n"])
         else:
-            return self.with_watch(body)
+            return {**self.with_watch(body), **self.target}
         return None
 
     def with_watch(self, body: Json) -> Json:
@@ -134,8 +147,12 @@ class Link:
                         "watch all keys with one")
         return {**body, "watch": self.watch}
 
-    def take(self, body: Json, value: Any) -> None:
-        self.end_call(body, replies_to(body, value, self.protocol))
+    def take(self, body: Json, reply: Json) -> None:
+        if "ttl" in reply:
+            Time.clock.whole_ticks(reply["ttl"] / 1000, f"the key {reply['key']}'s lifetime")
+        if reply["type"] == "Refused":
+            refuse_call(reply["what"], reply["advice"])
+        self.end_call(body, replies_to(body, unescaped(reply["resp"])))
 
     def end_call(self, body: Json, replies: list[bytes]) -> None:
         self.replies = replies
