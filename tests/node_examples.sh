@@ -207,7 +207,7 @@ case $3 in
   etcd) need_tools go && need_package golang-etcd-server-dev ;;
   c-raft) need_package libraft-dev && need_package libjansson-dev ;;
   pysyncobj) need_package python3-pysyncobj ;;
-  redis-lock) need_python redis fakeredis lupa ;;
+  redis-lock) need_tools redis-server && need_python redis ;;
   kubernetes) need_python kubernetes ;;
   sql | peers) need_python ;;
 esac

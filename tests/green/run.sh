@@ -9,9 +9,9 @@ here=$(CDPATH='' cd -- "$(dirname -- "$0")" && pwd)
 . "$here/../skipping.sh"
 need_tools go
 case $3 in
-  estimates | gates | simulation | stops | stores) need_python redis fakeredis lupa ;;
-  python_option) need_python redis fakeredis lupa loguru structlog ;;
-  python_drafts) need_python redis fakeredis lupa kubernetes flask requests ;;
+  estimates | gates | simulation | stops | stores) need_tools redis-server && need_python redis ;;
+  python_option) need_tools redis-server && need_python redis loguru structlog ;;
+  python_drafts) need_tools redis-server && need_python redis kubernetes flask requests ;;
   debug) need_python && need_package delve && need_package golang-go ;;
   drafts) need_tools gofmt gopls && need_python ;;
   connections)
@@ -28,7 +28,7 @@ case $3 in
     "$here/../../adapters/java/run" jdk >/dev/null || need_tools "JDK 25"
     ;;
   page) need_tools chromium && need_python ;;
-  source) need_tools chromium && need_python redis fakeredis lupa ;;
+  source) need_tools chromium redis-server && need_python redis ;;
   docker) need_package python3-venv ;;
   workflow) need_tools git cpack shellcheck && need_python yaml ;;
   *) need_python ;;

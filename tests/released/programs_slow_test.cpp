@@ -131,7 +131,8 @@ TEST_CASE("released: the traces of Java and of PostgreSQL replay on their code")
 }
 
 TEST_CASE("released: a sampled gate passes, and the kept finding of a lease fails until its fix") {
-  if (!has_tool("go") || !has_python_modules({"greenlet", "redis", "fakeredis", "lupa"})) return;
+  if (!has_tool("go") || !has_tool("redis-server") || !has_python_modules({"greenlet", "redis"}))
+    return;
   const ReleasedCopy copy("62484681");
   const ProgramResult swept = copy.run("XDG_CACHE_HOME='" + test_paths::artefacts() +
                                        "/go-cache' scrutineer suite swept.toml --strict");
@@ -156,20 +157,16 @@ TEST_CASE("released: the adapters in Go find their bugs again") {
   expect_violation_of(copy, "go-lease.json", "scrutineer check --go lease");
 }
 
-// A user has the folder on PYTHONPATH, which follows the checkout, or has installed a copy of it.
-TEST_CASE("released: the adapter of redis-py finds its bug again, with either package `sim`") {
-  if (!has_python_modules({"greenlet", "redis", "fakeredis", "lupa"})) return;
+TEST_CASE("released: the adapter of redis-py finds its bug again under --node") {
+  if (!has_tool("redis-server") || !has_python_modules({"greenlet", "redis"})) return;
   const ReleasedCopy copy("0840cc01");
-  copy.unpack_documents();
   const std::string node = " --node \"${PYTHON:-/usr/bin/python3} -B redis/adapter.py\"";
-  for (const std::string& tree : {test_paths::source(), copy.path("model")}) {
-    INFO(tree);
-    const std::string program = "PYTHONPATH='" + tree + "/adapters/python' scrutineer ";
-    const ProgramResult replayed = copy.run(program + "replay redis.json" + node);
-    CHECK_MESSAGE(replayed.exit_status == 0, replayed.out << replayed.err);
-    expect_violation_of(copy, "redis.json",
-                        program + "check --set memory=1 --set max_delay=2" + node);
-  }
+  const std::string program =
+      "PYTHONPATH='" + test_paths::source() + "/adapters/python' scrutineer ";
+  const ProgramResult replayed = copy.run(program + "replay redis.json" + node);
+  CHECK_MESSAGE(replayed.exit_status == 0, replayed.out << replayed.err);
+  expect_violation_of(copy, "redis.json",
+                      program + "check --set memory=1 --set max_delay=2" + node);
 }
 
 }  // namespace scrutineer::test

@@ -15,7 +15,7 @@ SIM = Path(importlib.util.find_spec("sim").origin).parent
 # A module may import from its own part, and from the parts in earlier rows.
 LAYERS = [
     ["base", "draft", "scripts"],
-    ["clock", "versions", "redis_commands"],
+    ["clock", "versions"],
     ["choice"],
     ["sched"],
     ["state"],

@@ -11,14 +11,14 @@ here=$(CDPATH='' cd -- "$(dirname -- "$0")" && pwd)
 name=${1:?usage: run.sh NAME [CASE...]}
 shift
 case $name in
-  *redis* | expiry | transactions) need_tools redis-server && need_python redis fakeredis lupa ;;
+  *redis* | expiry | transactions) need_tools redis-server && need_python redis ;;
   frameworks) need_python django fastapi sqlalchemy prometheus-client ;;
   grpc) need_python grpcio protobuf ;;
   kubernetes*) need_python kubernetes ;;
   network) need_python requests httpx aiohttp flask django fastapi uvicorn ;;
   obstacles) need_python eventlet gevent ;;
   web) need_tools etcd && need_python etcd etcd3 etcd3gw kubernetes aiohttp httpx ;;
-  *stores) need_python redis fakeredis lupa kubernetes ;;
+  *stores) need_tools redis-server && need_python redis kubernetes ;;
   whole_clients) need_tools redis-server && need_python redis requests httpx aiohttp ;;
   *) need_python ;;
 esac

@@ -17,8 +17,8 @@ func (p *Project) chooseClient(stores map[string]bool) {
 		isImplied := p.Listed[c.ElectionPackage] != nil && p.Client.Name == "" && len(stores) == 0 &&
 			p.fits(c)
 		// The draft will select this client, so its unpatched code need never be compiled.
-		if p.IsForDraft && p.imports(c) && c.NeedsMiniredis && p.Client.Name == "" && len(stores) == 0 {
-			isImplied = try.Catch(func() { p.listMiniredis() }) == nil
+		if p.IsForDraft && p.imports(c) && c.Name == "Redis" && p.Client.Name == "" && len(stores) == 0 {
+			isImplied = true
 		}
 		if !stores[c.Name] && !isImplied {
 			continue
@@ -44,13 +44,6 @@ func (p *Project) prepareClient() {
 	// Little of this code ever runs, so a quick compilation matters more than optimisation.
 	for _, pattern := range p.Client.NotRewritten {
 		p.AddCompilerFlags(pattern, "-N -l -dwarf=false")
-	}
-	if p.Client.NeedsMiniredis {
-		for _, one := range p.listMiniredis() {
-			if p.Listed[one.ImportPath] == nil {
-				one.Path, p.Listed[one.ImportPath] = one.ImportPath, one
-			}
-		}
 	}
 }
 

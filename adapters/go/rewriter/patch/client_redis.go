@@ -34,7 +34,7 @@ func redisClient() *Client {
 		"(*baseClient).process (*baseClient).processPipeline (*baseClient).processTxPipeline")
 	connections := []Patch{{File: "redis/redigo/conn.go", Replaces: "Dial",
 		ReplacesIfPresent: "DialContext", AppliesIf: declares("dialOptions.dialer")}}
-	return &Client{Name: "Redis", Refused: refused, NeedsMiniredis: true,
+	return &Client{Name: "Redis", Refused: refused, Entries: RedisPaths,
 		Tested: []testedRange{{GoRedis9, "8", "9"}, {redsync, "4.8", "4"}},
 		// Rewriting the telemetry hooks in extra/ would involve all of OpenTelemetry.
 		NotRewritten: []string{GoRedis6 + "/...", GoRedis9 + "/...",

@@ -46,8 +46,6 @@ type Client struct {
 	Relocated string
 	// Refused maps "import/path.Name" to the reason why only the library itself may use that name.
 	Refused map[string]string
-	// NeedsMiniredis is set if the simulated store runs on that library.
-	NeedsMiniredis bool
 
 	// The next fields keep the build small. The adapter's //scrutineer:rewrite overrules them.
 

@@ -10,7 +10,7 @@ func Whole(store, ownCode string, imported []string) *Client {
 	c := &Client{Name: store}
 	switch store {
 	case "Redis":
-		c.OfferedBy, c.NeedsMiniredis = "scrutineer/clients/redis/link", true
+		c.OfferedBy = "scrutineer/clients/redis/link"
 		c.Rewritten = []string{GoRedis6 + "/...", "github.com/redis/go-redis/...", redigo, oldRedigo,
 			redsync + "/...", "github.com/bsm/redislock"}
 		// Rewriting these telemetry hooks would involve all of OpenTelemetry.
