@@ -6,7 +6,7 @@ import redis_cases
 import redis_rounds
 from client_project import Project
 from driver import Driver
-from redis_test import INSTALL, QUICKLY
+from redis_test import QUICKLY
 from running import expect, run, sets
 
 PROJECT = Project("redis_old")
@@ -19,7 +19,6 @@ class OldClients(unittest.TestCase):
             (PROJECT.folder / "version6.go").read_text().replace("version6", "version7")
             .replace('/redis"', '/redis/v7"'))
         PROJECT.go("mod", "download")
-        PROJECT.go(*INSTALL.split()[1:])
 
     def test_a_real_server_gives_the_same_results(self):
         real = PROJECT.go("run", QUICKLY, ".", f"127.0.0.1:{redis_cases.port_of_new_server(self)}")

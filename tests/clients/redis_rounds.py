@@ -7,21 +7,17 @@ import subprocess
 import redis_cases as shared
 from running import ROOT
 
-SOURCE = (ROOT / "adapters/go/clients/redis/store/commands.go").read_text()
-READS, WRITES = (set(re.search(rf"\b{name} = setOf.`(.*?)`", SOURCE, re.S)[1].split())
-                 for name in ("reading", "writing"))
+SOURCE = (ROOT / "adapters/go/clients/redis/link/protocol.go").read_text()
+WRITES = set(re.search(r"writes = strings.Fields.`(.*?)`", SOURCE, re.S)[1].split())
 
 # A real server does not wait, but takes 100 s off each key. The store gets ticks instead.
 LATER = ["EVAL", "for _, key in ipairs(redis.call('keys', '*')) do local left = redis.call('pttl', "
          "key) if left > 0 then redis.call('pexpire', key, left - 100000) end end", "0"]
-# The engine has these, and Python's store has not.
 MORE_FORMS = [form.split() for form in (
     "ZADD K GT|LT -|CH N V", "ZADD K INCR N V", "ZRANGE K N N -|BYSCORE -|REV", "BITCOUNT K N N",
     "SCAN 0 COUNT 100 TYPE string|hash", "GETRANGE K N N")]
 MORE_SCRIPTS = ["""local t = cjson.decode('{"a":[1,"x"],"b":true}') return {t.a, t.b, t.c}""",
                 "return {tonumber('12'), not tonumber('x'), tonumber('010'), 7 % -2, '3' + 1}, 2"]
-REFUSED_SCRIPTS = ("{pcall(", "'a', nil)", "error('mine')", "bit.band", "'none')) > 1")
-ASSUMED_SCRIPTS = ("0.1)", "2^53")  # they differ only in how Lua writes a number
 # See redis/probe/real for the words that lose a reply. A count shows how often a command has run.
 FAULTS = [line.split() for line in """
 SET once_a 1 NX, INCR once_b, RPUSH a lost_a, LLEN a, RPUSH a mute_a, LLEN a,
@@ -99,23 +95,15 @@ def rounds(count):
         found[f"more {seed}"] = [*(shared.command_of(form, chance) for form in MORE_FORMS),
                                  *expiries(chance)]
     for script in shared.SCRIPTS + MORE_SCRIPTS:
-        if not any(part in script for part in ASSUMED_SCRIPTS):
-            found[script] = shared.commands_around(script)
+        found[script] = shared.commands_around(script)
     return {name: shared.FIRST + steps + shared.ENDS for name, steps in found.items()}
-
-
-def essence(step, value):
-    """The store sorts the fields of a hash."""
-    if isinstance(value, list) and re.search("HGETALL|HKEYS|HVALS", " ".join(step).upper()):
-        return sorted(value)
-    return shared.essence(step[0], value)
 
 
 def reply_of(store, call):
     if call.get("script") != LATER[1]:
         return store.serve(call)
     store.tick(100)
-    return {"type": "Reply", "value": None}
+    return {"type": "Reply", "resp": "$-1\r\n"}
 
 
 def play(node, store, number):

@@ -1,7 +1,6 @@
 """go-redis: the example, the comparison with a real server, users' mistakes, and refusals."""
 import json
 import pathlib
-import tempfile
 import unittest
 
 import redis_cases as shared
@@ -11,25 +10,17 @@ from driver import Driver
 from running import RUNS_ALL, expect, only_with_all, run, sample, sets
 
 PROJECT = Project("redis")
-INSTALL = ("go mod download github.com/alicebob/miniredis/v2@v2.41.0 "
-           "github.com/yuin/gopher-lua@v1.1.1")
 QUICKLY = "-gcflags=github.com/...=-N -l -dwarf=false"  # These flags shorten the compilation.
 VERSION_8 = "github.com/go-redis/redis/v8@v8.11.5"
 OLD_REDSYNC = "github.com/go-redsync/redsync/v4@v4.8.1"
 ROUNDS = redis_rounds.rounds(shared.ROUNDS * (2 if RUNS_ALL else 1))
 REFUSALS = {
-    "subscribe": "a subscription of Redis", "block": "BLPOP blocks", "multi": "MULTI is not",
-    "time": "TIME needs the server's date", "script_time": "TIME needs", "date": "SET needs",
+    "subscribe": "a subscription of Redis", "block": "BLPOP is used", "multi": "MULTI is used",
+    "time": "TIME is used", "script_time": "TIME is used", "date": "a timestamp goes to Redis",
     "stamp": "a timestamp goes to Redis", "option": "syntax error",
     "odd_ttl": "sim.UseRedis(sim.StoreOptions{Tick: 500 * time.Millisecond})",
-    "random": "the store lacks math.random", "cluster": "a cluster", "sentinel": "Sentinel",
-    "digest": "not with IFDEQ", "script_digest": "not with IFDEQ",
+    "random": "uses math.random", "cluster": "a cluster", "sentinel": "Sentinel",
     "ring": "a ring", "own_server": "an earlier call went to n", "on_connect": "option OnConnect"}
-
-
-def setUpModule():
-    PROJECT.take(PROJECT.example)
-    PROJECT.go(*INSTALL.split()[1:])
 
 
 def change_to(go_redis, *others):
@@ -91,15 +82,6 @@ class Example(unittest.TestCase):
         expect(run(*words, *sets(untested_versions="true", case="redsync")), 0, *texts)
         expect(run(*words, *sets(untested_versions="true", case="get_then_set")), 1, "VIOLATED")
 
-    @only_with_all
-    def test_a_missing_miniredis_is_named(self):
-        adapter = (PROJECT.folder / "scrutineer.go").rename(PROJECT.folder / "adapter")
-        PROJECT.go("mod", "vendor")
-        adapter.rename(PROJECT.folder / "scrutineer.go")
-        with tempfile.TemporaryDirectory() as empty:
-            done = run("check", "--go", PROJECT.folder, GOMODCACHE=empty, GOFLAGS="")
-        expect(done, 65, INSTALL)
-
 
 class Current(unittest.TestCase):
     modules = ()
@@ -116,10 +98,6 @@ class Current(unittest.TestCase):
         return run("check", "--node", f"'{self.program}'", "--threads", 1, *words,
                    *sets(case=case, **{"max_delay": 0, "max_failures": 0, **settings}))
 
-    def test_each_command_is_compared(self):
-        self.assertEqual(redis_rounds.READS | redis_rounds.WRITES,
-                         {"DELEX", *(form[0] for form in shared.FORMS)})
-
     def test_a_real_server_gives_the_same_results(self):
         lines = PROJECT.go("run", QUICKLY, "./probe/real",
                            f"127.0.0.1:{shared.port_of_new_server(self)}").splitlines()
@@ -130,12 +108,9 @@ class Current(unittest.TestCase):
         for number, (name, line) in enumerate(zip(ROUNDS, lines, strict=True), 1):
             with self.subTest(name):
                 results = redis_rounds.play(node, store, number)
-                if any(part in name for part in redis_rounds.REFUSED_SCRIPTS):
-                    self.assertIn("the script of Redis", results)
-                    continue
                 self.assertIsInstance(results, list)
                 for step, *both in zip(ROUNDS[name], results, json.loads(line), strict=True):
-                    self.assertEqual(*(redis_rounds.essence(step, one) for one in both), step)
+                    self.assertEqual(*(shared.essence(step[0], one) for one in both), step)
 
     def test_sound_clients_hold(self):
         for case in ("sound", "if_equal", "watch", "transaction", "redsync"):

@@ -161,11 +161,8 @@ var cases = map[string]func(*node){
 	"cluster":     func(n *node) { clientOf("a:6379", "b:6379") },
 	"sentinel":    func(n *node) { redis.NewFailoverClient(&redis.FailoverOptions{}) },
 	"ring":        func(n *node) { redis.NewRing(&redis.RingOptions{}) },
-	"own_server":  func(n *node) { clientOf(n.name).Ping(ctx) },
+	"own_server":  func(n *node) { clientOf(n.name).Set(ctx, key, 1, 0) },
 	"on_connect":  func(n *node) { redis.NewClient(&redis.Options{OnConnect: greet}) },
-
-	"digest":        func(n *node) { n.renews("ifdeq") },
-	"script_digest": func(n *node) { n.runs(`redis.pcall("delex", KEYS[1], "ifdne", "a")`) },
 }
 
 func greet(context.Context, *redis.Conn) error { return nil }

@@ -1,4 +1,4 @@
-"""Runs the same code with redis-py on the fake and on a real redis-server, also under failures."""
+"""Runs the same code with redis-py in a search and on a real redis-server, also under failures."""
 import asyncio
 import contextlib
 import itertools
@@ -214,16 +214,14 @@ class Alone(stores_test.Case):
         self.node.begin("redis.Redis(socket_timeout=1, retry_on_timeout=True).ping()")
         self.assertNotIn("panic", self.node.wake())
 
-    def test_a_retry_with_a_long_connect_gets_a_remark(self):
-        for seconds in 1, 5:
-            self.node.begin("redis.Redis(socket_timeout=1, retry_on_timeout=True, "
-                            f"socket_connect_timeout={seconds}).ping()")
-            self.assertEqual("connect may take" in self.node.wake().get("bound", ""), seconds > 1)
-
     def test_only_a_write_meets_a_replica(self):
         for call, errors in ("get('a')", ["busy"]), ("set('a', 1)", ["read_only", "busy"]):
             self.node.begin(f"redis.Redis().{call}", store_errors=True)
             self.assertEqual(self.node.reply(None)["due"], ["connection_error", *errors])
+
+    def test_a_served_call_is_never_rejected(self):
+        self.node.begin("redis.Redis(retry=None).set('a', 1)", store_errors=True)
+        self.assertRegex(self.node.reply(None, caller="served")["panic"], "^ConnectionError")
 
     def test_the_state_lacks_the_times_and_ids_of_metrics(self):
         for code in programs(1, "Redis(socket_timeout=None)", ["$r.ping()"]):

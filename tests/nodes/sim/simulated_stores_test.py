@@ -53,7 +53,8 @@ class Stores(ClusterCase):
         node = self.driver(["clients.py", "redis"], case=WATCHES)
         node.ask("start", node="n1", seed=1)
         node.input("begin")
-        answers = [node.reply({"type": "Reply", "value": "OK"}, seed=seed) for seed in range(2, 22)]
+        answers = [node.reply({"type": "Reply", "resp": "+OK\r\n"}, seed=seed)
+                   for seed in range(2, 22)]
         self.assertEqual(len({one["send"][0]["body"]["watch"] for one in answers}), 20)
 
     def test_a_timestamp_ages_beyond_memory(self):

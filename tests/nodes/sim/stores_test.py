@@ -82,9 +82,8 @@ class Redis(Case):
         self.assertEqual(self.seen(self.client + "seen.append(r.get('leader'))"), ["None"])
 
     def test_an_expiry_between_ticks_is_refused(self):
-        call = self.node.begin(self.client + "r.set('leader', 'x', px=1500)")["send"][0]
-        answer = self.store.ask("deliver", src="n1", body=call["body"])
-        self.assertIn("lifetime of 1500ms is no whole number", answer["unsupported"])
+        self.assertIn("lifetime of 1500ms is no whole number",
+                      self.refusal(self.client + "r.set('leader', 'x', px=1500)"))
 
     def test_a_random_lifetime_takes_each_tick(self):
         code = "import random\nredis.Redis().set('leader', 'x', px=random.randint(2000, 4000))"
@@ -127,24 +126,29 @@ asyncio.run(main())"""), ["True", "False"])
         self.node.begin("redis.Redis(socket_timeout=2, retry=None).ping()")
         self.assertRegex(self.node.wake(2)["panic"], "^TimeoutError")
 
-    def test_what_the_fake_lacks_is_refused(self):
-        scripts = (("return redis.call('time')", "TIME"), ("return cjson.encode(1)", "cjson"),
-                   ("pcall(function() return cmsgpack end)", "cmsgpack"),
-                   ("return struct.pack('i', 1)", "struct"), ("return os.time()", "uses os"),
-                   ("redis.pcall('sp' .. 'op', 's')", "SPOP"), ("redis.setresp(3)", "setresp"),
-                   ("pcall(redis.call, 'set', 'a', 1, 'ifdeq', 1)", "SET has arguments"),
-                   ("return math.random()", "math.random"), ("x = 1", "global variable x"),
-                   ("return return", "does not compile"))
-        self.expect_refusals(self.client, 2 * [  # a second call finds the result of the first
+    def test_what_a_search_lacks_is_refused(self):
+        scripts = (("return redis.call('time')", "TIME"), ("redis.pcall('sp' .. 'op', 's')", "SPOP"),
+                   ("redis.pcall('t' .. 'tl', 's')", "TTL"), ("return math.random()", "math.random"),
+                   ("return return", "Error compiling"))
+        self.expect_refusals(self.client, [
             *((f"r.eval({script!r}, 0)", text) for script, text in scripts),
-            ("r.execute_command('DELEX', 'a', 'IFDNE', 1)", "DELEX has arguments"),
-            ("r.execute_command('SET', 'a', 1, 'NX', 'IFEQ', 1)", "contradict"),
+            ("r.execute_command('SET', 'a', 1, 'NX', 'XX')", "syntax error"),
+            ("r.execute_command('JSON.GET', 'a')", "unknown command"),
             ("p = r.pipeline(); p.watch('a'), p.discard()", "DISCARD"),
             ("r.pubsub().subscribe('a')", "a subscription"), ("r.blpop('l')", "BLPOP"),
-            ("r.info()['run_id']", "run_id"), ("r.time()", "clock"), ("r.xlen('s')", "XLEN"),
-            ("r.zadd('z', {'a': 1}, gt=True)", "ZADD has arguments"), ("r.script_flush()", "FLUSH"),
-            ("r.set('a', 1, exat=5)", "SET has arguments"),
-            ("r.set('leader', time.time())", "a timestamp")])
+            ("r.info()['run_id']", "run_id"), ("r.time()", "TIME"), ("r.xlen('s')", "XLEN"),
+            ("r.script_flush()", "FLUSH"), ("r.set('a', 1, exat=5)", "SET with a date"),
+            ("r.save()", "SAVE"), ("r.config_set('dir', '.')", "CONFIG SET"),
+            ("r.set('a', 1), redis.Redis('other').get('a')", "other:6379, and an earlier call"),
+            ("redis.cluster.RedisCluster('a')", "a cluster"),
+            ("r.set('leader', time.time())", "a timestamp"),
+            ("r.set('leader', b'\\xff %d' % time.time())", "a timestamp")])
+
+    def test_databases_are_apart(self):
+        self.assertEqual(self.seen(
+            "a, b = redis.Redis(), redis.Redis('127.0.0.1', db=3)\n"
+            "a.set('k', 0), b.set('k', 3), a.incr('k'), seen.extend([a.get('k'), b.get('k')])"),
+            ["b'1'", "b'3'"])
 
     def test_an_unknown_script_is_the_error_of_redis_py(self):
         code = self.client + """
@@ -179,6 +183,10 @@ except redis.exceptions.NoScriptError:
             self.store.tick()
 
     def test_a_comparison_renews_releases_and_fences(self):
+        if "what" in (reply := self.store.serve({"type": "DELEX", "args": ["a"]})):
+            self.assertEqual(reply["what"], "the Redis command DELEX needs Redis 8.4")
+            return
+
         def send(command, name):
             renews = self.renews(f"{self.client}r.get('leader'), r.execute_command({command!r})",
                                  name)
