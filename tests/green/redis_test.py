@@ -1,0 +1,103 @@
+"""Whole clients of Redis in a simulation: what a search's patched clients cannot show."""
+import contextlib
+import importlib
+import socket
+import sys
+import threading
+import unittest
+
+from running import HERE, ROOT, expect, folder_of, run, sets
+
+sys.path += [str(ROOT / "tests/nodes/sim"), str(HERE / "stores")]
+port_of_new_server = importlib.import_module("redis_cases").port_of_new_server
+
+FAULTS = HERE / "stores/redis_faults.py"
+CUT_OFF = f"""import sys
+import sim.redis
+sys.path.append({str(HERE / "stores")!r})
+from cut_off import Elector
+def start(host):
+    e = Elector(host.name)
+    return sim.Node(run=e.run, leads=lambda: e.leads,
+                    view=lambda: dict(ending=e.ending, timeouts=e.timeouts))
+sim.main("cut-off", start, store=sim.redis.Store(lease="leader"))
+"""
+
+
+class Proxy:
+    """Passes one connection on. After `cut`, nothing arrives and each dial hangs."""
+
+    def __init__(self, case: unittest.TestCase, target: int) -> None:
+        self.case, self.is_cut = case, False
+        self.listener = case.enterContext(socket.create_server(("127.0.0.1", 0), backlog=0))
+        self.port = self.listener.getsockname()[1]
+        threading.Thread(target=self.relay, args=[target], daemon=True).start()
+
+    def relay(self, target: int) -> None:
+        with contextlib.suppress(OSError):
+            while not self.is_cut:
+                with self.listener.accept()[0] as client, \
+                        socket.create_connection(("127.0.0.1", target)) as server:
+                    threading.Thread(target=self.copy, args=[server, client], daemon=True).start()
+                    self.copy(client, server)
+
+    def copy(self, source: socket.socket, sink: socket.socket) -> None:
+        with contextlib.suppress(OSError):
+            while data := source.recv(65536):
+                if not self.is_cut:
+                    sink.sendall(data)
+
+    def cut(self) -> None:
+        """The kernel drops a dial while the queue of the listener is full."""
+        self.is_cut = True
+        with contextlib.suppress(TimeoutError):
+            while True:
+                self.case.enterContext(socket.create_connection(("127.0.0.1", self.port), 0.5))
+
+
+class WholeClients(unittest.TestCase):
+    def simulate(self, case, *words, **settings):
+        return run("simulate", "--python", FAULTS, "--seed", 1, "--walks", 30, "--threads", 1,
+                   *words, *sets(case=case, **settings))
+
+    def test_a_cut_off_leader_gives_up_as_with_a_real_server(self):
+        proxy = Proxy(self, port_of_new_server(self))
+        real = importlib.import_module("cut_off").Elector("n1", proxy.port)
+        while not real.leads:
+            real.attempt()
+        proxy.cut()
+        real.attempt()
+        timeouts = 1 + real.dials  # The read has timed out, and then each dial.
+        self.assertGreaterEqual(real.timeouts, timeouts)
+        adapter = folder_of(self) / "adapter.py"
+        adapter.write_text(CUT_OFF)
+        same = f'a.ending ~= "{real.ending}" or a.timeouts ~= {timeouts}'
+        expect(run("simulate", "--python", adapter, "--seed", 1, "--walks", 30, "--threads", 1,
+                   "--holds", same), 1, "is cut off", real.ending)
+
+    def test_a_restart_forgets_scripts(self):
+        words = "check", "--python", FAULTS, "--property", "recovers", "--situations", 30
+        expect(run(*words, *sets(case="loads_once", max_delay=1)), 1, "recovers", "NOSCRIPT")
+        expect(run(*words, *sets(case="loads_again", max_delay=1)), 0)
+
+    def test_a_rejected_release_has_no_effect(self):
+        words = "check", "--python", FAULTS, *sets(max_delay=0, store_errors="true")
+        expect(run(*words, *sets(case="trusts_rejection")), 0, "HOLDS")
+        expect(run(*words, *sets(case="trusts_any_error")), 1, "VIOLATED: single_leader")
+
+    def test_a_follower_may_wait_for_the_expiry(self):
+        expect(self.simulate("listens", max_delay=0), 2, "met no violation")
+
+    def test_other_servers_are_refused(self):
+        for case, text in (("redlock", "an earlier call went to"), ("sentinel", "Sentinel is used"),
+                           ("cluster", "a cluster of Redis is used")):
+            with self.subTest(case):
+                expect(self.simulate(case), 65, text)
+
+    def test_a_missing_server_has_its_command(self):
+        expect(run("check", "--python", FAULTS, SCRUTINEER_REDIS="none"), 65,
+               "apt-get install redis-server")
+
+
+if __name__ == "__main__":
+    unittest.main()
