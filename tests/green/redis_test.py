@@ -12,14 +12,18 @@ sys.path += [str(ROOT / "tests/nodes/sim"), str(HERE / "stores")]
 port_of_new_server = importlib.import_module("redis_cases").port_of_new_server
 
 FAULTS = HERE / "stores/redis_faults.py"
-CUT_OFF = f"""import sys
+CUT_OFF = """import sys, time
 import sim.redis
-sys.path.append({str(HERE / "stores")!r})
+sys.path.append({!r})
 from cut_off import Elector
 def start(host):
-    e = Elector(host.name)
-    return sim.Node(run=e.run, leads=lambda: e.leads,
-                    view=lambda: dict(ending=e.ending, timeouts=e.timeouts))
+    elector = Elector(host.name)
+    def run():
+        while True:
+            elector.attempt()
+            assert (elector.ending, elector.timeouts) != {!r}, elector.ending
+            time.sleep(1)
+    return sim.Node(run=run, leads=lambda: elector.leads)
 sim.main("cut-off", start, store=sim.redis.Store(lease="leader"))
 """
 
@@ -70,10 +74,9 @@ class WholeClients(unittest.TestCase):
         timeouts = 1 + real.dials  # The read has timed out, and then each dial.
         self.assertGreaterEqual(real.timeouts, timeouts)
         adapter = folder_of(self) / "adapter.py"
-        adapter.write_text(CUT_OFF)
-        same = f'a.ending ~= "{real.ending}" or a.timeouts ~= {timeouts}'
+        adapter.write_text(CUT_OFF.format(str(HERE / "stores"), (real.ending, timeouts)))
         expect(run("simulate", "--python", adapter, "--seed", 1, "--walks", 30, "--threads", 1,
-                   "--holds", same), 1, "is cut off", real.ending)
+                   "--property", "no_panic"), 1, "is cut off", real.ending)
 
     def test_a_restart_forgets_scripts(self):
         words = "check", "--python", FAULTS, "--property", "recovers", "--situations", 30

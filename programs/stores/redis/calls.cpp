@@ -97,7 +97,7 @@ json Calls::take(const json& request) {
 }
 
 json Calls::serve(const std::string& node, const json& body, json& answer) {
-  check_address(address_, body.value("server", ""));
+  if (body.contains("server")) check_address(address_, body.at("server"));
   std::vector<Words> commands;
   for (const json& one : body.value("commands", json::array({body})))
     commands.push_back(command_of(one));

@@ -162,7 +162,8 @@ void Sessions::note_keys(Session& session, const Request& request, stores::Outpu
   std::vector<Words> commands = std::exchange(session.queued, {});
   if (name != "EXEC") commands = {request.command};
   const Keys written = server_->written_keys(keyspace_.keys, databases_);
-  for (const auto& [key, value] : written) effects_.written.push_back(escaped(key.first));
+  for (const auto& [key, value] : written)  // The calls of a search name a key in the same way.
+    effects_.written.push_back(nlohmann::json(escaped(key.first)).dump());
   has_written_ |= !written.empty();
   const bool may_read_lease = do_scripts_name_lease_ && (name == "EVALSHA" || name == "FCALL");
   const int grant =

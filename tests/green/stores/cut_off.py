@@ -35,8 +35,3 @@ class Elector:
                 self.ending = f"{type(error).__name__} after {self.dials} dials"
                 self.timeouts = int((time.monotonic() - began) / TIMEOUT + 0.5)
             self.leads = False
-
-    def run(self) -> None:
-        while True:
-            self.attempt()
-            time.sleep(1)

@@ -12,6 +12,8 @@ TAKE = """local holder = redis.call('get', KEYS[1])
 if holder and holder ~= ARGV[1] then return 0 end
 redis.call('set', KEYS[1], ARGV[1], 'ex', 2)
 return 1"""
+CASES = ["loads_once", "loads_again", "trusts_rejection", "trusts_any_error", "listens", "redlock",
+         "sentinel", "cluster"]
 RELEASE = "if redis.call('get', KEYS[1]) == ARGV[1] then redis.call('del', KEYS[1]) end"
 
 
@@ -75,4 +77,4 @@ def start(host: sim.Host) -> sim.Node:
 
 
 sim.main("redis-faults", start, store=sim.redis.Store(lease="leader"),
-         settings={"case": "loads_again"})
+         settings={"case": {"default": "loads_again", "choices": CASES}})
