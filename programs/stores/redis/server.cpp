@@ -39,7 +39,8 @@ constexpr std::string_view on_sockets = "+config|get +config|set";
 constexpr std::string_view in_searches =
     "-@blocking -@stream -@pubsub -@connection -@transaction -config -cluster -function -fcall "
     "-fcall_ro -script -move -copy -dump -restore -expiretime -pexpiretime -hexpire -hpexpire "
-    "-hexpireat -hpexpireat -hgetex -hsetex +multi +exec +unwatch +ping +echo +publish +script|load "
+    "-hexpireat -hpexpireat -hgetex -hsetex +multi +exec +unwatch +ping +echo +publish "
+    "+script|load "
     "+client|setname +client|setinfo";
 
 // The arguments are the number of a database, and the names of keys.
@@ -207,7 +208,9 @@ json Server::ask(const std::vector<Words>& commands) {
 void Server::restore(const Keys& keys) {
   static const std::map<std::string, std::string> creating = {
       {"string", "SET"}, {"hash", "HSET"}, {"list", "RPUSH"}, {"set", "SADD"}, {"zset", "ZADD"}};
-  std::vector<Words> commands = {{"FLUSHALL"}, {"ACL", "LOG", "RESET"}};
+  // The server may not yet have noticed the end of a connection that waits for a key.
+  std::vector<Words> commands = {
+      {"CLIENT", "KILL", "USER", "default"}, {"FLUSHALL"}, {"ACL", "LOG", "RESET"}};
   for (const auto& [name, key] : keys) {
     commands.push_back({"SELECT", std::to_string(name.second)});
     commands.push_back({creating.at(key.type), name.first});

@@ -47,9 +47,8 @@ bool becomes_read_only(Value& reply) {
 Sessions::Sessions(Pool& pool, Keyspace& keyspace, stores::Effects& effects, bool explains)
     : server_(pool.lend()), keyspace_(keyspace), effects_(effects), explains_(explains) {
   server_->set_clock(keyspace.setup.epoch * 1000);
-  const stores::Time first_start = restarted_at_;
   restart();
-  restarted_at_ = first_start;
+  restarted_at_ = -std::chrono::hours(24);  // Some clients distrust a server that is new.
   server_->ask({{"FUNCTION", "FLUSH"}});
   server_->restore({});
 }
@@ -97,8 +96,8 @@ void Sessions::serve_waiting() {
 void Sessions::run(ConnectionId id, Session& session, const Request& request) {
   const Words& command = request.command;
   check_command(command, server_->installed);
-  if (request.is_rejected) server_->ask({{"CONFIG", "SET", "min-replicas-to-write", "1"}});
   const std::string bytes = bytes_of(for_server(id, command));
+  if (request.is_rejected) server_->ask({{"CONFIG", "SET", "min-replicas-to-write", "1"}});
   session.connection->send(bytes);
   std::vector<Value> replies;
   if (const std::optional<Milliseconds> timeout = timeout_of(command)) {

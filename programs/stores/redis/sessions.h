@@ -51,7 +51,7 @@ class Sessions {
   Keyspace& keyspace_;
   stores::Effects& effects_;
   bool explains_;
-  stores::Time now_{}, restarted_at_ = -std::chrono::hours(24);
+  stores::Time now_{}, restarted_at_{};
   std::map<stores::ConnectionId, Session> sessions_;
   std::set<int> databases_ = {0};
   std::string address_;
