@@ -154,7 +154,7 @@ class Findings(Case):
                              ('== "Beat":', '== "Beat":\n            self.beats += 1'))
         done = self.simulate(target, "--holds", "a.beats < 3", *sets(network="at-most-once"))
         expect(done, 1)
-        self.assertEqual(len(set(re.findall(r"gets Beat t1 from n. \(step (\d+)\)(?! again)",
+        self.assertEqual(len(set(re.findall(r"gets Beat t\d+ from n. \(step (\d+)\)(?! again)",
                                             done.stdout))), 3, done.stdout)
 
     @only_with_all
