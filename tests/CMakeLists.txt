@@ -271,7 +271,7 @@ foreach(name linters wire starters into incident etcd c-raft pysyncobj hashicorp
     ${here}/node_examples.sh ${PROJECT_SOURCE_DIR} $<TARGET_FILE:scrutineer_program> ${name})
 endforeach()
 foreach(name first unit linters library_linters loops reuse programs standins incident leases
-             service hashicorp ${go_versions})
+             service sockets hashicorp ${go_versions})
   add_entry(go/${name} ${here}/go/run.sh
     ${PROJECT_SOURCE_DIR} $<TARGET_FILE:scrutineer_program> ${artefacts}/go-cache ${name})
 endforeach()

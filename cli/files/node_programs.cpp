@@ -55,6 +55,19 @@ const node::ProgramSubject& subject_of(const std::shared_ptr<node::CheckedProgra
   }
 }
 
+void limit_walks(node::ProcessPool& pool) {
+  const auto most = std::min(programs().deadline.left() / 3, Deadline::Seconds(20));
+  pool.walks_end = Deadline(Deadline::Clock::now()).later_by(most);
+}
+
+// A command that simulates at once fixes its deadline first, so it cannot wait for a lazy build.
+bool builds_whole_clients(const node::ProgramSubject& subject, node::ProcessPool& pool) {
+  if (!subject.program().environment().has_sockets || !pool.command.build_for_sockets) return false;
+  std::ignore = pool.command_for(true);
+  limit(pool);
+  return true;
+}
+
 const node::ProgramSubject& program_of(const node::Command& command, std::set<std::string> keys) {
   std::erase_if(keys, [](const std::string& key) { return key.find('.') == std::string::npos; });
   const node::ProgramSubject*& subject = programs().current[{command, keys}];
@@ -62,13 +75,12 @@ const node::ProgramSubject& program_of(const node::Command& command, std::set<st
   const bool is_new = pool == nullptr;
   if (is_new) {
     pool = std::make_shared<node::ProcessPool>(command);
-    if (programs().limits_walks) {
-      const auto most = std::min(programs().deadline.left() / 3, Deadline::Seconds(20));
-      pool->walks_end = Deadline(Deadline::Clock::now()).later_by(most);
-    }
+    if (programs().limits_walks) limit_walks(*pool);
   }
   limit(*pool);
   if (subject == nullptr) subject = &subject_of(node::CheckedProgram::started(pool, keys));
+  if (is_new && programs().limits_walks && builds_whole_clients(*subject, *pool))
+    limit_walks(*pool);
   if (is_new) node::require_working_draft(subject->program(), subject->variants.front().settings);
   programs().latest = subject;
   return *subject;
@@ -216,7 +228,9 @@ const node::ProgramSubject& program_on_trial(const node::Code& code) {
   const node::Command command = command_on_runtime(code);
   const auto pool = programs().pools[command] = std::make_shared<node::ProcessPool>(command);
   limit(*pool);
-  return subject_of(node::CheckedProgram::started(pool, {}));
+  const node::ProgramSubject& subject = subject_of(node::CheckedProgram::started(pool, {}));
+  builds_whole_clients(subject, *pool);
+  return subject;
 }
 
 bool names_program(const toml::table& table) {

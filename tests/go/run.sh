@@ -3,9 +3,9 @@
 #
 #   run.sh SOURCE_DIR PROGRAM CACHE ENTRY
 #
-# ENTRY is first, unit, linters, library_linters, loops, reuse, programs, standins, incident,
-# leases, service, hashicorp, or a version of Go such as 1.24. Go's own cache is GOCACHE if that is
-# set.
+# ENTRY is first, unit, linters, library_linters, loops, reuse, programs, standins, sockets,
+# incident, leases, service, hashicorp, or a version of Go such as 1.24. Go's own cache is GOCACHE if
+# that is set.
 set -eu
 
 # shellcheck source=tests/skipping.sh
@@ -160,6 +160,11 @@ case $entry in
   standins)
     need_grpc
     compare_standins go 19
+    ;;
+  sockets)
+    need_tools python3
+    (cd tests/go/sockets && go build -buildvcs=false -o "$work/plain" .)
+    python3 tests/go/sockets.py "$work/plain" "$(rewritten go sockets tests/go/sockets)"
     ;;
   1.*)
     if [ -z "${SCRUTINEER_TEST_ALL:-}" ]; then

@@ -5,7 +5,7 @@
 //   - jump: a timeout is a long pause, after which all timers are due. It has the fewest states.
 //   - exact: timers fire in their real order.
 //   - ticks: Scrutineer moves the clocks of the nodes and of their store in whole ticks.
-//   - real: in a simulation among peers or of whole clients, Scrutineer names the time of each event.
+//   - real: Scrutineer names the time of each event, in a simulation of peers or whole clients.
 //
 // The file simulated.go adapts ticks and real to a simulation beside a store.
 //

@@ -12,7 +12,7 @@ import (
 	"scrutineer/trail"
 )
 
-// realBesideStore is the clock of whole clients. It keeps only the greeting and the inputs of ticks.
+// realBesideStore is the clock of whole clients. It keeps the greeting and the inputs of ticks.
 type realBesideStore struct{ *real }
 
 // WakeConstructor leaves a start asleep, because its clock must not run ahead of the store's.

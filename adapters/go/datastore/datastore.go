@@ -104,6 +104,7 @@ func Use(name string, chosen Options) {
 	errorTexts := []string{network.ErrLost.Error(), context.DeadlineExceeded.Error()}
 	if program.Build.HasWholeClients {
 		errorTexts = append(errorTexts, node.SocketErrors...)
+		random.SampleJitter()
 	} else {
 		node.HasSecondBuild = client.Sockets
 		random.ExploreJitter(grid)

@@ -198,7 +198,9 @@ func (s *Stream) reset() {
 }
 
 // IsReadable reports whether a read would return at once.
-func (s *Stream) IsReadable() bool { return len(s.unread) > 0 || s.ofPeer != notEnded || s.isClosed }
+func (s *Stream) IsReadable() bool {
+	return len(s.unread) > 0 || s.ofPeer != notEnded || s.isClosed
+}
 
 // AwaitReadable waits for that, or for the deadline.
 func (s *Stream) AwaitReadable() error { return s.Deadline.await(&s.mark, s.IsReadable) }

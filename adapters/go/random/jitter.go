@@ -45,6 +45,13 @@ var chosenJitter jitter = fixedJitter{}
 // ExploreJitter makes the search try each tick of a random duration, for the rest of the process.
 func ExploreJitter(grid clock.Grid) { chosenJitter = exploredJitter{grid} }
 
+// SampleJitter replaces ExploreJitter in a program whose timers have no ticks.
+func SampleJitter() { chosenJitter = sampledJitter{} }
+
+type sampledJitter struct{ fixedJitter }
+
+func (j sampledJitter) sampling(s sampled) mode { return sampledBesideStore{s, j} }
+
 func currentJitter() jitter {
 	// Neither a view nor an init function can wait for an input.
 	if sched.IsOutside() || sched.IsLoading() {
@@ -117,7 +124,7 @@ func (exploredJitter) snap(value float64) float64 {
 
 func (exploredJitter) wrap(end uint64) uint64 { return end }
 
-func (e exploredJitter) sampling(s sampled) mode { return sampledWithTicks{s, e} }
+func (e exploredJitter) sampling(s sampled) mode { return sampledBesideStore{s, e} }
 
 func isWhole(x float64) bool { return math.Abs(x-math.Round(x)) < 1e-6 }
 

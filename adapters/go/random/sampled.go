@@ -63,14 +63,14 @@ func (s sampled) rawSource(g *Generator) rand.Source64 {
 
 func (s sampled) entropy(uint64) uint64 { return s.source.Uint64() }
 
-// sampledWithTicks leaves each jitter to an input, as a search does, because a timer must last
-// whole ticks.
-type sampledWithTicks struct {
+// sampledBesideStore keeps the nodes' ids apart. Where a timer must last whole ticks, it leaves
+// each jitter to an input, as a search does.
+type sampledBesideStore struct {
 	sampled
-	jitter exploredJitter
+	jitter jitter
 }
 
-func (s sampledWithTicks) below(d Draw, n uint64, real func(rand.Source64) uint64) uint64 {
+func (s sampledBesideStore) below(d Draw, n uint64, real func(rand.Source64) uint64) uint64 {
 	values := d.valuesBelow(n)
 	if !d.isID(values) && !d.isLetter() && !(d.isShown() && d.From.isPredictable()) {
 		if value, isExplored := s.jitter.below(d, values); isExplored {
@@ -88,7 +88,7 @@ func (s sampledWithTicks) below(d Draw, n uint64, real func(rand.Source64) uint6
 	}
 }
 
-func (s sampledWithTicks) fraction(d Draw, middle float64, real func(rand.Source64) float64,
+func (s sampledBesideStore) fraction(d Draw, middle float64, real func(rand.Source64) float64,
 ) float64 {
 	if value, isExplored := s.jitter.fraction(d); isExplored {
 		return value

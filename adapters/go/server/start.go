@@ -85,7 +85,8 @@ func (l *incarnation) requireNode() {
 
 func (l *incarnation) mayAwaitStore() bool {
 	if program.Build.HasWholeClients {
-		return network.IsStoreToBlame() || clock.SinceEpoch()-l.begunAt < time.Minute && !sched.IsQuiet()
+		mayWake := node.Current.HasStartMetFailure || !sched.IsQuiet() // The first is set by any dial.
+		return mayWake && clock.SinceEpoch()-l.begunAt < time.Minute || network.IsStoreToBlame()
 	}
 	return datastore.HasOpenCalls() || node.Current.HasStartMetFailure
 }

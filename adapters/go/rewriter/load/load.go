@@ -143,8 +143,7 @@ func (p *Project) ReadPackages(all []*ListedPackage) {
 // mustRewrite reports whether a dependency must be rewritten although the adapter does not name it.
 // If it imports a rewritten package, it would otherwise mix real channels and timers with ours.
 func (p *Project) mustRewrite(one *ListedPackage) bool {
-	if importpath.IsBelowAny(one.ImportPath, alwaysRewritten) ||
-		importpath.MatchesAny(one.Path, p.Client.Rewritten) {
+	if importpath.IsBelowAny(one.ImportPath, alwaysRewritten) || p.Client.Rewrites(one.Path) {
 		return true
 	}
 	stays := importpath.MatchesAny(one.Path, p.Client.NotRewritten) ||

@@ -26,7 +26,7 @@ func (p *Project) chooseWholeClient(stores map[string]bool, root *ListedPackage)
 		}
 	}
 	for _, name := range lists.SortedKeys(stores) {
-		if c := patch.Whole(name, own.String(), lists.SortedKeys(p.Listed)); c != nil {
+		if c := patch.Whole(name, own.String()); c != nil {
 			p.Client = *c
 		}
 	}
@@ -51,8 +51,7 @@ func (p *Project) chooseWholeClient(stores map[string]bool, root *ListedPackage)
 
 // IsWholeClient reports whether the package is rewritten as a part of a whole client.
 func (p *Project) IsWholeClient(one *ListedPackage) bool {
-	return p.HasWholeClients && importpath.MatchesAny(one.Path, p.Client.Rewritten) &&
-		!importpath.MatchesAny(one.Path, p.Client.NotRewritten)
+	return p.HasWholeClients && p.Client.Rewrites(one.Path)
 }
 
 var dialInText = regexp.MustCompile(`\bnet\.Dial`)

@@ -1,6 +1,9 @@
 package patch
 
-import "scrutineer/lists"
+import (
+	"scrutineer/lists"
+	"scrutineer/rewriter/importpath"
+)
 
 // Clients lists the supported client libraries. Each is described in a file client_NAME.go.
 var Clients = []*Client{etcdClient(), kubernetesClient(), postgresClient(), redisClient()}
@@ -14,6 +17,19 @@ func (c *Client) EntryPaths() []string {
 		return lists.SortedKeys(c.Patches)
 	}
 	return c.Entries
+}
+
+// Rewrites reports whether Rewritten has the package, and NotRewritten no longer pattern for it.
+func (c *Client) Rewrites(importPath string) bool {
+	longest := func(patterns []string) (length int) {
+		for _, one := range patterns {
+			if len(one) > length && importpath.MatchesAny(importPath, []string{one}) {
+				length = len(one)
+			}
+		}
+		return length
+	}
+	return longest(c.Rewritten) > longest(c.NotRewritten)
 }
 
 // A Client describes how to build the client library of a store. In its lists, an import path

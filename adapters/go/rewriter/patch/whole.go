@@ -4,10 +4,15 @@
 
 package patch
 
+import (
+	"regexp"
+	"strings"
+)
+
 // Whole returns the description of a store's clients, or nil. `ownCode` is the text of the user's
-// packages, and `imported` lists all that they import.
-func Whole(store, ownCode string, imported []string) *Client {
-	c := &Client{Name: store}
+// packages.
+func Whole(store, ownCode string) *Client {
+	c := &Client{Name: store, Patches: map[string][]Patch{}}
 	switch store {
 	case "Redis":
 		c.OfferedBy = "scrutineer/clients/redis/link"
@@ -21,8 +26,76 @@ func Whole(store, ownCode string, imported []string) *Client {
 		// Each start would build the large tables of pgtype again.
 		c.NotRewritten = []string{PGX + "/pgtype/...", "github.com/jackc/pgtype/...",
 			"github.com/prometheus/..."}
+		// Old versions read the real clock of the runtime.
+		c.Patches[puddle] = puddlePatches[:1]
+	case "Kubernetes":
+		c = wholeKubernetes(ownCode)
 	default:
 		return nil
 	}
+	c.Patches["github.com/prometheus/client_golang/prometheus"] = []Patch{
+		{File: "prometheus/registry.go", Replaces: "(*Registry).Register"}}
 	return c
+}
+
+var usesWatches = regexp.MustCompile(`\.Watch\(|client-go/(informers|tools/(cache|watch))`)
+
+// wholeKubernetes keeps the stubs of all resources that the code does not mention, so that both
+// builds share most of their compiled packages. Its patches only give the node a cluster, drop
+// events, and tell sim.Leads of the callback.
+func wholeKubernetes(ownCode string) *Client {
+	c := kubernetesClient()
+	c.OfferedBy, c.Refused = "scrutineer/clients/kubernetes", nil
+	c.Rewritten = append(c.Rewritten, clientGo+"rest", clientGo+"transport",
+		clientGo+"util/flowcontrol", clientGo+"util/connrotation")
+	if usesWatches.MatchString(ownCode) {
+		c.Rewritten = append(c.Rewritten, machinery+"watch", machinery+"util/cache",
+			"k8s.io/utils/trace", clientGo+"informers", clientGo+"tools/cache/...",
+			clientGo+"tools/pager", clientGo+"tools/watch")
+	}
+	patches := map[string][]Patch{clientGo + "tools/leaderelection": {
+		{File: "kubernetes/whole/leaderelection.go", Replaces: "NewLeaderElector"}}}
+	for _, path := range []string{clientGo + "rest", clientGo + "tools/clientcmd",
+		clientGo + "tools/record", machinery + "util/runtime"} {
+		for _, one := range c.Patches[path] {
+			one.RequiredFrom = ""
+			patches[path] = append(patches[path], one)
+		}
+	}
+	c.Patches, c.StubReason = patches, stubsBesides(groupsIn(ownCode))
+	return c
+}
+
+var (
+	// A clientset's CoreV1() counts unless it only goes to resourcelock.New.
+	groupInCall   = regexp.MustCompile(`\.([A-Z][a-z]+)\w*?(V\d\w*)\(\)[^,]`)
+	groupInImport = regexp.MustCompile(`(?:k8s\.io/api|kubernetes/typed)/(\w+)/(v\d\w*)"`)
+	lockInCore    = regexp.MustCompile(`(?i)(configmaps?|endpoints)\w*lock|"(configmaps|endpoints)`)
+)
+
+// groupsIn returns the groups of resources that the code mentions, such as "apps/v1". Most of them
+// embed types of core/v1.
+func groupsIn(code string) (all []string) {
+	for _, pattern := range []*regexp.Regexp{groupInCall, groupInImport} {
+		for _, match := range pattern.FindAllStringSubmatch(code, -1) {
+			if group := strings.ToLower(match[1] + "/" + match[2]); group != "coordination/v1" {
+				all = append(all, group)
+			}
+		}
+	}
+	if all != nil || lockInCore.MatchString(code) {
+		all = append(all, "core/v1")
+	}
+	return all
+}
+
+func stubsBesides(groups []string) func(importPath, file string) string {
+	return func(importPath, file string) string {
+		for _, group := range groups {
+			if strings.HasSuffix(importPath, "/"+group) && !strings.Contains(importPath, "/applyconf") {
+				return ""
+			}
+		}
+		return kubernetesStubReason(importPath, file)
+	}
 }

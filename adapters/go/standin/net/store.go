@@ -31,7 +31,8 @@ func (d dialer) silenceMax() time.Duration {
 	} else if config.IsValid() {
 		interval = usual
 	}
-	return chosen(idle, usual, 2*time.Hour) + chosen(probes, 9, 9)*chosen(interval, usual, 75*time.Second)
+	idle, interval = chosen(idle, usual, 2*time.Hour), chosen(interval, usual, 75*time.Second)
+	return idle + chosen(probes, 9, 9)*interval
 }
 
 // chosen applies Go's default for 0, and the default of Linux for a negative value.

@@ -13,7 +13,9 @@ func (resolver) LookupHost(_ context.Context, host string) ([]string, error) {
 	return LookupHost(host)
 }
 
-func (resolver) LookupIP(_ context.Context, _, host string) ([]net.IP, error) { return LookupIP(host) }
+func (resolver) LookupIP(_ context.Context, _, host string) ([]net.IP, error) {
+	return LookupIP(host)
+}
 
 func (resolver) LookupIPAddr(_ context.Context, host string) (all []net.IPAddr, _ error) {
 	found, err := LookupIP(host)

@@ -7,4 +7,6 @@ import (
 	"scrutineer/sched"
 )
 
-func Select(cases []reflect.SelectCase) (int, reflect.Value, bool) { return sched.SelectValues(cases) }
+func Select(cases []reflect.SelectCase) (int, reflect.Value, bool) {
+	return sched.SelectValues(cases)
+}

@@ -45,7 +45,7 @@ func (p *Pool) Put(value any) {
 	s := &p.slot
 	if value == nil || sched.IsOutside() {
 		return
-	} else if program.Build.HasWholeClients { // No state is stored, and clients use pools all the time.
+	} else if program.Build.HasWholeClients { // That build stores no states.
 		s.value = value
 	} else if !s.isUsed() || appearance(value) != s.fresh {
 		s.keep(value)

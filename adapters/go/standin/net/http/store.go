@@ -66,6 +66,13 @@ func (c *connection) leavePool() {
 	}
 }
 
+func (c *connection) wake(cause string) {
+	if c.err != nil {
+		cause = "whose request fails with " + c.err.Error()
+	}
+	sched.WakeAllWith(&c.changes, cause)
+}
+
 var ofTransport = &program.Site{Where: "a goroutine of http.Transport"}
 
 // watch notices at once if the server ends an idle connection.
@@ -78,7 +85,7 @@ func (c *connection) watch() {
 			c.fail(io.ErrUnexpectedEOF) // Nobody has asked for these bytes.
 		}
 		c.isWatched = false
-		sched.WakeAllWith(&c.changes, "with the reply")
+		c.wake("with the reply")
 	})
 }
 
@@ -104,7 +111,9 @@ func (t transport) CloseIdleConnections() {
 			all = append(all, some...)
 		}
 	}
-	sort.Slice(all, func(i, j int) bool { return all[i].LocalAddr().String() < all[j].LocalAddr().String() })
+	sort.Slice(all, func(i, j int) bool { // The order of a map must not show.
+		return all[i].LocalAddr().String() < all[j].LocalAddr().String()
+	})
 	for _, c := range all {
 		c.fail(net.ErrClosed)
 	}
@@ -147,7 +156,7 @@ func (to route) connect(ctx context.Context) (*connection, error) {
 				c.becomeIdle()
 			}
 		}
-		sched.WakeAllWith(&c.changes, "with its connection")
+		c.wake("with its connection")
 	})
 	for c.reader == nil && c.err == nil && ctx.Err() == nil {
 		sched.Me().WakeAt(ctx.Done())
