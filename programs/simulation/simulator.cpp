@@ -209,7 +209,8 @@ class ProgramSimulator final : public Simulator {
     tally_.leader_changes += record.leader_changes;
     tally_.seconds += setup_.seconds(record.time);
     for (const kit::FaultRow& row : kit::faults) {
-      if (record.faults[row.fault] > 0) tally_.faults[row.plural] += at(record.faults[row.fault]);
+      if (record.faults[row.fault] > 0 && !row.plural.empty())
+        tally_.faults[row.plural] += at(record.faults[row.fault]);
     }
     blocks_.add(record.blocks);
     tally_.blocks = blocks_.size();

@@ -67,7 +67,6 @@ Setup::Setup(node::CheckedProgram& its_program, const Settings& its_values, cons
       depth_max(request.depth_max),
       real_tick_(std::llround(program.environment().tick_seconds() * 1e6)) {
   if (has_sockets) {
-    (void)program.pool().command_for(true);
     program.pool().give_back(program.pool().take(hello));
     greeting = program.pool().caveats(hello).greeting;
   }

@@ -104,6 +104,7 @@ class Recording::Writer {
     std::string input = step.kind == Kind::cut ? "" : step.input;
     if (step.kind == Kind::timer)
       input = View::of(own.view).status.leads() ? "heartbeat" : "timeout";
+    if (step.kind == Kind::timer && cluster_.setup.is_lease) input = "wake";
     if (step.kind == Kind::resume) input = "resume";
     if (step.kind == Kind::wait) input = "look";
     if (step.kind == Kind::receive) input = "socket";
