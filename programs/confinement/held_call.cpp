@@ -19,7 +19,8 @@
 namespace scrutineer::node {
 namespace {
 
-// Python's launcher finds the template at such an address (sim/scripts/template.py).
+// Python's launcher finds the template at such an address (sim/scripts/template.py), and libpq
+// finds its own process (sim/stores/postgres/libpq.py).
 constexpr std::string_view template_address = "@scrutineer-";
 
 // The C library asks these services for users, hosts and logs, and does without them.

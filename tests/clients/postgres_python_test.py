@@ -2,6 +2,7 @@
 import json
 import os
 import pathlib
+import shlex
 import shutil
 import subprocess
 import sys
@@ -33,9 +34,10 @@ class Drivers(unittest.TestCase):
             {"schema": scripts.SCHEMA, "scripts": steps, "results": json.loads(real)}))
         option, command = python(CASES / "compared.py")
         # The node leads once all scripts have agreed.
-        expect(run("simulate", option, f"{command} '{file}'", "--servers", 1, "--walks", 1,
-                   "--seed", 1, *sets(max_delay=0, max_failures=0, max_pause=0)),
-               2, "1 run, 1 election", "met no violation")
+        for client in "", "patched":
+            expect(run("simulate", option, f"{command} '{file}' {client}", "--servers", 1,
+                       "--walks", 1, "--seed", 1, *sets(max_delay=0, max_failures=0, max_pause=0)),
+                   2, "1 run, 1 election", "met no violation")
 
 
 class Elections(unittest.TestCase):
@@ -74,6 +76,47 @@ class Elections(unittest.TestCase):
     def test_a_leader_follows_a_crashed_holder_of_the_lock(self):
         expect(ask("check", "advisory", "--property", "recovers", "--situations", 30,
                    max_crashes=1, linger=2), 0, "recovers")
+
+
+def simulate(file, *words, walks=200, **settings):
+    option, command = python(CASES / file)
+    return run("simulate", option, f"{command} {shlex.join(words)}", "--threads", 1, "--seed", 1,
+               "--walks", walks, *sets(**settings))
+
+
+class WholeDrivers(unittest.TestCase):
+    def test_each_driver_shows_the_mistake_and_not_its_fix(self):
+        more = "psycopg", "sqlalchemy+psycopg2", "sqlalchemy+asyncpg", "django"
+        for driver in "psycopg2", "asyncpg", *more * RUNS_ALL:
+            with self.subTest(driver):
+                expect(simulate("whole.py", driver), 1, "VIOLATED: single_leader", "UPDATE lease")
+                expect(simulate("whole.py", driver, walks=20, fixed="true"), 2, "met no violation")
+
+    def test_only_the_search_is_refused_for_a_driver_without_a_patch(self):
+        option, command = python(CASES / "whole.py")
+        for driver in "psycopg2", "asyncpg":
+            expect(run("check", option, f"{command} {driver}"), 65, "only a simulation can run")
+        expect(run("sweep", option, f"{command} asyncpg", "--no-recovery"), 1, "single_leader")
+
+    def test_a_seed_gives_the_same_runs_on_any_number_of_threads(self):
+        option, command = python(CASES / "whole.py")
+        traces = [folder_of(self) / "trace.json" for _ in range(2)]
+        for threads, trace in enumerate(traces, 1):
+            expect(run("simulate", option, f"{command} psycopg", "--seed", 2, "--walks", 200,
+                       "--threads", threads, "--trace", trace), 1)
+        self.assertEqual(*(one.read_text() for one in traces))
+        expect(run("replay", traces[0], option, f"{command} psycopg"), 0, "is violated")
+
+    def test_a_leader_that_is_cut_off_meets_the_errors_of_a_plain_server(self):
+        real = json.loads(subprocess.run(
+            [sys.executable, "-B", CASES / "cut_off.py", scripts.plain_server(self.addCleanup)],
+            stdout=subprocess.PIPE, text=True, check=True).stdout)
+        self.assertEqual(len(real), 3, real)
+        errors = [one.replace(" ", "_") for one in (*real, "statement QueryCanceled")]
+        for sought in "nothing", *errors:
+            done = simulate("cut_off_adapter.py", *errors, walks=40, sought=sought, servers=1,
+                            max_pause=0, max_drift=0)
+            expect(done, *((2, "met no violation") if sought == "nothing" else (1, "sought error")))
 
 
 def race(command, case, *words, **settings):

@@ -16,7 +16,7 @@ case $3 in
     [ ! -x "$server" ] || PATH=$(dirname "$server"):$PATH
     ;;
   etcd*) need_tools etcd ;;
-  postgres_python | postgres_sockets) need_package postgresql && need_python psycopg psycopg-pool ;;
+  postgres_python | postgres_sockets) need_package postgresql && need_python psycopg psycopg-pool psycopg2 asyncpg ;;
   postgres*) need_package postgresql ;;
   kubernetes*) need_python kubernetes ;;
 esac

@@ -39,7 +39,7 @@ case $3 in
       export SCRUTINEER_POSTGRES="${server%/*}"
     fi
     "$PYTHON" -B "$here/../clients/postgres_python_test.py" Drivers \
-      Elections.test_sound_leases_hold ${SCRUTINEER_TEST_ALL:+Elections Races Versions}
+      Elections.test_sound_leases_hold ${SCRUTINEER_TEST_ALL:+Elections Races Versions WholeDrivers}
     "$PYTHON" -B -m unittest verdicts_test.Globals
     ;;
   python)

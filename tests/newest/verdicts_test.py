@@ -43,7 +43,7 @@ class Globals(projects_test.Case):
     @only_with_all
     def test_a_global_engine_of_sqlalchemy_hides_no_bug(self):
         simulate = ["simulate", "--python", HERE / "engine_elector.py", "--seed", 1, "--walks", 40,
-                    "--property", "single_leader"]
+                    "--property", "single_leader", *sets(max_breaks=0, max_delay=0, linger=2)]
         expect(run(*simulate), *TWO_LEADERS)
         expect(done := run(*simulate, *sets(fixed="true")), 2, "40 runs met no violation")
         self.assertNotIn("may show a bug", done.stdout)

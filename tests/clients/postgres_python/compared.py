@@ -1,4 +1,7 @@
-"""Plays the scripts in the file that is its argument, and leads if all results are right."""
+"""Plays the scripts in the file that is its argument, and leads if all results are right.
+
+With a further argument, the patched client of the search plays them.
+"""
 import asyncio
 import json
 import pathlib
@@ -9,6 +12,7 @@ import sim.postgres
 import probe
 
 EXPECTED = json.loads(pathlib.Path(sys.argv[1]).read_text())
+sim.postgres.Store.has_sockets = len(sys.argv) == 2
 
 
 def start(host):

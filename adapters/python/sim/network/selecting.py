@@ -13,19 +13,24 @@ from .calls import Network
 from .endpoints import Endpoint
 from .sockets import FIRST_DESCRIPTOR
 
+# A driver in C has real descriptors (stores/postgres/libpq.py). A library may keep one of an
+# earlier start, and then finds it closed.
+bridges: dict[int, Any] = {}
+
 
 def descriptor_of(file: Any) -> int:
     number: int = file if isinstance(file, int) else file.fileno()
     if number < 0:
         raise ValueError(f"file descriptor cannot be a negative integer ({number})")
-    if number < FIRST_DESCRIPTOR:
+    if number < FIRST_DESCRIPTOR and number not in bridges:
         refuse_call("the code waits for a file that is not a socket",
                     "select takes only sockets")
     return number
 
 
 def find_end(file: Any) -> Endpoint | None:
-    return Network.descriptors.get(descriptor_of(file) - FIRST_DESCRIPTOR)
+    number = descriptor_of(file)
+    return bridges.get(number) or Network.descriptors.get(number - FIRST_DESCRIPTOR)
 
 
 def end_of(file: Any) -> Endpoint:

@@ -44,6 +44,9 @@ class StoreConnection(Connection):
         self.report("end")
         self.forget()
 
+    def flush(self) -> None:
+        """Runs at the end of each step, for a subclass whose client writes to a real socket."""
+
     def forget(self) -> None:
         if Network.to_store.get(self.number) is self:
             del Network.to_store[self.number]
@@ -67,6 +70,11 @@ class StoreConnection(Connection):
 def deliver(request: Json) -> None:
     if end := Network.to_store.get(request["socket"]):
         end.take_event(request)
+
+
+def flush() -> None:
+    for end in list(Network.to_store.values()):
+        end.flush()
 
 
 def events() -> list[Json]:

@@ -23,6 +23,7 @@ class SimulatedWholeClient(SimulatedPeer):
 
     def report(self) -> Json:
         answer = super().report()
+        store_sockets.flush()
         if Network.socket_events:
             answer["sockets"] = store_sockets.events()
         return answer

@@ -1,1 +1,1 @@
-"""Puts the store beneath psycopg, in the place of libpq."""
+"""Puts the store beneath psycopg for a search, and beneath libpq for a simulation."""

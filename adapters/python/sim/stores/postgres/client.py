@@ -1,24 +1,18 @@
 """Patches psycopg, so that its connections, cursors and transactions run on our links."""
-import os
 import sys
 from collections.abc import Callable, Generator
 from typing import Any
+
+import psycopg
+from psycopg import _preparing, adapt, conninfo, pq, waiting
 
 from ... import store, versions
 from ...base import patching
 from ...base.unsupported import refusal
 from ...state.registry import PARTS, ClientFrames, make_opaque
 from .. import calls
+from .link import NO_NOTIFICATIONS, Link
 from .pools import patch_pools
-
-# psycopg's versions in C call libpq directly, so only the one in Python can have a stand-in.
-if "psycopg" not in sys.modules:
-    os.environ["PSYCOPG_IMPL"] = "python"
-
-import psycopg  # noqa: E402
-from psycopg import _preparing, adapt, conninfo, pq, waiting  # noqa: E402
-
-from .link import NO_NOTIFICATIONS, Link  # noqa: E402
 
 Steps = Generator[Any, Any, Any]
 # These members never change, or the link shows them.
@@ -138,8 +132,6 @@ def describe_state() -> None:
 
 
 def connect_clients(store_class: type[store.Store]) -> None:
-    if pq.__impl__ != "python":
-        sys.exit("sim.postgres: import this module before psycopg")
     versions.uses("psycopg", psycopg.__version__, store_class)
     patch_connections(store_class)
     patch_statements()
