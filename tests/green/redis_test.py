@@ -80,7 +80,7 @@ class WholeClients(unittest.TestCase):
 
     def test_a_restart_forgets_scripts(self):
         words = "check", "--python", FAULTS, "--property", "recovers", "--situations", 30
-        expect(run(*words, *sets(case="loads_once", max_delay=1)), 1, "recovers", "NOSCRIPT")
+        expect(run(*words, *sets(case="loads_once", max_delay=1)), 1, "recovers", "store restarts")
         expect(run(*words, *sets(case="loads_again", max_delay=1)), 0)
 
     def test_a_rejected_release_has_no_effect(self):

@@ -46,12 +46,15 @@ def patch() -> None:
 
 
 def refuse_clusters() -> None:
-    """This client would fail on a single server, and the code would be blamed."""
-    for name in "redis.cluster", "redis.asyncio.cluster":
-        with contextlib.suppress(ImportError, AttributeError):
-            patching.replace(importlib.import_module(name).RedisCluster, "__init__", refusal(
-                "a cluster of Redis is used",
-                "the store is one server, so let the adapter pass in a plain client"))
+    """These clients need several servers, so a verdict on ours would be wrong."""
+    for module, name, what in (("cluster", "RedisCluster", "a cluster of Redis"),
+                               ("sentinel", "Sentinel", "Redis Sentinel")):
+        for package in "redis", "redis.asyncio":
+            with contextlib.suppress(ImportError, AttributeError):
+                kind = getattr(importlib.import_module(f"{package}.{module}"), name)
+                patching.replace(kind, "__init__", refusal(
+                    f"{what} is used",
+                    "the store is one server, so let the adapter pass in a plain client"))
 
 
 versions.patch_client("redis", Store, patch)

@@ -231,8 +231,7 @@ class Alone(stores_test.Case):
 
     def test_each_way_to_make_a_client_reaches_the_store(self):
         for client in ("Redis(unix_socket_path='none')", "from_url('rediss://a:b@store/1')",
-                       "Redis(health_check_interval=1)",
-                       "Sentinel([('store', 1)]).master_for('a')"):
+                       "Redis(health_check_interval=1)"):
             for code in programs(1, client, 2 * ["see($r.ping())"]):
                 with self.subTest(client):
                     self.assertEqual(self.seen(code), ["True", "True"])
