@@ -50,7 +50,7 @@ install_python() {
   "$python" -m pip install -q --disable-pip-version-check --no-compile --only-binary :all: \
     -r "$here/requirements.txt"
   # To compile all of kubernetes takes half a minute, so this compiles only what the tests import.
-  PYTHONDONTWRITEBYTECODE='' "$python" -c 'import fakeredis, loguru, structlog
+  PYTHONDONTWRITEBYTECODE='' "$python" -c 'import redis, loguru, structlog
 from kubernetes.client import CoordinationV1Api, CoreV1Api'
 }
 

@@ -21,7 +21,7 @@ case $3 in
   redis)
     use_server redis-server || echo "Debian's redis-server takes the place of Redis 8"
     "$PYTHON" -B -m unittest verdicts_test.Redis stores_test.Redis redis_client_test \
-      real_redis_test ${SCRUTINEER_TEST_ALL:+transactions_test expiry_test}
+      real_redis_test redis_sockets_test ${SCRUTINEER_TEST_ALL:+transactions_test expiry_test}
     ;;
   kubernetes)
     "$PYTHON" -B -m unittest verdicts_test.Kubernetes stores_test.Kubernetes kubernetes_client_test

@@ -80,7 +80,8 @@ class BesideRealServer(unittest.TestCase):
 
     def compare(self, commands):
         for one in commands:
-            self.assertEqual(essence(one[0], self.ours(*one)), essence(one[0], self.real(*one)), one)
+            ours, real = self.ours(*one), self.real(*one)
+            self.assertEqual(essence(one[0], ours), essence(one[0], real), one)
 
     def test_commands_and_scripts(self):
         scripts = [*SCRIPTS, "return cjson.encode({a = cjson.decode('[null]')})"]
@@ -147,7 +148,8 @@ class Alone(unittest.TestCase):
         client = store.client()
         digest = client("SCRIPT LOAD", SET_IN_SCRIPT)
         client("SET locks:a n1 EX 9"), store.wait(2000), store("restart")
-        self.assertEqual([client.read(), store("view")], [ENDED, {"locks_a": "n1", "locks_a_ttl": 7}])
+        self.assertEqual(client.read(), ENDED)
+        self.assertEqual(store("view"), {"locks_a": "n1", "locks_a_ttl": 7})
         self.assertIn("NOSCRIPT", store.client()("EVALSHA", digest, 0)["error"])
         self.assertIn("uptime_in_seconds:0\r", store.client()("INFO"))
 
@@ -185,8 +187,9 @@ class Alone(unittest.TestCase):
         port = port_of_new_server(self)
         store.client()("SET a 1")
         for command in (f"CONFIG SET dir {folder}", "CONFIG GET *", "SAVE", "BGSAVE", "SHUTDOWN",
-                        f"MODULE LOAD {folder}/none.so", f"REPLICAOF 127.0.0.1 {port}", "DEBUG HELP",
-                        f"MIGRATE 127.0.0.1 {port} a 0 100", "ACL SETUSER default +@all", "SPOP s"):
+                        f"MODULE LOAD {folder}/none.so", f"REPLICAOF 127.0.0.1 {port}",
+                        f"MIGRATE 127.0.0.1 {port} a 0 100", "ACL SETUSER default +@all",
+                        "DEBUG HELP", "SPOP s"):
             self.assertIn(command.split()[0], store.refusal(command))
         self.assertIn("MIGRATE", store.refusal(
             "EVAL", f"redis.pcall('mig' .. 'rate', '127.0.0.1', {port}, 'a', 0, 100)", 0))

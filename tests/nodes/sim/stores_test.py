@@ -127,9 +127,9 @@ asyncio.run(main())"""), ["True", "False"])
         self.assertRegex(self.node.wake(2)["panic"], "^TimeoutError")
 
     def test_what_a_search_lacks_is_refused(self):
-        scripts = (("return redis.call('time')", "TIME"), ("redis.pcall('sp' .. 'op', 's')", "SPOP"),
-                   ("redis.pcall('t' .. 'tl', 's')", "TTL"), ("return math.random()", "math.random"),
-                   ("return return", "Error compiling"))
+        scripts = (("return redis.call('time')", "TIME"), ("return math.random()", "math.random"),
+                   ("redis.pcall('sp' .. 'op', 's')", "SPOP"), ("return return", "Error compiling"),
+                   ("redis.pcall('t' .. 'tl', 's')", "TTL"))
         self.expect_refusals(self.client, [
             *((f"r.eval({script!r}, 0)", text) for script, text in scripts),
             ("r.execute_command('SET', 'a', 1, 'NX', 'XX')", "syntax error"),

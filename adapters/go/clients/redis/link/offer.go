@@ -21,13 +21,13 @@ func init() {
 			"scrutineer/clients/redis/link.Command.Script", // The digest already identifies the script.
 			"github.com/bsm/redislock.Client.tmp"},         // This buffer only holds the last token.
 		ErrorTexts: []string{"EOF", errTimeout.Error(), string(ReadOnly), string(Aborted)},
-		ServerErrors: "the only error of Redis itself is READONLY for a write, which in a search takes " +
-			"effect only as an orphan",
+		ServerErrors: "the only error of Redis itself is READONLY for a write, which in a search " +
+			"takes effect only as an orphan",
 		Assumes: []string{
 			"in a search, go-redis always has a free connection, and its dialer and handshake never run",
-			"in a search, go-redis repeats a failed command as MaxRetries says, but no transaction. Each " +
-				"attempt, and each command of a pipeline, is a call; a backoff below a tick is part of " +
-				"the next",
+			"in a search, go-redis repeats a failed command as MaxRetries says, but no transaction. " +
+				"Each attempt, and each command of a pipeline, is a call; a backoff below a tick is " +
+				"part of the next",
 			"in a search, EVALSHA fails at once with NOSCRIPT unless its node has used SCRIPT LOAD"}})
 }
 

@@ -112,7 +112,7 @@ class Link:
         server = getattr(connection, "path", "") or f"{connection.host}:{connection.port}"
         # Each call has these members.
         self.target: Json = {"server": server, "db": int(connection.db or 0),
-                       "protocol": int(getattr(connection, "protocol", None) or 2)}
+                             "protocol": int(getattr(connection, "protocol", None) or 2)}
         self.bodies: list[Json] = []  # Each becomes a call once the client waits for its reply.
         self.replies: list[bytes] = []
         self.watch = ""  # A watch has the name of its thread or task, and a token.
