@@ -19,6 +19,9 @@ void add_tick_story(Story& story, const served::KitTrace& trace, const Rules& ru
 void add_socket_story(Story& story, const served::KitTrace& trace, const Rules& rules,
                       const Run& run, const SimulatedRun& simulated);
 
+/// A packet with this label gets no reply, and its node has given up its calls.
+inline constexpr const char* end_of_connection = "the end of a connection";
+
 /// One call to the service. `request` and `transit` index Story::transits. `transit` is the request
 /// until the call is served, and then the reply.
 struct StoryCall {

@@ -84,6 +84,9 @@ class SocketStory {
       calls_[packet.number] = lease_.calls.size();
       lease_.calls.push_back({packet.node, 0, 0, transit, transit});
       is_greeting_.push_back(packet.is_greeting);
+      for (StoryCall& one : lease_.calls) {
+        if (packet.label == end_of_connection && one.node == packet.node) one.slot.reset();
+      }
     }
     const auto call = calls_.find(is_request ? packet.number : packet.request);
     in_flight_[packet.number] = {transit,

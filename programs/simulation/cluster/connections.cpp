@@ -7,6 +7,7 @@
 #include <nlohmann/json.hpp>
 
 #include "programs/simulation/cluster/reply.h"
+#include "programs/traces/lease_story.h"
 #include "programs/wire/json_text.h"
 
 namespace scrutineer::simulation {
@@ -144,7 +145,7 @@ void Connections::close(Connection& connection, Time delay) {
   if (orphans >= setup_.faults_max[Fault::orphan] && is_slow(connection)) lose(connection.up);
   lose(connection.down);
   if (!connection.has_store) return;
-  send_up(connection, {.kind = Segment::Kind::end, .gets_reply = false}, "the end of a connection");
+  send_up(connection, {.kind = Segment::Kind::end, .gets_reply = false}, node::end_of_connection);
   connection.up.back().due = std::max(connection.up.back().due, now_ + delay);
 }
 
@@ -277,8 +278,7 @@ void Connections::fail(Connection& connection, Segment::Kind failure) {
   const Time due = now_ + std::max(setup_.call_bounds.linger * setup_.tick(), usual_latency);
   connection.up.push_back(
       {.kind = Segment::Kind::end, .number = ++last_packet_, .due = due, .is_troubled = true});
-  if (explains_)
-    traffic_.sent.push_back({last_packet_, connection.node, "the end of a connection"});
+  if (explains_) traffic_.sent.push_back({last_packet_, connection.node, node::end_of_connection});
 }
 
 void Connections::forget_ended() {

@@ -104,6 +104,24 @@ Clue clue_of_no_leader(const Cluster& cluster, std::span<const Event> late,
   return clue;
 }
 
+// Finds the last call of a whole client that the store has answered, such as with NOSCRIPT.
+Clue clue_of_last_call(const Cluster& cluster, std::span<const Event> late) {
+  std::map<int, std::pair<const Event*, std::string>> requests;
+  Clue clue;
+  for (const Event& event : late) {
+    for (const node::Traffic::Packet& one : event.traffic.sent) {
+      if (one.is_greeting) continue;
+      if (one.request == 0) requests[one.number] = {&event, one.label};
+      if (!requests.contains(one.request)) continue;
+      const auto& [sending, label] = requests.at(one.request);
+      clue = {
+          site_of(cluster, *sending, node::changes_network),
+          printable(fmt::format("n{} keeps sending {}, and gets {}.", one.node, label, one.label))};
+    }
+  }
+  return clue;
+}
+
 Clue clue_of_spin(const Driver& driver, const recovery::Demand& demand) {
   const ServerId i = spinning_node(driver, demand);
   if (i == no_server) return {};
@@ -126,7 +144,9 @@ Clue watch_stuck_cluster(const Context& context, Cluster& cluster, const Conditi
   if (failure.has_spin) return clue_of_spin(*driver, context.baseline.demand);
   if (failure.has_two_leaders) return clue_of_two_leaders(cluster, late);
   const Clue resignation = clue_of_resignation(cluster, late);
-  return resignation.site ? resignation : clue_of_no_leader(cluster, late, conditions);
+  if (resignation.site) return resignation;
+  return cluster.setup.has_sockets ? clue_of_last_call(cluster, late)
+                                   : clue_of_no_leader(cluster, late, conditions);
 }
 
 }  // namespace

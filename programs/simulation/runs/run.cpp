@@ -16,6 +16,7 @@ namespace {
 // and have few forms, so every other one of the first runs is such a run.
 constexpr std::uint64_t runs_of_cycle = 16, first_runs = 128;
 constexpr std::uint64_t failover_run = 3;
+constexpr std::uint64_t worst_case_cycle = 4;  // With sockets, one run of so many is a worst case.
 
 bool has_only_lasting_faults(std::uint64_t number) {
   return number % (number < first_runs ? 2 : runs_of_cycle) == 1;
@@ -69,6 +70,10 @@ class Runner {
       driver->start_all();
       result_.failover = measure_failover(*driver, baseline_.resigns() && chance_.percent(50));
       return {{driver->conditions().down}};
+    }
+    if (setup_.has_sockets && !setup_.watched.empty() && number % worst_case_cycle == 2) {
+      cause_worst_case(cluster_, baseline_.election, chance_.seed());
+      return {};
     }
     if (has_only_lasting_faults(number) && (has_outages || setup_.asks_recovery))
       return has_outages ? cause_outage(number / 2) : await_lasting_fault();

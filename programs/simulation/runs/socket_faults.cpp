@@ -184,10 +184,7 @@ class SocketOutage final : TroubleMaker {
   using TroubleMaker::TroubleMaker;
 
   ServerId run(Outage outage) {
-    start_apart(setup.tick());
-    run_for(2 * election, [&] { return !cluster.leaders().empty(); });
-    run_for(chance.up_to(election / 2), [] { return false; });
-    const ServerId leader = likely_leader(100);
+    const ServerId leader = await_leader();
     const ServerId i =
         outage.scope == Outage::Scope::follower ? leader % setup.servers + 1 : leader;
     const Time length = outage.fault == Fault::store_restart ? election / 8 : 2 * election;
@@ -195,14 +192,56 @@ class SocketOutage final : TroubleMaker {
       if (j == i || outage.scope == Outage::Scope::all)
         (void)cause(j, {forms_of(outage.fault)[0], length});
     }
-    // The outage ends early once another node has taken over, and has ended its calls.
-    run_for(2 * election,
-            [&] { return cluster.leaders().size() > (cluster.leads(leader) ? 1U : 0U); });
-    run_for(setup.tick() / 10, [] { return false; });
+    await_successor(leader);
     return i;
   }
 
+  // A violation just beyond a lease's margin needs several extremes at once. The reply to the last
+  // renewal is as slow as it may be, the clock stands still, and then the leader hears nothing.
+  void run_worst_case() {
+    const ServerId leader = await_leader();
+    const std::size_t known = cluster.steps.size();
+    run_for(election, [&] {
+      const Step& last = cluster.steps.back();
+      return cluster.steps.size() > known && last.kind == Kind::arrive && last.node == leader &&
+             cluster.connections->has_written;
+    });
+    const int bound = setup.call_bounds.max_delay;
+    const Time delay = bound == no_bound ? chance.up_to(election) : bound * setup.tick();
+    if (chance.percent(70)) (void)cause(leader, {Form::slow_reply, {}, delay});
+    if (chance.percent(70)) (void)cause(leader, {Form::drift, 2 * election});
+    (void)cause(leader, {chance.percent(70) ? Form::silent : Form::refused, 2 * election});
+    if (setup.call_bounds.max_pause != 0 && chance.percent(70)) pause_at_next_timer(leader);
+    await_successor(leader);
+  }
+
  private:
+  // A pause does the most harm if it begins just as a timer is due.
+  void pause_at_next_timer(ServerId i) {
+    Step next;
+    run_for(2 * election, [&] {
+      next = cluster.next_automatic();
+      return next.kind == Kind::timer && next.node == i;
+    });
+    if (next.kind != Kind::timer || next.node != i) return;
+    cluster.now = next.time;
+    (void)cause(i, {Form::pause, 2 * election});
+  }
+
+  ServerId await_leader() {
+    start_apart(setup.tick());
+    run_for(2 * election, [&] { return !cluster.leaders().empty(); });
+    run_for(chance.up_to(election / 2), [] { return false; });
+    return likely_leader(100);
+  }
+
+  // An outage ends early once another node has taken over, and has ended its calls.
+  void await_successor(ServerId leader) {
+    run_for(2 * election,
+            [&] { return cluster.leaders().size() > (cluster.leads(leader) ? 1U : 0U); });
+    run_for(setup.tick() / 10, [] { return false; });
+  }
+
   void run_for(Time span, FunctionRef<bool()> is_enough) {
     const Time end = cluster.now + span;
     while (!is_enough() && may_go_on() && advance(end)) {
@@ -215,6 +254,10 @@ class SocketOutage final : TroubleMaker {
 void cause_socket_faults(Cluster& cluster, Time election, std::uint64_t seed,
                          const Avoided& avoided) {
   SocketFaults(cluster, election, seed, avoided).run();
+}
+
+void cause_worst_case(Cluster& cluster, Time election, std::uint64_t seed) {
+  SocketOutage(cluster, election, seed).run_worst_case();
 }
 
 ServerId cause_socket_outage(Cluster& cluster, Time election, std::uint64_t seed, Outage outage) {
