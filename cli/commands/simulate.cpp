@@ -330,6 +330,9 @@ class SimulateCommand final : public PartialSearchCommand {
       return std::nullopt;
     const Simulated result = run_simulation(check, search);
     const simulation::Tally& tally = *result.outcome.simulated;
+    // A walk would run the patched client, and hide what the whole one lacks.
+    if (!tally.obstacle.empty() && tally.void_runs.count > 0)
+      throw kit::Refusal(tally.void_runs.first_reason);
     if (!needs_timers && !tally.obstacle.empty()) return std::nullopt;
 
     std::vector<CheckedProperty> shown;

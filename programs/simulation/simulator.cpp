@@ -143,6 +143,7 @@ class ProgramSimulator final : public Simulator {
     const Baseline& baseline = baseline_.emplace(measure_baseline(setup_, deadline, measure_));
     if (!baseline.obstacle.empty()) {
       tally_.obstacle = "runs with real timers show nothing, since " + baseline.obstacle;
+      if (baseline.is_refused && setup_.has_sockets) tally_.void_runs.add(baseline.obstacle);
       return;
     }
     tally_.may_list_three = baseline.may_list_three;

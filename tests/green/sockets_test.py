@@ -23,7 +23,7 @@ CASES = [
     (DIALS_ONCE, {"max_delay": 0}, [STUCK]),
     (DIAL_KEEPS_FLAG, {"max_delay": 0}, [TWO, "a refusal of its dial"]),
     (DIAL_KEEPS_FLAG, {"max_delay": 0, "max_failures": 1}, [CLEAN]),
-    (LOADS_ONCE, {"max_delay": 0}, [STUCK, "store restarts, and is down"]),
+    (LOADS_ONCE, {"max_delay": 0}, [STUCK, "store restarts, and is down", "keeps sending EVALSHA.*NOSCRIPT"]),
     (LOADS_ONCE, {"max_delay": 0, "max_failures": 9}, [CLEAN]),
     (ERROR_IS_YES, {"max_delay": 0}, [TWO, "READONLY"]),
     (ERROR_IS_YES, {"max_delay": 0, "store_errors": "false"}, [CLEAN]),

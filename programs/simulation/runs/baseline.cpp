@@ -176,6 +176,7 @@ class Measurer {
         const Cluster& cluster = driver.cluster;
         const std::optional<Time> first = await_leader(driver);
         if (!cluster.void_reason.empty()) why = cluster.void_reason;
+        result_.is_refused |= cluster.is_refused;
         if (!first) {
           // Only peers can split a vote, so a further try of a lease would cost as much in vain.
           if (setup_.is_lease) requests += cluster.requests;

@@ -32,6 +32,7 @@ struct Failover {
 
 struct Baseline {
   std::string obstacle = {};            // If set, this says why nobody is elected.
+  bool is_refused = false;              // That obstacle is a refusal.
   bool may_list_three = true;           // See `Tally`.
   Time election{};                      // The code needs this long to replace a leader.
   std::vector<Time> replacements = {};  // Crashed leaders got a successor after these times.
