@@ -14,6 +14,7 @@ QUICKLY = "-gcflags=github.com/...=-N -l -dwarf=false"  # These flags shorten th
 VERSION_8 = "github.com/go-redis/redis/v8@v8.11.5"
 OLD_REDSYNC = "github.com/go-redsync/redsync/v4@v4.8.1"
 ROUNDS = redis_rounds.rounds(shared.ROUNDS * (2 if RUNS_ALL else 1))
+HAS_CONDITIONS = redis_rounds.server_version() >= (8, 4)
 REFUSALS = {
     "subscribe": "a subscription of Redis", "block": "BLPOP is used", "multi": "MULTI is used",
     "time": "TIME is used", "script_time": "TIME is used", "date": "a timestamp goes to Redis",
@@ -95,7 +96,7 @@ class Current(unittest.TestCase):
         cls.program = PROJECT.program(*sets(max_delay=0, max_failures=0))
 
     def check(self, case, *words, **settings):
-        return run("check", "--node", f"'{self.program}'", "--threads", 1, *words,
+        return run("check", "--go", PROJECT.folder, "--threads", 1, *words,
                    *sets(case=case, **{"max_delay": 0, "max_failures": 0, **settings}))
 
     def test_a_real_server_gives_the_same_results(self):
@@ -113,7 +114,7 @@ class Current(unittest.TestCase):
                     self.assertEqual(*(shared.essence(step[0], one) for one in both), step)
 
     def test_sound_clients_hold(self):
-        for case in ("sound", "if_equal", "watch", "transaction", "redsync"):
+        for case in ("sound", *["if_equal"] * HAS_CONDITIONS, "watch", "transaction", "redsync"):
             with self.subTest(case):
                 renews = case in ("sound", "if_equal")
                 done = self.check(case, max_failures=2 if renews else 1)
@@ -128,7 +129,7 @@ class Current(unittest.TestCase):
 
     def test_mistakes_are_found(self):
         for case in ("wrong_watch", "pipeline", "only_error", "get_then_set", "get_then_expire",
-                     "zero_is_true", "trusts_ttl", "if_not_equal"):
+                     "zero_is_true", "trusts_ttl", *["if_not_equal"] * HAS_CONDITIONS):
             with self.subTest(case):
                 done = self.check(case, max_delay=int(case == "get_then_expire"))
                 expect(done, 1, "VIOLATED: single_leader")
@@ -156,7 +157,7 @@ class Current(unittest.TestCase):
 
     @only_with_all
     def test_no_bounds_pass_if_nobody_leads_again(self):
-        done = run("sweep", "--node", f"'{self.program}'",
+        done = run("sweep", "--go", PROJECT.folder,
                    *sets(case="gives_up", servers=2, max_orphans=0))
         expect(done, 1, "recovers", ": proved safe")
         self.assertNotIn("passes with", done.stdout)
@@ -165,7 +166,7 @@ class Current(unittest.TestCase):
         for case, text in REFUSALS.items():
             with self.subTest(case):
                 expect(self.check(case), 65, "cases.go:", text)
-        expect(run("check", "--node", f"'{self.program}'", LEASE="a", PROTECTED="b"), 65,
+        expect(run("check", "--go", PROJECT.folder, LEASE="a", PROTECTED="b"), 65,
                "takes no Lease and Protected")
 
 

@@ -89,6 +89,7 @@ json Calls::take(const json& request) {
   // Two empty servers behave alike, so their addresses do not matter.
   if (keyspace.keys.empty() && watches_.empty()) address_.clear();
   answer["view"] = keyspace.view();
+  if (!is_search_) return answer;
   json& state = answer["state"] = keyspace.state();
   state["server"] = address_;
   for (const auto& [owner, one] : watches_)

@@ -208,9 +208,15 @@ json Server::ask(const std::vector<Words>& commands) {
 void Server::restore(const Keys& keys) {
   static const std::map<std::string, std::string> creating = {
       {"string", "SET"}, {"hash", "HSET"}, {"list", "RPUSH"}, {"set", "SADD"}, {"zset", "ZADD"}};
+  static const RE2 database(R"(db(\d+):)");
   // The server may not yet have noticed the end of a connection that waits for a key.
-  std::vector<Words> commands = {
-      {"CLIENT", "KILL", "USER", "default"}, {"FLUSHALL"}, {"ACL", "LOG", "RESET"}};
+  const std::string counts = ask({{"CLIENT", "KILL", "USER", "default"}, {"INFO", "keyspace"}});
+  re2::StringPiece rest(counts);
+  for (int number = 0; RE2::FindAndConsume(&rest, database, &number);) used_.insert(number);
+  std::vector<Words> commands;
+  for (const int number : used_)  // FLUSHALL takes milliseconds in Redis 8.
+    commands.insert(commands.end(), {{"SELECT", std::to_string(number)}, {"FLUSHDB"}});
+  commands.push_back({"ACL", "LOG", "RESET"});
   for (const auto& [name, key] : keys) {
     commands.push_back({"SELECT", std::to_string(name.second)});
     commands.push_back({creating.at(key.type), name.first});
@@ -239,6 +245,7 @@ Keys Server::written_keys(const Keys& known, const std::set<int>& numbers) {
   Keys keys;
   if (names.empty()) return keys;
   for (const int number : numbers) {
+    used_.insert(number);
     Words command = {"EVAL", reading_script, "0", std::to_string(number)};
     command.insert(command.end(), names.begin(), names.end());
     const json read = ask({command});

@@ -75,6 +75,7 @@ class Server {
   stores::PrivateServer process_;
   std::unique_ptr<Connection> own_;
   std::set<std::string> written_;
+  std::set<int> used_;  // Even if these databases are empty, their tables may have grown.
   bool has_flushed_ = false;
 };
 
