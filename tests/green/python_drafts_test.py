@@ -5,6 +5,7 @@ import re
 import subprocess
 import sys
 import unittest
+from unittest import mock
 
 from running import HERE, ROOT, RUNS_ALL, expect, folder_of, only_with_all, run, sample, sets
 
@@ -117,6 +118,21 @@ def serve(client, owner): mailer.Mailer(client, topic_in(input()), owner, table[
         self.change("once/mailer.py", 'print("working")', 'self.lock.client.xlen("mail")')
         self.init("once")
         expect(self.done, 0, "XLEN", "Remove that obstacle")
+
+    def test_the_first_bytes_of_an_unknown_client_choose_the_store(self):
+        vendor = self.folder / "unknown/vendor/site-packages"
+        vendor = vendor.rename(self.folder / "site-packages")
+        self.enterContext(mock.patch.dict(os.environ, PYTHONPATH=str(vendor)))
+        text = (adapter := self.init("unknown")).read_text()
+        expect(self.done, 0, "a client of Redis", "leads")
+        for part in "sim.redis.Store(", "tinykv.Client('kv.internal', patience=3)":
+            self.assertIn(part, text)
+        sent = 'f"*{len(words)}\\r\\n"'
+        for opening, store in (('"GET /apis/ HTTP/1.1\\r\\n\\r\\n"', "sim.apiserver"),
+                               ('"add job 0 4 2\\r\\n"', "sim")):
+            adapter.unlink()
+            self.change("site-packages/tinykv.py", sent, sent := opening)
+            self.assertIn(f"import {store} ", self.init("unknown").read_text())
 
     def test_a_draft_makes_the_client_as_the_project_does(self):
         self.assertRegex(self.texts("pooled")[0], r'(?s)BlockingConnectionPool.*"cache.internal",'
