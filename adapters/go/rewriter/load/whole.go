@@ -32,7 +32,8 @@ func (p *Project) chooseWholeClient(stores map[string]bool, root *ListedPackage)
 	}
 	isKnown := false
 	for _, one := range p.Listed {
-		isKnown = isKnown || !one.Standard && p.IsWholeClient(one)
+		// A library of locks, such as redsync, may sit on any client.
+		isKnown = isKnown || p.IsWholeClient(one) && (one.dials() || p.Client.Patches[one.Path] != nil)
 	}
 	for _, importPath := range lists.SortedKeys(p.Listed) {
 		if one := p.Listed[importPath]; !isKnown && !isOwn(one, root) && one.dials() {
