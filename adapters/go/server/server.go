@@ -19,7 +19,6 @@ import (
 	"scrutineer/jsonbuf"
 	"scrutineer/network"
 	"scrutineer/node"
-	"scrutineer/program"
 	"scrutineer/sched"
 	"scrutineer/state"
 )
@@ -144,23 +143,11 @@ func (s *server) chooseParty(start *request) {
 		s.respond = (&simulatedStore{Backend: datastore.NewSimulatedBackend()}).answer
 	case !s.isNode:
 		s.respond = searchedStore{datastore.NewBackend()}.answer
-	case program.Build.HasWholeClients && start.Now == nil:
-		s.isNode, s.respond = false, refuseWithoutSockets
 	case s.isSimulation:
 		s.respond = s.newSimulation(start).answer
 	default:
 		s.respond = s.answerAsNode
 	}
-}
-
-// refuseWithoutSockets answers for a program whose clients are not patched.
-func refuseWithoutSockets(r *request) []byte {
-	why := program.Build.NoSearch
-	if why == "" {
-		why = "this build has whole clients, which only a simulation with sockets runs"
-	}
-	return marshal(jsonbuf.Object{"unsupported": why,
-		"search_only": datastore.HasSockets() && r.Seed == nil})
 }
 
 // collectCoverage keeps the blocks that a simulation has run. A search has reported its own.

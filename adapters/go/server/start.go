@@ -24,6 +24,10 @@ func (s *server) begin(allowPreemptions func()) {
 	const sleepsMax = 512
 	l := live
 	l.hasBegun, l.begunAt = true, clock.SinceEpoch()
+	if program.Build.HasWholeClients && l.start.Now == nil {
+		refuseTicks()
+		return
+	}
 	crash.NoteDowntime(l.start.Disk)
 	l.addRoots()
 	isInitialised := false
@@ -54,6 +58,16 @@ func (s *server) begin(allowPreemptions func()) {
 	if l.requireNode(); l.start.disk == nil {
 		refuseEndAtFirstStart()
 	}
+}
+
+// refuseTicks ends a node whose clients are not patched, and so need real timers and sockets.
+func refuseTicks() {
+	why := program.Build.NoSearch
+	if why == "" {
+		why = "this build has whole clients, which only a simulation with sockets runs"
+	}
+	node.Current.Refusal = &node.Refusal{Text: why,
+		IsSearchOnly: datastore.HasSockets() && !node.Current.IsSimulated}
 }
 
 func (l *incarnation) addRoots() {

@@ -32,8 +32,7 @@ func (p *Project) chooseWholeClient(stores map[string]bool, root *ListedPackage)
 	}
 	isKnown := false
 	for _, one := range p.Listed {
-		// A library of locks, such as redsync, may sit on any client.
-		isKnown = isKnown || p.IsWholeClient(one) && (one.dials() || p.Client.Patches[one.Path] != nil)
+		isKnown = isKnown || !one.Standard && p.IsWholeClient(one) && !patch.IsRedisLock(one.Path)
 	}
 	for _, importPath := range lists.SortedKeys(p.Listed) {
 		if one := p.Listed[importPath]; !isKnown && !isOwn(one, root) && one.dials() {

@@ -21,7 +21,7 @@ var dialers = map[string]dialer{
 	GoRedis7:                            {"(*baseClient)._getConn", "Redis", "Redis"},
 	GoRedis6:                            {"(*baseClient)._getConn", "Redis", "Redis"},
 	redigo:                              {"DialContext", "Redis", "Redis"},
-	"github.com/redis/rueidis":          {"NewClient", "Redis", ""},
+	"github.com/redis/rueidis":          {"NewClient", "Redis", "Redis"},
 	EtcdPaths[0]:                        {"(*Client).dial", "etcd", "Etcd"},
 	EtcdPaths[1]:                        {"(*Client).dial", "etcd", "Etcd"},
 	EtcdPaths[2]:                        {"(*Client).dial", "etcd", "Etcd"},

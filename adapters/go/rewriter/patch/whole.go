@@ -7,6 +7,8 @@ package patch
 import (
 	"regexp"
 	"strings"
+
+	"scrutineer/rewriter/importpath"
 )
 
 // Whole returns the description of a store's clients, or nil. `ownCode` is the text of the user's
@@ -16,8 +18,8 @@ func Whole(store, ownCode string) *Client {
 	switch store {
 	case "Redis":
 		c.OfferedBy = "scrutineer/clients/redis/link"
-		c.Rewritten = []string{GoRedis6 + "/...", "github.com/redis/go-redis/...", redigo, oldRedigo,
-			redsync + "/...", "github.com/bsm/redislock"}
+		c.Rewritten = append([]string{GoRedis6 + "/...", "github.com/redis/go-redis/...", redigo,
+			oldRedigo}, redisLocks...)
 		// Rewriting these telemetry hooks would involve all of OpenTelemetry.
 		c.NotRewritten = []string{"github.com/redis/go-redis/extra/...", GoRedis6 + "/extra/..."}
 	case "Postgres":
@@ -37,6 +39,11 @@ func Whole(store, ownCode string) *Client {
 		{File: "prometheus/registry.go", Replaces: "(*Registry).Register"}}
 	return c
 }
+
+var redisLocks = []string{redsync + "/...", "github.com/bsm/redislock"}
+
+// IsRedisLock reports whether the package belongs to a lock library, which may sit on any client.
+func IsRedisLock(importPath string) bool { return importpath.MatchesAny(importPath, redisLocks) }
 
 var usesWatches = regexp.MustCompile(`\.Watch\(|client-go/(informers|tools/(cache|watch))`)
 
