@@ -82,6 +82,16 @@ only_simulated() {
   grep "$2" "$work/answers"
 }
 
+# samples STATUS TRUST TEXT: a simulation of the unknown client must exit with STATUS and print TEXT.
+samples() {
+  status=0
+  "$scrutineer" simulate --threads 1 --node "$work/client" --walks 100 --property single_leader \
+    --seed 1 --set max_drift=0 --set "trust=$2" >"$work/report" || status=$?
+  cat "$work/report"
+  [ "$status" -eq "$1" ]
+  grep -q "$3" "$work/report"
+}
+
 case $entry in
   first)
     status=0
@@ -165,6 +175,11 @@ case $entry in
     need_tools python3
     (cd tests/go/sockets && go build -buildvcs=false -o "$work/plain" .)
     python3 tests/go/sockets.py "$work/plain" "$(rewritten go sockets tests/go/sockets)"
+    need_tools redis-server
+    cp "$(rewritten go build tests/go/unknown_client)" "$work/client"
+    says 65 '' 'imports none of .* stops only a search'
+    samples 1 8 'VIOLATED: single_leader'
+    samples 2 4 '100 runs met no violation'
     ;;
   1.*)
     if [ -z "${SCRUTINEER_TEST_ALL:-}" ]; then

@@ -1,0 +1,3 @@
+module example.org/resp
+
+go 1.19
