@@ -5,8 +5,10 @@
 import collections
 import contextlib
 import json
+import os
 import pathlib
 import random
+import shutil
 import socket
 import ssl
 import subprocess
@@ -76,6 +78,18 @@ def real(ask, seed):
 def free_port():
     with socket.create_server(("127.0.0.1", 0)) as listener:
         return listener.getsockname()[1]
+
+
+def provide_server(case):
+    """Puts kube-apiserver and its etcd on the PATH, or skips the case."""
+    if shutil.which("kube-apiserver"):
+        return
+    if not shutil.which("micromamba"):
+        case.skipTest("Debian has no kube-apiserver, and micromamba is missing")
+    server = subprocess.check_output(
+        [pathlib.Path(__file__).parents[1] / "newest/provide.sh",
+         pathlib.Path(os.environ["XDG_CACHE_HOME"], "toolchains"), "kube-apiserver"], text=True)
+    os.environ["PATH"] = f"{os.path.dirname(server)}:{os.environ['PATH']}"
 
 
 @contextlib.contextmanager

@@ -1,16 +1,14 @@
 """client-go's leaderelection, unchanged, and the Leases that Go and Python play."""
-import os
 import pathlib
 import re
 import shutil
-import subprocess
 import time
 import unittest
 
 import kubernetes_calls
-from client_project import CACHE, Project
+from client_project import Project
 from driver import Driver
-from running import ROOT, expect, only_with_all, run, sample, sets
+from running import expect, only_with_all, run, sample, sets
 
 PROJECT, OLD = Project("kubernetes"), Project("kubernetes_old")
 ANSWERS = (PROJECT.cases / "answers.txt").read_text().splitlines()
@@ -72,7 +70,7 @@ class Cases(unittest.TestCase):
                          "clock kubernetes leaderelection rate resourcelock wait workqueue")
 
     def check(self, case, *words, **settings):
-        return run("check", "--node", self.program, *words,
+        return run("check", "--go", PROJECT.folder, *words,
                    *sets(**{"case": case, "max_delay": 0, **settings}))
 
     def test_mistakes_have_two_leaders(self):
@@ -153,17 +151,9 @@ class Cases(unittest.TestCase):
 
 
 class RealServer(unittest.TestCase):
-    def provide(self):
-        if not shutil.which("kube-apiserver"):
-            if not shutil.which("micromamba"):
-                self.skipTest("Debian has no kube-apiserver, and micromamba is missing")
-            server = subprocess.check_output([ROOT / "tests/newest/provide.sh",
-                                              CACHE / "toolchains", "kube-apiserver"], text=True)
-            os.environ["PATH"] = f"{os.path.dirname(server)}:{os.environ['PATH']}"
-
     @only_with_all
     def test_old_locks_and_versions(self):
-        self.provide()
+        kubernetes_calls.provide_server(self)
         for version in "0.20.0", "0.17.17":
             shutil.copytree(OLD.cases, OLD.folder, dirs_exist_ok=True)
             change_to(version, OLD)
@@ -180,8 +170,9 @@ class RealServer(unittest.TestCase):
                 # With prompt calls the leaders overlap for an instant, which a sample misses.
                 delay = 4 if "simulate" in command and lease == 3 else 0
                 bounds = "--servers", 2, *sets(max_delay=delay, max_failures=4)
+                verb = ["check"] if outcome[0] == 65 else command  # A simulation refuses neither.
                 with self.subTest(version=version, case=case, lease=lease):
-                    expect(run(*command, "--node", program, *bounds, *sets(case=case, lease=lease)),
+                    expect(run(*verb, "--go", OLD.folder, *bounds, *sets(case=case, lease=lease)),
                            *outcome)
             with kubernetes_calls.api_server() as (_, port, certificate):
                 real = OLD.go("run", ".", f"https://127.0.0.1:{port}", certificate)
@@ -200,7 +191,7 @@ class RealServer(unittest.TestCase):
 
     @only_with_all
     def test_it_gives_the_recorded_answers(self):
-        self.provide()
+        kubernetes_calls.provide_server(self)
         self.assertEqual(ANSWERS, kubernetes_calls.real_answers())
         PROJECT.take(PROJECT.cases)
         with kubernetes_calls.busy_server() as server:

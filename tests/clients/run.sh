@@ -18,7 +18,7 @@ case $3 in
   etcd*) need_tools etcd ;;
   postgres_python | postgres_sockets) need_package postgresql && need_python psycopg psycopg-pool psycopg2 asyncpg ;;
   postgres*) need_package postgresql ;;
-  kubernetes*) need_python kubernetes ;;
+  kubernetes*) need_python kubernetes aiohttp ;;
 esac
 
 # The current releases of the libraries need a newer Go than Debian's.

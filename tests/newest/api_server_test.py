@@ -7,8 +7,6 @@ import kubernetes
 import kubernetes_calls
 import kubernetes_patches
 import stores_test
-import web_cases
-import web_test
 
 START = """import json
 c = kubernetes.client.Configuration(host={host!r})
@@ -63,10 +61,6 @@ class ApiServer(stores_test.Case):
         names = {"seen": [], "kubernetes": kubernetes, "datetime": datetime}
         exec(start + kubernetes_patches.CODE, names)
         self.assertEqual(list(map(repr, names["seen"])), kubernetes_patches.ANSWERS)
-        self.assertEqual(web_cases.objects(f"https://127.0.0.1:{port}", str(certificate)),
-                         web_test.OBJECTS)
-        self.assertEqual(web_cases.first_calls(f"https://127.0.0.1:{port}", str(certificate)),
-                         web_test.FIRST_CALLS)
         no_zone = {"metadata": {"name": "a"}, "spec": {"renewTime": "2026-01-01T00:00:00.000001"}}
         self.assertEqual(ask("POST", "", no_zone)["code"], 400)
 

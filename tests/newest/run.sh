@@ -25,7 +25,8 @@ case $3 in
     ;;
   kubernetes)
     "$PYTHON" -B -m unittest verdicts_test.Kubernetes stores_test.Kubernetes kubernetes_client_test
-    "$PYTHON" -B "$here/web_clients_test.py"
+    "$PYTHON" -B "$here/../clients/kubernetes_whole_test.py" Pods
+    "$PYTHON" -B "$here/typed_times_test.py"
     if [ -n "${SCRUTINEER_TEST_ALL:-}" ] && use_server kube-apiserver; then
       for python in /usr/bin/python3 "$PYTHON"; do
         PYTHONPATH=$PYTHONPATH:$here/../clients "$python" -B "$here/api_server_test.py"

@@ -37,14 +37,6 @@ func (absentStore) Tick()                            {}
 func (absentStore) State() any                       { return nil }
 func (absentStore) View() jsonbuf.Object             { return nil }
 
-// NewSimulatedBackend is like NewBackend, for a store whose states need not repeat.
-func NewSimulatedBackend() Backend {
-	if active.NewSimulatedBackend != nil {
-		return active.NewSimulatedBackend()
-	}
-	return NewBackend()
-}
-
 // Unsupported is the reply to a call that a Backend cannot simulate. The caller then refuses the
 // code, so that the message has the user's line.
 type Unsupported struct {

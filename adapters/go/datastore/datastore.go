@@ -59,8 +59,6 @@ type Client struct {
 	// Announce, if set, adds members to the answer to hello.
 	Announce func(hello jsonbuf.Object)
 
-	// NewSimulatedBackend, if set, replaces NewBackend in a simulation.
-	NewSimulatedBackend func() Backend
 	// CallLetters gives the background calls of some types a letter in their names. Otherwise states
 	// would differ in whether a background call or another call has begun first.
 	CallLetters map[string]string

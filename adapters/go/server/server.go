@@ -140,7 +140,7 @@ func (s *server) chooseParty(start *request) {
 	s.history, s.isAhead = history{requests: s.history.requests[:0], exact: []*request{}}, false
 	switch s.isNode, s.isSimulation = start.Node != network.StoreName, start.Seed != nil; {
 	case !s.isNode && s.isSimulation:
-		s.respond = (&simulatedStore{Backend: datastore.NewSimulatedBackend()}).answer
+		s.respond = (&simulatedStore{Backend: datastore.NewBackend()}).answer
 	case !s.isNode:
 		s.respond = searchedStore{datastore.NewBackend()}.answer
 	case s.isSimulation:

@@ -94,7 +94,8 @@ json Calls::take(const json& request) {
     answer["send"] = json::array({{{"dest", request.at("src")}, {"body", reply}}});
   }
   pass(request.at("type") == "tick" ? tick_ : Time());
-  answer.update({{"state", state_}, {"view", view()}});
+  if (repeats_) answer["state"] = state_;
+  answer["view"] = view();
   return answer;
 }
 

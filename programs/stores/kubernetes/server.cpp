@@ -217,7 +217,9 @@ void Server::publish(Effects& effects) {
     if (resource.is_custom) resources_.add(resource);
     if (change.after && resource.is_one_of("CustomResourceDefinition"))
       resources_.define(change.after->object);
-    if (!resource.is_one_of("Event")) effects.written.push_back(resource.plural);
+    if (!resource.is_one_of("Event"))
+      effects.written.push_back(resource.kind + ' ' + change.target.space + '/' +
+                                change.target.name);
     has_written_lease_ = has_written_lease_ || resource.is_one_of("Lease");
     history_.add(change, effects);
   }

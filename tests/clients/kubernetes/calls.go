@@ -4,6 +4,7 @@ package main
 
 import (
 	"context"
+	"encoding/json"
 	"fmt"
 	"strconv"
 
@@ -26,6 +27,8 @@ func calls(ctx context.Context, outcome *string) {
 		lease := &api.Lease{
 			ObjectMeta: meta.ObjectMeta{Name: name, ResourceVersion: versions[name+version]},
 			Spec:       api.LeaseSpec{HolderIdentity: &holder, LeaseDurationSeconds: &seconds}}
+		// Each write has a new renewTime, as in the calls to the real server.
+		_ = json.Unmarshal([]byte(`{"renewTime": "2000-01-01T00:00:00.000000Z"}`), &lease.Spec)
 		var err error
 		switch verb {
 		case "get":

@@ -1,4 +1,5 @@
 """Makes the calls that the test spells out by inputs, as calls.go does."""
+import datetime
 import json
 
 import sim.kubernetes
@@ -14,7 +15,8 @@ def start(_):
         version, holder = pick("none", "first", "last"), pick("x", "y")
         seconds = int(pick("s0", "s4", "s15")[1:])
         body = {"metadata": {"name": name, "resourceVersion": versions.get(name + version)},
-                "spec": {"holderIdentity": holder, "leaseDurationSeconds": seconds}}
+                "spec": {"holderIdentity": holder, "leaseDurationSeconds": seconds,
+                         "renewTime": datetime.datetime.now(datetime.timezone.utc)}}
         if verb == "get":
             lease = api.read_namespaced_lease(name, "default")
         elif verb == "create":
@@ -36,4 +38,4 @@ def start(_):
     return sim.Node(run=run, view=view.copy)
 
 
-sim.main("calls", start, store=sim.kubernetes.Store(connection_errors=False))
+sim.main("calls", start, store=sim.kubernetes.Store(stamps=True, connection_errors=False))

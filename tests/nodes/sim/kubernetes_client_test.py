@@ -124,7 +124,8 @@ seen.append(kubernetes.client.ApiClient().configuration.retries)"""
         self.seen(lock + "first = vars(lock.get('a', 'ns')[1])\nwhile True:\n"
                   "    seen.append(vars(lock.get('a', 'ns')[1]) == first), sim.wait_for('go')",
                   "n2")
-        self.store.serve({**body, "type": "Replace", "bit": bit, "version": "last seen"})
+        self.store.serve({**body, "type": "Replace", "bit": bit, "record": {
+            **body["record"], "metadata": {"resourceVersion": "last seen"}}})
         self.node.input("go")
         self.assertEqual(self.settle("n2")["view"]["seen"], ["True", "False"])
         self.assertIn("both LeaseLock and other code",

@@ -23,8 +23,8 @@ LAYERS = [
     ["standin"],
     ["stores", "network"],
     ["server", "web"],
-    ["glue"],
-    ["__init__", "keys", "redis", "sql", "postgres", "kubernetes", "etcd", "apiserver"],
+    ["glue", "apiserver"],
+    ["__init__", "keys", "redis", "sql", "postgres", "kubernetes", "etcd"],
 ]
 LEVELS = {part: level for level, parts in enumerate(LAYERS) for part in parts}
 # Only their own part may import these, so no other part can depend on the kind of clock.

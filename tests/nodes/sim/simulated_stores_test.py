@@ -34,8 +34,10 @@ class Stores(ClusterCase):
         self.assertTrue(cluster.leaders)
         store = cluster.drivers["store"]
         store.ask("start", node="store", seed=1)
-        bit = store.serve({"type": "Create", "name": "a", "record": {}, "bit": None})["bit"]
-        orphan = {"type": "Replace", "name": "a", "record": {}, "version": "last seen", "bit": bit}
+        call = {"type": "Create", "name": "ConfigMap a/b", "dates": "new", "bit": None}
+        bit = store.serve(call)["bit"]
+        orphan = {**call, "type": "Replace", "bit": bit,
+                  "record": {"metadata": {"resourceVersion": "last seen"}}}
         for _ in range(4):
             bit = store.serve({**orphan, "bit": bit})["bit"]
             self.assertEqual(store.serve(orphan), {"type": "Conflict"})

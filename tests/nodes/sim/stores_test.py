@@ -233,8 +233,7 @@ def attempt(body):
 """
     create = client + "one = api.create_namespaced_config_map('ns', {'metadata': {'name': 'lock'}})"
     patch = "api.patch_namespaced_config_map('lock', 'ns', "
-    overwrite = {"type": "Replace", "name": "ConfigMap ns/lock", "bit": 0, "version": "none",
-                 "record": {}}
+    overwrite = {"type": "Replace", "name": "ConfigMap ns/lock", "bit": 0, "dates": "new"}
 
     def test_a_version_is_stale_after_any_number_of_writes(self):
         for writes in range(6):
@@ -270,11 +269,31 @@ seen.append(api.read_namespaced_config_map('lock', 'ns').data)""")
         self.store.serve(orphan), self.node.input("go")
         self.assertEqual(self.settle()["view"]["seen"], ["{'a': 'late'}"])
 
-    def test_an_own_older_version_is_stale(self):
-        self.assertEqual(self.seen(self.create + "\nattempt(attempt(one))\nattempt(one)"), ["409"])
+    def test_only_a_change_makes_an_own_older_version_stale(self):
+        for data, seen in (("None", []), ("{'a': 'b'}", ["409"]),
+                           ("{'a': str(datetime.datetime.now())}", ["409"])):
+            self.store.start("store")
+            self.assertEqual(self.seen(f"{self.create}\none.data = {data}\n"
+                                       "attempt(attempt(one))\nattempt(one)"), seen)
+
+    def test_a_write_changes_an_object_only_with_a_new_date(self):
+        self.seen(f"""{self.create}
+one.data = dict(since=str(datetime.datetime.now()))
+one = attempt(one)
+for date in one.data, one.data, one.data, None:
+    time.sleep(1)
+    one.data = date or dict(since=str(datetime.datetime.now()))
+    old, one = one, attempt(one)
+    seen.append(old.metadata.resource_version == one.metadata.resource_version)""")
+        for _ in range(4):
+            self.node.wake()
+            seen = self.settle()["view"]["seen"]
+        # The date of the first write may equal that of the next, where real ones would differ.
+        self.assertEqual(seen, ["False", "True", "True", "False"])
 
     def test_a_lost_reply_leaves_the_version_stale(self):
-        self.seen(self.create + "\nsim.wait_for('go')\nattempt(one)\nattempt(one)")
+        self.seen(self.create + "\nsim.wait_for('go')\none.data = {'a': 'b'}"
+                  + "\nattempt(one)" * 2)
         self.store.serve(self.node.input("go")["send"][0]["body"])
         self.node.reply(None), self.node.input("http_error")
         self.assertEqual(self.settle()["view"]["seen"], ["504", "409"])
@@ -334,8 +353,7 @@ except kubernetes.client.ApiException as error:
             (read + ", _preload_content=False).data", "raw response"),
             ("api.replace_namespaced_config_map('lock', 'ns', one, dry_run='All')", "dry_run"),
             (self.patch + "[{'op': 'move'}])", "operation move"),
-            (self.patch + "{'data': {'a': 1}})", "wrong type"),
-            (self.patch + "{'data': {'$patch': 'replace'}})", "merge of data"),
+            (self.patch + "{'data': {'$patch': 'replace'}})", "the path /data/"),
             (self.patch + "{'metadata': {'finalizers': []}})", "metadata/finalizers"),
             ("one.metadata.uid", "metadata.uid"),
             ("kubernetes.client.CoordinationV1Api().create_namespaced_lease("

@@ -1,11 +1,7 @@
-"""Calls etcd and Kubernetes. Each function runs both on a real server and in a node."""
-import asyncio
+"""Calls etcd. Each function runs both on a real server and in a node."""
 import base64
-import datetime
 import hashlib
 import itertools
-import json
-import re
 import threading
 import time
 
@@ -95,91 +91,6 @@ def stubs(port):
             client.put("x/a", "1", lease)
         except grpc.RpcError as error:
             return [*seen, error.code().name, error.details()]
-
-
-def objects(url="https://store", certificate=True):
-    import requests
-    session, seen = requests.Session(), []
-    session.trust_env, session.verify = False, certificate
-
-    def ask(method, name="/w", body=None, form="json", **query):
-        reply = session.request(method, url + path + name, params=query, json=body, headers={
-            "Authorization": "Bearer test", "Content-Type": f"application/{form}"})
-        seen[-1] += f" {reply.status_code}"
-        return reply.text if "watch" in query else reply.json()
-
-    for api, kind in ("apis/coordination.k8s.io", "leases"), ("api", "configmaps"), (
-            "api", "endpoints"):
-        path, plain = f"/{api}/v1/namespaces/default/{kind}", {"metadata": {"name": "w"}}
-        seen.append(kind)
-        _, first, _ = ask("GET"), ask("POST", "", plain), ask("POST", "", plain)
-        version = {"resourceVersion": first["metadata"]["resourceVersion"]}
-        ask("PUT", body=first), ask("PUT", body=plain)
-        for label in 1, "a", "b":
-            ask("PATCH", "/w", {"metadata": {"labels": {"l": label}, **version}},
-                "merge-patch+json")
-        for verb in "test", "replace", "remove", "remove":
-            ask("PATCH", "/w", [{"op": verb, "path": "/metadata/labels/l", "value": "c"}],
-                "json-patch+json")
-        for spec in {"renewTime": "2026-01-01T00:00:00.000001"}, {"leaseDurationSeconds": 0}:
-            ask("PUT", body={**ask("GET"), "spec": spec})
-        ask("PUT", body=first), ask("DELETE", body={"preconditions": version}), ask("DELETE")
-        ask("DELETE"), ask("PUT", body=first), ask("PUT", body=plain)
-        count = len(ask("GET", "", fieldSelector="metadata.name=w")["items"])
-        news = ask("GET", "", watch=1, timeoutSeconds=1, labelSelector="l=a", **version)
-        seen.append([count, *re.findall('"type":"([A-Z]+)', news)])
-    return seen
-
-
-def first_calls(url="https://store", certificate=True):
-    """Asks what clients ask at their start, and writes the present time in several layouts."""
-    import requests
-    session, now = requests.Session(), datetime.datetime.now(datetime.UTC)
-    session.trust_env, session.verify = False, certificate
-    session.headers["Authorization"] = "Bearer test"
-    api, version = "coordination.k8s.io", "coordination.k8s.io/v1"
-
-    def get(path):
-        return session.get(url + path).json()
-
-    seen = [get("/version")["major"], get("/version/")["gitVersion"][:3], get("/api")["versions"],
-            *(one["versions"] for one in get("/apis")["groups"] if one["name"] == api),
-            get(f"/apis/{api}")["preferredVersion"]["version"]]
-    seen += [f"{one['name']} {one['kind']} {one['namespaced']} {len(one['verbs'])}"
-             for path in ("/api/v1", f"/apis/{version}/") for one in get(path)["resources"]
-             if one["name"] in ("endpoints", "leases", "nodes")]
-    return seen + [session.post(f"{url}/apis/{version}/namespaces/default/leases", json={
-        "metadata": {"generateName": "t"}, "spec": {"renewTime": now.isoformat("T", layout)}
-    }).status_code for layout in ("auto", "seconds", "milliseconds")]
-
-
-def whole_seconds():
-    import requests
-    while True:
-        requests.post("https://store/apis/coordination.k8s.io/v1/namespaces/a/leases", json={
-            "metadata": {"name": "a"}, "spec": {"renewTime": "2026-01-01T00:00:00Z"}})
-
-
-def pod():
-    import aiohttp
-    import kubernetes
-
-    async def read():
-        async with aiohttp.request("GET", "https://api/api/v1/namespaces/a/configmaps/b") as reply:
-            return json.loads(await reply.text())["data"]
-
-    kubernetes.config.load_kube_config(), kubernetes.config.load_incluster_config()
-    core = kubernetes.client.CoreV1Api()
-    threading.Timer(2, core.create_namespaced_config_map,
-                    ["a", {"metadata": {"name": "b"}, "data": {"c": "d"}}]).start()
-    for event in kubernetes.watch.Watch().stream(core.list_namespaced_config_map, "a"):
-        return [event["type"], asyncio.run(read())]
-
-
-def typed_times():
-    import msgspec
-    text = msgspec.json.encode(datetime.datetime(2020, 1, 2, tzinfo=datetime.UTC))
-    return [text.decode(), str(msgspec.json.decode(text, type=datetime.datetime))]
 
 
 def status(url):

@@ -1,9 +1,8 @@
-"""Compares sim.etcd with a real etcd, and sim.apiserver with the answers of a real server."""
+"""Compares sim.etcd with a real etcd."""
 import contextlib
 import os
 import socket
 import subprocess
-import sys
 import tempfile
 import threading
 import time
@@ -15,17 +14,6 @@ from driver import Driver
 
 os.environ["no_proxy"] = "127.0.0.1"
 threading.excepthook = id  # The watcher of python-etcd3 fails when its client is closed.
-# tests/newest/api_server_test.py gets these from kube-apiserver.
-PATCHES = "422 200 409 422 200 200 422 200"
-OBJECTS = [f"leases 404 201 409 200 422 {PATCHES} 400 200 422 409 409 200 404 409 201 200 200",
-           [1, "ADDED", "DELETED"],
-           f"configmaps 404 201 409 200 200 {PATCHES} 200 200 200 409 409 200 404 404 404 200 200",
-           [0, "ADDED", "DELETED"],
-           f"endpoints 404 201 409 200 200 {PATCHES} 200 200 200 409 409 200 404 409 201 200 200",
-           [1, "ADDED", "DELETED"]]
-FIRST_CALLS = ["1", "v1.", ["v1"], [{"groupVersion": "coordination.k8s.io/v1", "version": "v1"}],
-               "v1", "endpoints Endpoints True 8", "nodes Node False 8", "leases Lease True 8",
-               201, 400, 400]
 
 
 def free_port():
@@ -87,29 +75,6 @@ class Web(Case):
         self.assertRegex(self.seen("status('http://a/v3/kv/compaction')"), "called at web_cases.py")
         self.node.start()
         self.assertTrue(self.node.input("begin")["search_only"])
-
-    def test_the_api_server_answers_fails_and_refuses(self):
-        self.connect("apiserver")
-        self.assertEqual(self.seen("pod()"), ["ADDED", {"c": "d"}])
-        for path, failure, text in (
-                ("events", "http_error", "504"), ("events", "connection_reset", "ReadError"),
-                ("pods", None, "objects="), ("events?dryRun=All", None, "has `dryRun`"),
-                ("events?watch=1", None, "httpx reads a watch")):
-            self.assertIn(text, str(self.seen(f"status('https://a/api/v1/{path}')", failure)))
-        self.assertEqual(self.seen("objects()"), OBJECTS)
-        self.assertEqual(self.seen("first_calls()"), FIRST_CALLS)
-        self.assertRegex(self.seen("whole_seconds()"), "each Lease.* at web_cases.py.*00Z$")
-
-    def test_the_api_server_needs_no_optional_names_of_python(self):
-        code = ("import fcntl, os, posix, signal\n"
-                "for module in fcntl, os, posix, signal:\n"
-                "    for name in dir(module):\n"
-                "        if any(map(name.count, OPTIONAL.split())): delattr(module, name)\n"
-                "import sim.apiserver; print(open(sim.apiserver.ACCOUNT + 'namespace').read())")
-        names = "memfd MFD_ _SEAL pidfd eventfd getrandom copy_file_range preadv pwritev"
-        result = subprocess.run([sys.executable, "-Bc", f"OPTIONAL = {names!r}\n{code}"],
-                                capture_output=True, text=True, timeout=120)
-        self.assertIn("default\n", (result.stdout, result.stderr))
 
 
 if __name__ == "__main__":

@@ -52,6 +52,7 @@ func (a Annotated[T]) Write(ctx context.Context, verb string, resource *T) (*T, 
 	lease := &coordination.Lease{}
 	lease.Name, lease.ResourceVersion = a.leaseName(object.GetName()), object.GetResourceVersion()
 	lease.Spec.HolderIdentity, lease.Spec.LeaseDurationSeconds = written.Holder, written.Seconds
+	lease.Spec.RenewTime = &meta.MicroTime{}
 	return a.resourceOf(a.Leases.Write(ctx, verb, lease, nil))
 }
 

@@ -1,7 +1,7 @@
 //go:build scrutineer
 
-// This file has a node's side of the store. It turns each new bit into a made-up version and date.
-
+// Package kubernetes connects client-go to the Leases of a search. It turns each new bit of the
+// store into a made-up version and date; programs/stores/kubernetes/calls.h explains that bit.
 package kubernetes
 
 import (
@@ -17,7 +17,9 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/util/validation"
 
+	"scrutineer/clock"
 	"scrutineer/datastore"
+	"scrutineer/jsonbuf"
 	"scrutineer/node"
 	"scrutineer/program"
 	"scrutineer/random"
@@ -34,29 +36,32 @@ func init() {
 	state.Accompany[runtime.Scheme]()
 	datastore.Offer(datastore.Client{
 		Name:       "Kubernetes",
-		NewBackend: func() datastore.Backend { return backend{} },
+		NewBackend: func() datastore.Backend { return trialStore{} },
+		Sockets:    true,
+		Announce:   announce,
 		Prepare:    prepare,
 		Remembers:  true,
 		CallsLead:  true,
 		Reads:      []string{"Get"},
-		Hides:      []string{"name", "bit", "version", "labels", "annotations"},
-
-		NewSimulatedBackend: newNumbered,
+		Hides:      []string{"name", "bit", "record", "dates", "idle"},
 		// Only client-go may use these fields; the rewriter refuses any other code that does.
 		LeaveOut: []string{spec + "AcquireTime", spec + "RenewTime", spec + "LeaseTransitions",
 			lock + "AcquireTime", lock + "RenewTime", lock + "LeaderTransitions",
 			"resourcelock/recordBytes"}, // An old lock has the same fields in this text.
 		ErrorTexts: []string{"too many requests"},
-		ServerErrors: "the only error of the API server itself is 429, and a write may still have " +
-			"taken effect, as when client-go has repeated it after the server's timeout",
+		ServerErrors: "the only error of the API server itself is 429, and it takes no effect unless " +
+			"the call becomes an orphan",
 		Assumes: []string{
 			"the code only asks whether a Lease's version or raw record equals the newest it has read",
-			"each write changes the version of a Lease, and its renewTime by a second or more",
-			"a stale version is refused, except that an orphan's may be accepted",
+			"each write of client-go's election changes a Lease's renewTime by a second or more",
 			"client-go's rate limit and its own retries are part of a call's delay",
 			"where the view has sim.Leads, only OnStartedLeading and its goroutines do the leader's work",
-			"nobody else changes or deletes a Lease, and events go nowhere"},
+			"events go nowhere"},
 	})
+}
+
+func announce(hello jsonbuf.Object) {
+	hello["kubernetes"] = jsonbuf.Object{"epoch": clock.Now().Add(-clock.SinceEpoch()).Unix()}
 }
 
 func prepare(options datastore.Options) {
@@ -74,10 +79,36 @@ type Leases struct {
 
 // seen holds what a node has last heard of one Lease.
 type seen struct {
-	bit, isAsking bool
-	version       state.Version
-	number        versionKind `state:"-"` // Only the store of a simulation sends a number.
+	bit      int
+	isAsking bool
+	version  state.Version
 }
+
+// A message is a call or a reply.
+type message struct {
+	Type   string  `json:"type"` // A reply is OK, or has the reason of an error.
+	Name   string  `json:"name,omitempty"`
+	Bit    int     `json:"bit"`
+	Holder *string `json:"holder,omitempty"` // Only traces need this copy.
+	Dates  string  `json:"dates,omitempty"`
+	Record *record `json:"record,omitempty"`
+}
+
+// A record is a Lease without its name, and with leftOut in place of its times.
+type record struct {
+	Metadata struct {
+		Version     string            `json:"resourceVersion,omitempty"`
+		Labels      map[string]string `json:"labels,omitempty"`
+		Annotations map[string]string `json:"annotations,omitempty"`
+	} `json:"metadata"`
+	Spec struct {
+		Holder    *string `json:"holderIdentity,omitempty"`
+		Seconds   *int32  `json:"leaseDurationSeconds,omitempty"`
+		RenewTime string  `json:"renewTime,omitempty"`
+	} `json:"spec"`
+}
+
+const leftOut = "1970-01-01T00:00:00.000000Z"
 
 // Get reads a Lease.
 func (l Leases) Get(ctx context.Context, name string, options meta.GetOptions,
@@ -85,7 +116,7 @@ func (l Leases) Get(ctx context.Context, name string, options meta.GetOptions,
 	if options.ResourceVersion != "" {
 		sched.Refuse("a Get with a resourceVersion may return an old Lease, which the store lacks")
 	}
-	return l.ask(ctx, call{Type: "Get"}, name)
+	return l.ask(ctx, message{Type: "Get"}, name)
 }
 
 // Write stores a Lease. The verb is Create or Update.
@@ -96,13 +127,19 @@ func (l Leases) Write(ctx context.Context, verb string, lease *coordination.Leas
 	} else if verb == "Update" && lease.Name == "" { // Old locks keep the result of a failed call.
 		return &coordination.Lease{}, errors.New("resource name may not be empty")
 	}
-	c := call{Type: verb, Version: staleVersion, record: record{lease.Spec.HolderIdentity,
-		lease.Spec.LeaseDurationSeconds, lease.Labels, lease.Annotations}}
-	if lease.ResourceVersion == "" {
-		c.Version = noVersion
-	} else if last := l.seen(lease.Name); lease.ResourceVersion == last.version.Text {
-		if c.Version = last.number; c.Version == "" {
-			c.Version = lastSeenVersion
+	last, r := l.seen(lease.Name), &record{}
+	r.Metadata.Labels, r.Metadata.Annotations = lease.Labels, lease.Annotations
+	r.Spec.Holder, r.Spec.Seconds = lease.Spec.HolderIdentity, lease.Spec.LeaseDurationSeconds
+	if version := lease.ResourceVersion; version != "" && version == last.version.Text {
+		r.Metadata.Version = "last seen"
+	} else if version != "" {
+		r.Metadata.Version = "stale"
+	}
+	c := message{Type: verb, Holder: r.Spec.Holder, Record: r}
+	if renewed := lease.Spec.RenewTime; renewed != nil {
+		r.Spec.RenewTime, c.Dates = leftOut, "new"
+		if last.version.Text != "" && renewed.Time.Equal(last.version.Date) {
+			c.Dates = "seen"
 		}
 	}
 	return l.ask(ctx, c, lease.Name)
@@ -111,8 +148,8 @@ func (l Leases) Write(ctx context.Context, verb string, lease *coordination.Leas
 func (l Leases) seen(name string) *seen { return datastore.Kept[seen](l.Namespace + "/" + name) }
 
 // ask calls the store. With an error it returns an empty Lease, as the real client does.
-func (l Leases) ask(ctx context.Context, c call, name string) (*coordination.Lease, error) {
-	last, answer := l.seen(name), reply{}
+func (l Leases) ask(ctx context.Context, c message, name string) (*coordination.Lease, error) {
+	last, answer := l.seen(name), message{}
 	if last.version.Text == "" && (validation.IsDNS1123Subdomain(name) != nil ||
 		validation.IsDNS1123Label(l.Namespace) != nil) {
 		sched.Refuse(fmt.Sprintf("the Lease is %q in the namespace %q; Kubernetes needs both, and "+
@@ -126,34 +163,37 @@ func (l Leases) ask(ctx context.Context, c call, name string) (*coordination.Lea
 		ctx, cancel = simcontext.WithTimeout(ctx, l.Timeout)
 		defer cancel()
 	}
-	c.Name, c.Bit, last.isAsking = l.Namespace+"/"+name, last.bit, true
+	c.Name, c.Bit, last.isAsking = "Lease "+l.Namespace+"/"+name, last.bit, true
 	err := datastore.Ask(ctx, c.Type, c, &answer)
-	if err == sim.ErrLost && datastore.HasServerErrors() {
+	if err == sim.ErrLost && datastore.MayBeRejected() {
 		err = anyFailure(ctx, c.Type, name)
 	} else if err == nil && c.Type == "Get" && datastore.HasForgotten() {
 		step.Abandon("a Get fails if the node's calls have taken longer than the lease")
 		err = sim.ErrLost
-	} else if err == nil && answer.Type == "OK" && answer.Version.isBefore(last.number) {
-		err = sim.ErrLost // A node keeps only its newest version, so an overtaken reply is lost.
+	} else if err == nil && 1 < answer.Bit && answer.Bit < last.bit {
+		err = sim.ErrLost // A stored simulation counts its bits up, and loses an overtaken reply.
 	}
 	if last.isAsking = false; err != nil {
 		return &coordination.Lease{}, err
 	} else if answer.Type != "OK" {
 		return &coordination.Lease{}, statusError(answer.Type, name)
 	}
-	if answer.Bit != last.bit || answer.Version != last.number || last.version.Text == "" {
-		last.bit, last.number = answer.Bit, answer.Version
+	if answer.Bit != last.bit || last.version.Text == "" {
+		last.bit = answer.Bit
 		last.version.Renew()
 	}
-	if answer.Seconds != nil {
-		datastore.Remember(time.Duration(*answer.Seconds) * time.Second)
+	r := answer.Record
+	lease := &coordination.Lease{
+		ObjectMeta: meta.ObjectMeta{Namespace: l.Namespace, Name: name, Labels: r.Metadata.Labels,
+			Annotations: r.Metadata.Annotations, ResourceVersion: last.version.Text},
+		Spec: coordination.LeaseSpec{HolderIdentity: r.Spec.Holder, LeaseDurationSeconds: r.Spec.Seconds}}
+	if r.Spec.RenewTime != "" {
+		lease.Spec.RenewTime = &meta.MicroTime{Time: last.version.Date}
 	}
-	return &coordination.Lease{
-		ObjectMeta: meta.ObjectMeta{Namespace: l.Namespace, Name: name, Labels: answer.Labels,
-			Annotations: answer.Annotations, ResourceVersion: last.version.Text},
-		Spec: coordination.LeaseSpec{HolderIdentity: answer.Holder,
-			LeaseDurationSeconds: answer.Seconds,
-			RenewTime:            &meta.MicroTime{Time: last.version.Date}}}, nil
+	if r.Spec.Seconds != nil {
+		datastore.Remember(time.Duration(*r.Spec.Seconds) * time.Second)
+	}
+	return lease, nil
 }
 
 var failures = &program.Site{Where: "a failed call for a Lease", Names: []string{"verb", "context"}}

@@ -105,7 +105,7 @@ def main(name: str, start: Callable[[Host], Node], *, store: Store | None = None
     clock.configure(seconds_of(tick or "1s") if store else None, round_up)
     ours = {**Time.clock.settings, **(store.settings if store else {}), **choice.SETTINGS,
             **versions.SETTINGS}
-    if store and store.hosted:
+    if store and "postgres" in store.hosted:
         # Scrutineer needs the number, since the store has the same memory as the nodes.
         numbers = [one["default"] for one in own.values() if type(one["default"]) in (int, float)]
         ticks = min(Time.clock.memory_ticks({"memory": 0}, max(numbers, default=0)), 30)

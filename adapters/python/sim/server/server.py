@@ -131,7 +131,7 @@ class Server(wire.WireServer):
                               *Time.clock.assumptions(self.memory_text())]
         if store and store.read_types:
             answer["reads"] = store.read_types
-        if store and store.has_stamps and not store.hosted:
+        if store and store.has_stamps and "postgres" not in store.hosted:
             answer["ages"] = self.memory
         return answer
 
@@ -346,7 +346,8 @@ class Server(wire.WireServer):
         self.set_logging(self.explains and not is_replay and not is_trial)
         if request["type"] == "tick":
             Time.ticks += 1
-        if request.get("age", 0) >= self.memory and not (Calls.store and Calls.store.hosted):
+        if request.get("age", 0) >= self.memory and not (
+                Calls.store and "postgres" in Calls.store.hosted):
             remarks.omit_runs(f"a call that takes more than {self.memory_text()} counts as that "
                               "long for its time stamps; raise `memory` to go further")
         if self.narrator:

@@ -42,10 +42,6 @@ class Source(abc.ABC):
     def serial(self) -> int:
         """Returns a new number for a placeholder."""
 
-    def other_than(self, version: int | None) -> int:
-        """Returns a name for the version that follows this one."""
-        return self.serial()
-
     def unique_bytes(self, count: int) -> bytes:
         """Draws an id for the runtime's own use."""
         return self.system_bytes(count)
@@ -87,9 +83,6 @@ class SearchSource(Source):
 
     def serial(self) -> int:
         return next(SERIALS)
-
-    def other_than(self, version: int | None) -> int:
-        return int(not version)
 
     def unique_bytes(self, count: int) -> bytes:
         return tokens.new_bytes(count)

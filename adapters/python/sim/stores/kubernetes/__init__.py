@@ -1,1 +1,1 @@
-"""Implements sim.kubernetes."""
+"""Patches the Kubernetes client for a search."""

@@ -29,14 +29,15 @@ from ...sched.scheduler import Scheduler
 from ...state.registry import PARTS, ClientFrames, make_opaque
 from .. import backoff, calls
 from ..calls import Calls
-from ..statuses import CODES
 from .refusals import HAS_PYDANTIC, LOADERS, add_refusals
-from .requests import TIMES, Patch, Request
+from .requests import Patch, Request
 
 LEASE_LOCK = "kubernetes.leaderelection.resourcelock.leaselock"
 # An open Request has all that matters in the frames of these modules.
 CLIENT_MODULES = ("kubernetes.client.", "urllib3.", "pydantic._internal.", __name__)
 OPEN_REQUEST = "request"
+CODES = {"BadRequest": 400, "NotFound": 404, "AlreadyExists": 409, "Conflict": 409, "Invalid": 422,
+         "InternalError": 500, "Timeout": 504}
 HOST = "https://store"  # A real kubeconfig would name a host.
 
 
@@ -87,8 +88,9 @@ def link_to_failure(real: Callable[..., None]) -> Callable[..., None]:
     return make
 
 
-def failure(pool: "Pool") -> Any:
-    usual, errors = ["http_error"], ["too_many_requests", "leader_changed"]
+def failure(pool: "Pool", was_served: bool) -> Any:
+    usual = ["http_error"]
+    errors = ["leader_changed"] if was_served else ["too_many_requests", "leader_changed"]
     if Scheduler.host.settings["connection_errors"]:
         usual.append("connection_error")
         errors.append("connection_reset")
@@ -131,7 +133,7 @@ class Pool(urllib3.HTTPConnectionPool):  # type: ignore[misc]  # No version's an
             calls.need_store(self.store_class)
             if OPEN_REQUEST in Calls.kept:
                 refuse("a node makes two calls to Kubernetes at once",
-                       "the fake's versions allow only one; sim.apiserver allows more")
+                       "the versions of a search allow only one")
             is_lock = LEASE_LOCK in callers()
             body = Calls.kept[OPEN_REQUEST] = (
                 Patch(url, body, headers["Content-Type"], is_lock) if method == "PATCH" else
@@ -152,8 +154,8 @@ class Pool(urllib3.HTTPConnectionPool):  # type: ignore[misc]  # No version's an
             reply = calls.call(body.call(), read_timeout(timeout))
         except TimeoutError as error:
             raise urllib3.exceptions.ReadTimeoutError(self, url, "Read timed out.") from error
-        except store.CallFailed:
-            failed = failure(self)
+        except store.CallFailed as error:
+            failed = failure(self, isinstance(error, calls.ReplyLost))
             failed.reason = Injected(failed.reason)
             return failed
         if reply["type"] != "OK":
@@ -229,7 +231,7 @@ def parts_of_lease_lock(lock: Any) -> Json:
     """The lock overwrites both times of its Lease before it sends that Lease again."""
     if not (lease := lock.lease_reference):
         return dict(vars(lock))
-    spec = {name: one for name, one in vars(lease.spec).items() if name.lstrip("_") not in TIMES}
+    spec = {name: one for name, one in vars(lease.spec).items() if not name.endswith("_time")}
     return {**vars(lock), "lease_reference": (lease.metadata, spec)}
 
 

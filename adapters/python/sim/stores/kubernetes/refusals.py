@@ -64,8 +64,7 @@ def guard_model(model: Any) -> Any:
 def refuse_asyncio(package: str) -> None:
     """The clients for asyncio use aiohttp, which does not reach the simulated store."""
     stand_in = refusal("a Kubernetes client for asyncio is used",
-                       "the fake plays only kubernetes.client, also under asyncio.to_thread; "
-                       "sim.apiserver plays any client")
+                       "a search has only kubernetes.client, also under asyncio.to_thread")
 
     def refuse_loaders(module: Any) -> None:
         for name in patching.any_of(module, *LOADERS):
