@@ -35,11 +35,9 @@ class Newest(unittest.TestCase):
         lines.update(schema=scripts.SCHEMA, scripts=list(SCRIPTS), searched=SEARCHED)
         (PROJECT.folder / "expected.txt").write_text(
             "".join(f"\n{key}={json.dumps(one)}" for key, one in lines.items()))
-        cls.program = PROJECT.program("--servers", 1, *sets(case="story", max_delay=0,
-                                                            max_failures=0))
 
     def ask(self, command, *words, **settings):
-        return run(command, "--node", f"'{self.program}'", "--servers", 1, "--threads", 1, *words,
+        return run(command, "--go", PROJECT.folder, "--servers", 1, "--threads", 1, *words,
                    *sets(max_delay=0, **settings))
 
     def reaches(self, outcomes, *options, **settings):

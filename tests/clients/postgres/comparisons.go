@@ -6,6 +6,7 @@ import (
 	_ "embed"
 	"encoding/json"
 	"fmt"
+	"os"
 	"strings"
 	"time"
 
@@ -51,6 +52,10 @@ func tellStory(kind, story string) int {
 		if expected[string](kind, story, k) == got {
 			return k + 1
 		}
+	}
+	// A whole client also meets faults that the proxy does not have, such as a refused dial.
+	if os.Getenv("SCRUTINEER_SOCKETS") != "" {
+		return 0
 	}
 	panic("no real driver gives: " + got)
 }

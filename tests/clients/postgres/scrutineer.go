@@ -3,7 +3,6 @@
 package elector
 
 import (
-	"os"
 	"time"
 
 	"example.com/elector/probe"
@@ -15,7 +14,6 @@ const tick = 100 * time.Millisecond
 
 func scrutineer() {
 	sim.UsePostgres(sim.StoreOptions{Schema: expected[string]("schema"), Tick: tick, Memory: tick})
-	sim.Assume("the program is <" + os.Args[0] + ">")
 	kind := sim.Setting("driver", "postgres", "the client", "postgres", "pgx", "pgxpool")
 	name := sim.Setting("case", "script", "what a node does", "script", "story", "all")
 	sim.Main("postgres", func(sim.Host) sim.Node {

@@ -16,7 +16,7 @@ const (
 
 func postgresClient() *Client {
 	const (
-		listens  = "the server never sends a notification; replace the function that listens"
+		listens  = "a search never sends a notification; replace the function that listens"
 		connects = "only its older way to connect is played; let the adapter connect with "
 	)
 	return &Client{Name: "Postgres", Entries: []string{SQL, PGX},

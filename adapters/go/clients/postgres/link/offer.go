@@ -23,14 +23,13 @@ const lifetimeTicksMax = 30
 func init() {
 	var options datastore.Options
 	program.PoolPaths = []string{"rewritten/database/sql", "github.com/jackc/"}
-	datastore.Offer(datastore.Client{Name: Name, TakesSQL: true,
-		NewBackend: func() datastore.Backend { return absentServer{} },
-		Prepare:    func(chosen datastore.Options) { options = chosen },
-		Announce:   func(hello jsonbuf.Object) { announce(options, hello) },
+	datastore.Offer(datastore.Client{Name: Name, TakesSQL: true, Sockets: true,
+		Prepare:  func(chosen datastore.Options) { options = chosen },
+		Announce: func(hello jsonbuf.Object) { announce(options, hello) },
 		Hides: strings.Fields(
 			"connection session options types columns parameters earlier form position hint detail"),
 		Assumes: []string{
-			"a connection opens at once, and only a call on it can fail",
+			"in a search, a connection opens at once, and only a call on it can fail",
 			"in a search, a pool's limits on the age of a connection never run out if they are above " +
 				"30 ticks",
 			"the code compares no two timestamps from different replies once both are older than " +
@@ -46,17 +45,6 @@ func announce(options datastore.Options, hello jsonbuf.Object) {
 		hello["usual"].(jsonbuf.Object)["max_term"] = 3
 	}
 }
-
-// Only the trial of a build asks this process to be the store. It then tries the code's retries.
-type absentServer struct{}
-
-func (absentServer) Serve(string, []byte) (any, bool) {
-	return map[string]string{"type": "Lost"}, false
-}
-
-func (absentServer) Tick()                {}
-func (absentServer) State() any           { return nil }
-func (absentServer) View() jsonbuf.Object { return nil }
 
 // Lifetime returns the limit that a pool is to apply to the age of its connections; 0 means none.
 func Lifetime(limit time.Duration) time.Duration {
