@@ -12,6 +12,8 @@
 namespace scrutineer::postgres {
 namespace {
 
+using namespace std::string_view_literals;
+
 // The server gets this syntax error in the place of a rejected statement, and so does all that it
 // does after a real error.
 constexpr std::string_view rejection = "scrutineer_rejects";
@@ -126,11 +128,18 @@ void Relay::follow(const Message& one, Replies& replies, std::optional<Milliseco
   if ((one.type == 'D' || one.type == 'C') && (parts.empty() || !parts.back().tag.empty()))
     parts.emplace_back();
   if (one.type == 'D' && present) parts.back().rows.push_back(fields.values(*present));
+  if (one.type == 'D')  // The value has the length 1, and is a text or binary.
+    replies.ends_with_false = one.body.ends_with("\0\1f"sv) || one.body.ends_with("\0\1\0"sv);
   if (one.type == 'C') parts.back().tag = fields.text();
   if (one.type == 'Z') status_ = fields.bytes(1)[0];
   if (!is_busy()) return;
   const char first = awaited_.front().type;
-  if (one.type == 'C') replies.finished.push_back({awaited_.front().sql, parts.back().tag});
+  if (one.type == 'C') {
+    replies.finished.push_back({awaited_.front().sql,
+                                parts.back().tag,
+                                {},
+                                std::exchange(replies.ends_with_false, false)});
+  }
   const bool ends_execution = one.type == 'C' || one.type == 'I' || one.type == 's';
   if (one.type == '1' || one.type == '2' || (ends_execution && first == 'E')) awaited_.pop_front();
   // The server ignores a Sync while it waits for the rows of a COPY.

@@ -22,12 +22,13 @@ class Relay {
   struct Finished {
     std::string sql, tag;
     Error error = {};
+    bool is_false = false;  // Its last value is false, as if a rival has the lock.
   };
   struct Replies {
     std::string bytes = {};
     std::vector<Finished> finished = {};
     Reply shown = {};  // It has rows only if they were asked for.
-    bool has_notification = false;
+    bool has_notification = false, ends_with_false = false;
   };
 
   explicit Relay(std::unique_ptr<Backend> its_backend) : backend(std::move(its_backend)) {}

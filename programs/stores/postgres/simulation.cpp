@@ -231,7 +231,7 @@ void Simulation::pass_replies(ConnectionId id, Client& client) {
   const bool has_changed = client.has_changed || is_table_locked_ || is_busy || closes;
   client.has_changed &= !client.relay.is_idle();
   if (closes) end(id);
-  if (has_changed) read_changes(node);
+  if (has_changed) note_change(node);
 }
 
 void Simulation::note(const Relay::Finished& finished, Client& client) {
@@ -247,7 +247,10 @@ void Simulation::note(const Relay::Finished& finished, Client& client) {
   if (is_new) known->second = tables_written_by(code_of(finished.sql));
   const std::set<std::string>& tables = known->second;
   if (has_rows) effects_.written.insert(effects_.written.end(), tables.begin(), tables.end());
-  has_session_locks_ |= statement.mentions("advisory_lock");
+  if (has_rows && !finished.is_false && statement.mentions("advisory_lock"))
+    effects_.written.emplace_back("(a session)");
+  static const RE2 definition("(CREATE|ALTER|DROP|DO|CALL).*");
+  may_have_new_schema_ |= RE2::FullMatch(finished.tag, definition);
   const bool is_query =
       finished.tag.starts_with("SELECT") && tables.empty() && !statement.mentions("create");
   const bool is_empty =
@@ -285,13 +288,13 @@ void Simulation::close(ConnectionId id) {
   }
   std::erase_if(effects_.outputs, [&](const stores::Output& one) { return one.connection == id; });
   if (clients_.contains(id)) end(id);
-  if (is_table_locked_ || !contents_.advisory_locks.empty()) read_changes(no_server);
+  note_change(no_server);
   settle();
 }
 
 void Simulation::restart() {
   while (!clients_.empty()) end(clients_.begin()->first);
-  read_changes(no_server);
+  note_change(no_server);
 }
 
 // ---- stalls
@@ -317,10 +320,16 @@ void Simulation::end_stall(Client& client) {
 
 // ---- what properties and traces see
 
+// Reading costs more than most statements, and most runs never ask for the view.
+void Simulation::note_change(ServerId writer) {
+  is_stale_ = true;
+  if (explains_ || may_have_new_schema_ || view_.contains("holder")) read_changes(writer);
+}
+
 void Simulation::read_changes(ServerId writer) {
   Database& database = server_->database;
   Contents after{.latest = {.tables = contents_.latest.tables}};
-  is_table_locked_ = false;
+  is_stale_ = is_table_locked_ = false;
   locker_ = no_server;
   const Result locks = database.restorer().run(held_locks_sql).back();
   for (const std::vector<Text>& row : locks.rows) {
@@ -333,11 +342,10 @@ void Simulation::read_changes(ServerId writer) {
     if (locker_ == no_server && row[3] == "ExclusiveLock") locker_ = owner->second.node;
   }
   std::ranges::sort(after.advisory_locks);
-  if (has_session_locks_ && after.advisory_locks != contents_.advisory_locks)
-    effects_.written.emplace_back("(a session)");
   if (!is_table_locked_) {
     const Schema& schema = database.latest_schema();
     has_own_sql_ = schema.has_own_sql;
+    may_have_new_schema_ = false;
     if (explains_ || setup_.view_sql.empty()) {
       after.latest.tables = schema.rows(database.restorer(), present());
       for_each_time(contents_, [&](Milliseconds& one) { one -= present() - read_at_; });
@@ -379,12 +387,13 @@ void Simulation::read_view(ServerId writer) {
 }
 
 const json& Simulation::view() {
+  if (is_stale_) read_changes(no_server);
   if (view_ages_ && viewed_at_ != now_) read_view(no_server);
   return view_;
 }
 
 ServerId Simulation::holder() {
-  if (setup_.view_sql.empty() || !view().contains("holder")) return locker_;
+  if (!view().contains("holder")) return locker_;
   const json& holder = view_["holder"];
   const bool is_free = holder.is_null() || holder == "" || holder == false;
   return is_free || !writers_.contains(holder) ? no_server : writers_[holder];

@@ -79,6 +79,7 @@ class Simulation {
   void begin_stalls(Client& client, stores::Time both);
   void end_stall(Client& client);
 
+  void note_change(ServerId writer);
   void read_changes(ServerId writer);
   void read_view(ServerId writer);
 
@@ -96,7 +97,8 @@ class Simulation {
 
   Contents first_, contents_;
   Milliseconds read_at_ = 0;  // The timestamps in `contents_` count from this Unix time.
-  bool has_own_sql_ = false, is_table_locked_ = false, has_session_locks_ = false;
+  bool has_own_sql_ = false, is_table_locked_ = false;
+  bool is_stale_ = false, may_have_new_schema_ = false;
   nlohmann::json view_;
   bool view_ages_ = false;
   stores::Time viewed_at_{};

@@ -14,6 +14,7 @@ import posix
 import re
 import socket
 import struct
+import sys
 import termios
 from collections.abc import Callable
 from typing import Any
@@ -146,6 +147,16 @@ class Cancel:
         self.cancel = functools.partial(bridge_of(connection.socket).cancel, connection.backend_pid)
 
 
+def stop_polling(kind: Any) -> None:
+    """A wait wakes ten times a second to see Ctrl-C, which would cost most of a run's steps."""
+    defaults = kind.wait.__defaults__
+    if defaults and defaults[0] == 0.1:
+        kind.wait.__defaults__ = (24 * 3600, *defaults[1:])
+    # The timeout of a dial has whole seconds, and is tested at each such interval.
+    if hasattr(module := sys.modules[kind.wait.__module__], "_WAIT_INTERVAL"):
+        patching.replace(module, "_WAIT_INTERVAL", 1.0)
+
+
 def connect_psycopg(psycopg: Any) -> None:
     def starting(real: Callable[[bytes], Any]) -> Callable[[bytes], Any]:
         def connect_start(text: bytes) -> Any:
@@ -162,5 +173,7 @@ def connect_psycopg(psycopg: Any) -> None:
     patching.replace(psycopg.pq.PGconn, "get_cancel", lambda connection: Cancel(connection))
     patching.wrap(psycopg.pq.PGconn, "error_message", lambda real: property(
         lambda self: without_own_address(real.fget(self).decode("latin-1")).encode("latin-1")))
+    stop_polling(psycopg.Connection)
+    stop_polling(psycopg.AsyncConnection)
     if hasattr(psycopg, "capabilities"):
         patching.replace(psycopg.capabilities, "has_cancel_safe", lambda *_, **__: False)
