@@ -7,24 +7,24 @@ import subprocess
 import tempfile
 
 from driver import Driver
+from etcd_servers import WholeClient, our_server, real_server, run_until
 from kubernetes_calls import free_port
 
 
 def real(program, seed):
-    """Takes a plain build. Its first call waits until the server is up."""
-    clients, peers = (f"http://127.0.0.1:{free_port()}" for _ in range(2))
-    command = ["etcd", "--listen-client-urls", clients, "--advertise-client-urls", clients,
-               "--listen-peer-urls", peers, "--initial-advertise-peer-urls", peers,
-               "--initial-cluster", f"default={peers}"]
-    with tempfile.TemporaryDirectory() as folder, subprocess.Popen(
-            command, cwd=folder, stderr=subprocess.DEVNULL) as server:
-        try:
-            done = subprocess.run([program, clients, str(seed)], capture_output=True, text=True,
-                                  timeout=600, check=False)
-        finally:
-            server.kill()
+    """Takes a plain build."""
+    with real_server() as server:
+        done = subprocess.run([program, f"http://127.0.0.1:{server.port}", str(seed)],
+                              capture_output=True, text=True, timeout=600, check=False)
     assert done.returncode == 0, done.stderr
     return done.stdout.splitlines(keepends=True)
+
+
+def played_whole(program: str, seed: int) -> list[str]:
+    with our_server() as server, contextlib.closing(WholeClient(program, server)) as node:
+        node.begin("compare", calls=seed, compacts=True)
+        run_until([node], lambda: node.view.get("lines"))
+        return list(node.view["lines"])
 
 
 def played(program, seed):

@@ -1,10 +1,12 @@
 """etcd's clientv3: the example, users' mistakes, refusals, and the comparison with a real etcd."""
 import functools
+import subprocess
 import unittest
 
 import etcd_calls
+import etcd_cuts
 from client_project import Project
-from running import expect, only_with_all, run, sets
+from running import ROOT, expect, only_with_all, run, sets
 
 PROJECT = Project("etcd")
 RECOVERS = "--property", "recovers", "--situations", "100"
@@ -51,6 +53,13 @@ def cases(version=""):
         PROJECT.go("get", *(f"go.etcd.io/etcd/{one}/v3@{version}" for one in modules))
         PROJECT.go("list", "-mod=mod", ".")
     return PROJECT.program(*sets(case="stale"))
+
+
+def whole_cases(version=""):
+    """Returns the build of the same program that runs the client whole."""
+    cases.__wrapped__(version)
+    return subprocess.run([ROOT / "tests/go/rewriter.sh", "sockets", PROJECT.folder], text=True,
+                          stdout=subprocess.PIPE, check=True).stdout.strip()
 
 
 def check(case, *words, **settings):
@@ -120,6 +129,14 @@ class Example(unittest.TestCase):
             with self.subTest(name):
                 self.make_mistake(name)
                 expect(run("suite", gate), 3)
+
+    def test_the_whole_client_meets_the_same_mistakes(self):
+        words = ("simulate", "--go", PROJECT.folder, *ONLY_OVERLAP, *RECOVERS[:2], "--seed", 1,
+                 "--walks", 200)
+        expect(run(*words, *sets(max_pause="any")), 2, "met no violation")
+        expect(run(*words, *sets(max_pause="any", guarded="false")), 1, "VIOLATED: fencing")
+        self.make_mistake("revoked")
+        expect(run(*words), 1, "VIOLATED: single_session_leader", "LeaseRevoke")
 
     def test_the_draft_elects_a_leader(self):
         expect(PROJECT.draft(), 0, "a client of etcd", " leads a")
@@ -215,6 +232,31 @@ class RealServer(unittest.TestCase):
                 expect(run(*words, *sets(case="resign")), 0, "HOLDS")
                 expect(run(*words, *sets(case="resign", errs="true")), 1, "single_leader")
                 expect(run(*words, *sets(case="members")), 65, "MemberList is not supported")
+
+
+class WholeClient(unittest.TestCase):
+    def compare(self, version, seeds):
+        program = whole_cases(version)
+        PROJECT.go("build", "-buildvcs=false", "-o", "plain")
+        for seed in seeds:
+            with self.subTest(version=version, seed=seed):
+                real, ours = ([CLOSED_BY_CHANCE.get(line, line) for line in lines] for lines in (
+                    etcd_calls.real(PROJECT.folder / "plain", seed),
+                    etcd_calls.played_whole(program, seed)))
+                self.assertEqual(real, ours)
+        return program
+
+    def test_it_gets_the_answers_of_a_real_etcd_and_is_cut_off_in_the_same_way(self):
+        program = self.compare("", [1])
+        real = etcd_cuts.real(str(PROJECT.folder / "plain"))
+        for ours, wanted in zip(etcd_cuts.played(program), real):
+            self.assertTrue(etcd_cuts.TTL_S <= ours <= etcd_cuts.TTL_S + 1.1, ours)
+            self.assertAlmostEqual(ours, wanted, delta=2)
+
+    @only_with_all
+    def test_each_version_gets_the_same_answers(self):
+        for version in "", "v3.6.18", "v3.5.21", *OLD:
+            self.compare(version, [0, 2])
 
 
 if __name__ == "__main__":

@@ -15,6 +15,7 @@ case $3 in
     server=$("$here/../newest/provide.sh" "$2/toolchains" redis-server) || [ $? -eq 77 ]
     [ ! -x "$server" ] || PATH=$(dirname "$server"):$PATH
     ;;
+  etcd_server) need_tools etcd && need_python etcd etcd3 etcd3gw ;;
   etcd*) need_tools etcd ;;
   postgres_python | postgres_sockets) need_package postgresql && need_python psycopg psycopg-pool psycopg2 asyncpg ;;
   postgres*) need_package postgresql ;;

@@ -279,7 +279,8 @@ class Elector:
                  "--walks", 12, "--servers", 2, *sets(max_delay=0, max_pause=0, max_drift=0)]
         expect(run(*words), 2, "met no violation")
         self.change("watching/elector.py", "self.is_leader = False  # lost", "pass")
-        expect(run(*words), 1, "VIOLATED: single_leader")
+        expect(done := run(*words), 1)
+        self.assertRegex(done.stdout, r"VIOLATED: single_leader|two nodes lead")
 
     def test_a_core_that_votes_twice_is_not_green(self):
         self.change("core/raft.py", "self.vote is None", "self.role is Role.FOLLOWER")

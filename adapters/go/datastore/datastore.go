@@ -142,6 +142,9 @@ func (o Options) check(client Client) error {
 // IsInUse reports whether the adapter has chosen a store.
 func IsInUse() bool { return active.Name != "" }
 
+// Name returns the name of the adapter's store, such as "Etcd".
+func Name() string { return active.Name }
+
 // HasSockets reports whether a simulation runs the store's client whole.
 func HasSockets() bool { return active.Sockets }
 

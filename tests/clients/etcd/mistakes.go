@@ -174,6 +174,7 @@ func (n *node) cases() map[string]func() {
 		"no_lease":         func() { n.stand("no_lease") },
 		"gap":              func() { n.stand("gap") },
 		"cut_off":          n.cutOff,
+		"lead":             func() { lead(n.Client, func(leads bool) { n.leads = leads }) },
 		"puts":             forever(func() { _, _ = n.Put(ctx, "a", "") }),
 		"grants":           forever(func() { _, _ = n.Grant(ctx, 2) }),
 		"stale":            func() { _, _ = n.Get(ctx, "a", v3.WithSerializable()) },

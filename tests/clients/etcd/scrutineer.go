@@ -21,6 +21,7 @@ func scrutineer() {
 	chosen := sim.Setting("case", "compare", "what each node does", names...)
 	errs := sim.Setting("errs", false, "it makes its mistake")
 	seed := sim.Setting("calls", 0, "the seed of the calls to compare", 0, 1000)
+	compacts := sim.Setting("compacts", false, "the calls to compare include a compaction")
 	sim.Main("etcd-cases", func(h sim.Host) sim.Node {
 		n := &node{Client: connect("etcd:2379"), name: fmt.Sprint("n", h.Me+1), errs: errs()}
 		if n.cases()[chosen()] != nil {
@@ -33,7 +34,7 @@ func scrutineer() {
 				said = []string{errorOf(n.Client, chosen())}
 				return
 			}
-			compare(n.Client, seed(), func(int64) {})
+			compare(n.Client, seed(), compacts())
 			said = lines
 		}()
 		return sim.Node{View: func() sim.Object { return sim.Object{"role": false, "lines": said} }}

@@ -20,19 +20,31 @@ func connect(endpoint string) *v3.Client {
 	return must(v3.New(v3.Config{Endpoints: []string{endpoint}, DialTimeout: time.Minute}))
 }
 
-// Takes the endpoint of a real etcd, and a seed or the word failover.
+// Takes the endpoint of a real etcd, and a seed or one of the words failover and lead.
 func main() {
 	client := connect(os.Args[1])
 	if os.Args[2] == "failover" {
 		meetFailover(client)
 		return
+	} else if os.Args[2] == "lead" {
+		lead(client, func(leads bool) { fmt.Println(leads) })
+		return
 	}
-	compare(client, must(strconv.Atoi(os.Args[2])), func(at int64) { must(client.Compact(ctx, at)) })
+	compare(client, must(strconv.Atoi(os.Args[2])), true)
 	fmt.Print(strings.Join(lines, ""))
 }
 
+// lead campaigns once, and leads until its session ends.
+func lead(client *v3.Client, show func(leads bool)) {
+	session := must(concurrency.NewSession(client, concurrency.WithTTL(9)))
+	show(false)
+	show(concurrency.NewElection(session, "e").Campaign(ctx, "") == nil)
+	<-session.Done()
+	show(false)
+}
+
 // The seed 0 stands for the stories.
-func compare(client *v3.Client, seed int, compact func(revision int64)) {
+func compare(client *v3.Client, seed int, compacts bool) {
 	c := &caller{Client: client, seed: uint32(seed)}
 	if seed > 0 {
 		c.callByChance()
@@ -40,7 +52,7 @@ func compare(client *v3.Client, seed int, compact func(revision int64)) {
 	}
 	c.elect()
 	c.lock()
-	c.fallBehind(compact)
+	c.fallBehind(compacts)
 	c.goToLimits()
 	c.shutDown()
 }
@@ -103,11 +115,13 @@ func (c *caller) lock() {
 	say("namespace", c.text(must(namespace.NewKV(c.KV, "n/").Get(ctx, "sum")).Kvs...))
 }
 
-// On our store, the test lets the first poll of this key fail.
-func (c *caller) fallBehind(compact func(revision int64)) {
+// A search has no compaction, so the test lets the first poll of this key fail there.
+func (c *caller) fallBehind(compacts bool) {
 	c.do(v3.OpPut("old", "1"))
 	c.do(v3.OpPut("old", "2"))
-	compact(c.revision)
+	if compacts {
+		must(c.Compact(ctx, c.revision))
+	}
 	for r := range c.Watch(ctx, "old", v3.WithRev(c.revision-1)) {
 		say("behind", r.Canceled, r.CompactRevision, r.Header.Revision, len(r.Events), r.Err())
 	}

@@ -22,7 +22,7 @@ LAYERS = [
     ["instrument", "store"],
     ["standin"],
     ["stores", "network"],
-    ["server", "web"],
+    ["server"],
     ["glue", "apiserver"],
     ["__init__", "keys", "redis", "sql", "postgres", "kubernetes", "etcd"],
 ]

@@ -17,7 +17,6 @@ case $name in
   kubernetes*) need_python kubernetes ;;
   network) need_python requests httpx aiohttp flask django fastapi uvicorn ;;
   obstacles) need_python eventlet gevent ;;
-  web) need_tools etcd && need_python etcd etcd3 etcd3gw kubernetes aiohttp httpx ;;
   *stores) need_tools redis-server && need_python redis kubernetes ;;
   whole_clients) need_tools redis-server && need_python redis requests httpx aiohttp ;;
   *) need_python ;;

@@ -1,7 +1,7 @@
-// Package etcd simulates an etcd server: keys with revisions, leases, and a history for watches.
+// Package etcd has the calls that a patched clientv3 sends in a search. Scrutineer itself plays the
+// server.
 //
-// It imports none of etcd's modules, so it works with all their versions. The patches translate the
-// client's requests into the calls in this file.
+// The package imports none of etcd's modules, so it works with all their versions.
 package etcd
 
 import (
@@ -45,17 +45,8 @@ type Span struct {
 	End Text `json:"end,omitempty"`
 }
 
-const noEnd = "\x00"
-
 // IsEmpty reports whether the span can contain no key at all.
-func (s Span) IsEmpty() bool { return !s.has(s.Key) }
-
-func (s Span) has(key Text) bool {
-	if s.End == "" {
-		return key == s.Key
-	}
-	return key >= s.Key && (key < s.End || s.End == noEnd)
-}
+func (s Span) IsEmpty() bool { return s.End != "" && s.End != "\x00" && s.End <= s.Key }
 
 // A Call is a request, or an operation of a transaction.
 type Call struct {
@@ -66,7 +57,7 @@ type Call struct {
 	Lease    int64 `json:"lease,omitempty"`
 	TTL      int64 `json:"ttl,omitempty"`
 	Revision int64 `json:"rev,omitempty"`   // A Get reads at this revision, and a Poll begins at it.
-	Grant    int64 `json:"grant,omitempty"` // The file fencing.go explains grants.
+	Grant    int64 `json:"grant,omitempty"` // For fencing, a write belongs to this grant.
 
 	If   []Comparison `json:"if,omitempty"`
 	Then []Call       `json:"then,omitempty"`
@@ -90,6 +81,17 @@ type Call struct {
 	KeepsLease  bool `json:"keeps_lease,omitempty"`
 	NoPuts      bool `json:"no_puts,omitempty"`
 	NoDeletions bool `json:"no_deletions,omitempty"`
+}
+
+func (c Call) writes() bool {
+	for _, branch := range [][]Call{c.Then, c.Else} {
+		for _, part := range branch {
+			if part.writes() {
+				return true
+			}
+		}
+	}
+	return c.Type == "Put" || c.Type == "Delete"
 }
 
 // A Comparison is a condition of a transaction.
@@ -125,7 +127,8 @@ type Reply struct {
 	Type string `json:"type"` // The type is Yes, No, Found, Absent, Events or Error.
 	// Inside a transaction, To has the type of the answered call.
 	To       string  `json:"to,omitempty"`
-	Error    Fault   `json:"error,omitempty"`
+	Error    string  `json:"error,omitempty"` // The text lacks the prefix "etcdserver: ".
+	Code     uint32  `json:"code,omitempty"`  // The error has this code of gRPC.
 	Revision int64   `json:"rev,omitempty"`
 	Entries  []Entry `json:"keys,omitempty"`
 	Count    int64   `json:"count,omitempty"`
@@ -136,29 +139,5 @@ type Reply struct {
 	Lease    int64   `json:"lease,omitempty"`
 	TTL      int64   `json:"ttl,omitempty"`
 	Left     int64   `json:"left,omitempty"`
-	Grant    int64   `json:"grant,omitempty"` // The file fencing.go explains grants.
+	Grant    int64   `json:"grant,omitempty"` // The node may now write under this grant.
 }
-
-// A Fault names one of the server's errors.
-type Fault string
-
-// The patches map each fault to the real error.
-const (
-	EmptyKey       Fault = "empty key"
-	NoSuchKey      Fault = "no such key"
-	NoSuchLease    Fault = "no such lease"
-	NeedlessValue  Fault = "needless value"
-	NeedlessLease  Fault = "needless lease"
-	WrittenTwice   Fault = "key written twice"
-	TooManyOps     Fault = "too many operations"
-	FutureRevision Fault = "future revision"
-	LeaseExists    Fault = "lease exists"
-	TTLTooLong     Fault = "ttl too long"
-
-	// The simulated server never returns these faults. A node may choose one for a failed call.
-	LeaderChanged Fault = "leader changed"
-	TimedOut      Fault = "request timed out"
-	LeaderFailed  Fault = "request timed out, possibly due to previous leader failure"
-)
-
-func (f Fault) reply() Reply { return Reply{Type: "Error", Error: f} }

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"scrutineer/datastore"
+	"scrutineer/node"
 	"scrutineer/program"
 	"scrutineer/random"
 	"scrutineer/sched"
@@ -20,7 +21,7 @@ import (
 func Ask(ctx context.Context, call Call) (reply Reply, err error) {
 	datastore.Require("Etcd")
 	heard := datastore.Kept[int64]("grant")
-	if call.writes() != nil {
+	if call.writes() {
 		call.Grant = *heard
 	}
 	if err = datastore.Ask(ctx, call.Type, call, &reply); reply.Grant > *heard {
@@ -32,30 +33,33 @@ func Ask(ctx context.Context, call Call) (reply Reply, err error) {
 	return reply, err
 }
 
+const leaderChanged, timedOut = "leader changed", "request timed out"
+
 // faultsOfElection returns the errors that etcd may give while it elects a leader of its own. Only
 // a read fails with "leader changed". A write may be in the log by then, so it times out instead.
-func (c Call) faultsOfElection() []Fault {
+func (c Call) faultsOfElection() []string {
 	switch {
-	case c.writes() != nil || c.Type == "Grant" || c.Type == "Revoke":
-		return []Fault{TimedOut, LeaderFailed}
+	case c.writes() || c.Type == "Grant" || c.Type == "Revoke":
+		return []string{timedOut, timedOut + ", possibly due to previous leader failure"}
 	case c.Type == "Get" || c.Type == "Txn":
-		return []Fault{LeaderChanged}
+		return []string{leaderChanged}
 	}
 	return nil
 }
 
 var failures = &program.Site{Where: "a failed call of etcd", Names: []string{"faults", "context"}}
 
-func anyFailure(ctx context.Context, faults []Fault) (Reply, error) {
+func anyFailure(ctx context.Context, faults []string) (Reply, error) {
 	cases := []string{"no reply"}
 	for _, one := range faults {
-		cases = append(cases, "the error `etcdserver: "+string(one)+"`")
+		cases = append(cases, "the error `etcdserver: "+one+"`")
 	}
 	frame := sched.Enter()
 	defer frame.Leave()
 	frame.At(failures, &faults, &ctx)
 	if place := random.AnyCase(cases...); place > 0 {
-		return faults[place-1].reply(), nil
+		const unavailable = 14
+		return Reply{Type: "Error", Error: faults[place-1], Code: unavailable}, nil
 	}
 	return Reply{}, sim.ErrLost
 }
@@ -72,9 +76,9 @@ func IsSessionCalling() bool {
 // WatchInterval returns the longest time between two polls of a watch, or 0 if there is no limit.
 func WatchInterval() time.Duration { return time.Duration(watchInterval()) * datastore.Tick() }
 
-// Refuse refuses a method that we do not simulate, such as /etcdserverpb.Cluster/MemberList.
+// Refuse refuses the search for a method that it lacks, such as /etcdserverpb.Cluster/MemberList.
 func Refuse(method string) {
-	sched.Refuse("etcd's " + path.Base(method) + " is not supported: sim.UseEtcd plays keys, " +
-		"transactions, leases and watches; let the adapter replace your function that calls it " +
-		"(sim.Replace)")
+	sched.RefuseIf(node.SearchError("etcd's " + path.Base(method) + " is not supported in a " +
+		"search, which has keys, transactions, leases and watches; let the adapter replace your " +
+		"function that calls it (sim.Replace)"))
 }

@@ -65,8 +65,10 @@ func (p *Project) IsWrapped(path, typeName, method string) bool {
 }
 
 // Each file of the stand-in needs this type of gRPC. The server's came with version 1.21.
-var neededOfGRPC = map[string]string{"client.go": "EmptyDialOption",
-	"peer_links.go": "EmptyDialOption", "server.go": "EmptyServerOption"}
+var neededOfGRPC = map[string]string{"client.go": "EmptyDialOption", "whole.go": "EmptyDialOption",
+	"peer_links.go": "EmptyDialOption", "server.go": "EmptyServerOption",
+	"store_channel.go": "EmptyDialOption", "store_streams.go": "EmptyDialOption",
+	"store_codec.go": "ForceCodecV2CallOption", "store_balancer.go": "Balancer"}
 
 // isTooNewForGRPC reports whether a file of the stand-in does not compile against the project's
 // gRPC. A vendored copy has no version, so a name decides.

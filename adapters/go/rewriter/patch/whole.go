@@ -22,6 +22,11 @@ func Whole(store, ownCode string) *Client {
 			oldRedigo}, redisLocks...)
 		// Rewriting these telemetry hooks would involve all of OpenTelemetry.
 		c.NotRewritten = []string{"github.com/redis/go-redis/extra/...", GoRedis6 + "/extra/..."}
+	case "Etcd":
+		c.OfferedBy, c.NotRewritten = "scrutineer/clients/etcd", etcdClient().NotRewritten
+		for _, one := range append([]string{"go.etcd.io/etcd/client/v2"}, EtcdPaths...) {
+			c.Rewritten = append(c.Rewritten, one+"/...")
+		}
 	case "Postgres":
 		c.OfferedBy = "scrutineer/clients/postgres/link"
 		c.Rewritten = []string{CopyOfSQL, LibPQ + "/...", "github.com/jackc/..."}

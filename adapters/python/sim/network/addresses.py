@@ -22,8 +22,6 @@ FIRST_CLIENT_PORT, CLIENT_PORTS = 61_000, 500
 
 class Addresses:
     given: AddressesOf | None = None  # The adapter passes this to sim.main.
-    # A store that speaks HTTP has all addresses that no node has.
-    dial_store: Callable[[int], Any] | None = None
     has_store = False  # A store with sockets has all addresses that no node has.
     names: dict[str, str] = {}  # Each name of the store has an IP address of its own.
 
@@ -98,7 +96,7 @@ def is_multicast(ip: str) -> bool:
 def resolve(host: str, port: int) -> str:
     return table().ips.get(host.lower()) or (
         host if NUMERIC.fullmatch(host) else ip_of_store(host) if Addresses.has_store else
-        STORE if Addresses.dial_store else refuse_address(host, port))
+        refuse_address(host, port))
 
 
 def ip_of_store(host: str) -> str:

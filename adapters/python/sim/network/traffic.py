@@ -16,15 +16,17 @@ from .endpoints import Connection, failure, free_port
 from .store_sockets import StoreConnection
 
 
+def is_store(host: str, port: int) -> bool:
+    return Addresses.has_store and addresses.is_foreign((addresses.resolve(host, port), port),
+                                                        ("TCP", port) in Network.ports)
+
+
 def dial(host: str, port: int, is_http: bool, is_grpc: bool = False,
          keepalive_us: int = 0) -> Connection:
     calls.need_thread()
     target = (addresses.resolve(host, port), port), ("TCP", port) in Network.ports
-    if Addresses.has_store and not is_grpc and addresses.is_foreign(*target):
+    if not is_grpc and is_store(host, port):
         return StoreConnection(f"{Addresses.names.get(host, host)}:{port}", target[0], keepalive_us)
-    if is_http and not is_grpc and Addresses.dial_store and addresses.is_foreign(*target):
-        to_store: Connection = Addresses.dial_store(port)
-        return to_store
     peer = addresses.node_at(*target)
     if peer != addresses.own_number():
         Network.dials += 1

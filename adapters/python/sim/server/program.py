@@ -96,7 +96,6 @@ def main(name: str, start: Callable[[Host], Node], *, store: Store | None = None
         sys.exit('sim.main: addresses must be a function, such as '
                  'lambda number: f"localhost:{8001 + number}"')
     set_addresses(addresses)
-    Addresses.dial_store = getattr(store, "dial_by_http", None)
     Addresses.has_store = bool(store and store.has_sockets)
     Network.has_store, Network.has_short_connections = store is not None, short_connections
     hides = [*hides, PACKET]

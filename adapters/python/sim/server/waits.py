@@ -123,6 +123,8 @@ def for_socket(stack: Stack) -> Wait | None:
     for frame in stack:
         if frame.f_code in (endpoints.wait.__code__, endpoints.next_change.__code__):
             ends = frame.f_locals.get("ends") or [frame.f_locals.get("end")]
+            if awaited := getattr(ends[0], "awaited", ""):  # A channel of gRPC says it itself.
+                return FOR_CALL if ends[0].is_call else FOR_OTHERS, f"waits for {awaited}"
             if len(ends) == 1 and isinstance(ends[0], StoreConnection):
                 what = "a connection to" if ends[0].is_connecting else "the reply from"
                 return FOR_CALL, f"waits for {what} the store"

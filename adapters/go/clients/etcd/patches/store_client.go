@@ -109,7 +109,7 @@ func (l *storeLink) ask(ctx context.Context, call etcd.Call) (etcd.Reply, error)
 	reply, err := etcd.Ask(joined, call)
 	switch l.users.leave(cancel); {
 	case err == nil:
-		return reply, errorOfFault(reply.Error)
+		return reply, status.Error(codes.Code(reply.Code), "etcdserver: "+reply.Error) // OK gives nil.
 	case ctx.Err() != nil:
 		return reply, status.FromContextError(ctx.Err()).Err()
 	case l.users.isClosed:
@@ -125,27 +125,6 @@ func requiresLeader(ctx context.Context) bool {
 
 // hasLostLeader chooses why a stream has failed. That matters only with WithRequireLeader.
 func hasLostLeader() bool { return sim.Pick("etcd_away", "etcd_leaderless") == "etcd_leaderless" }
-
-func errorOfFault(fault etcd.Fault) error {
-	if fault == "" {
-		return nil
-	}
-	return map[etcd.Fault]error{
-		etcd.EmptyKey:       rpctypes.ErrGRPCEmptyKey,
-		etcd.NoSuchKey:      rpctypes.ErrGRPCKeyNotFound,
-		etcd.NoSuchLease:    rpctypes.ErrGRPCLeaseNotFound,
-		etcd.NeedlessValue:  rpctypes.ErrGRPCValueProvided,
-		etcd.NeedlessLease:  rpctypes.ErrGRPCLeaseProvided,
-		etcd.WrittenTwice:   rpctypes.ErrGRPCDuplicateKey,
-		etcd.TooManyOps:     rpctypes.ErrGRPCTooManyOps,
-		etcd.FutureRevision: rpctypes.ErrGRPCFutureRev,
-		etcd.LeaseExists:    rpctypes.ErrGRPCLeaseExist,
-		etcd.TTLTooLong:     rpctypes.ErrGRPCLeaseTTLTooLarge,
-		etcd.LeaderChanged:  status.Error(codes.Unavailable, "etcdserver: leader changed"),
-		etcd.TimedOut:       rpctypes.ErrGRPCTimeout,
-		etcd.LeaderFailed:   rpctypes.ErrGRPCTimeoutDueToLeaderFail,
-	}[fault] // Version 3.3 has no name for "leader changed".
-}
 
 func headerOf(reply etcd.Reply) *pb.ResponseHeader {
 	return &pb.ResponseHeader{Revision: reply.Revision}

@@ -234,17 +234,19 @@ class Method:
 
 
 class BlockingMethod(Method):
+    exchange = Exchange
+
     def __call__(self, *args: Any, **options: Any) -> Any:
         return self.with_call(*args, **options)[0]
 
     def with_call(self, *args: Any, **options: Any) -> tuple[Any, RpcError]:
-        exchange = Exchange(self, *args, **options)
+        exchange = self.exchange(self, *args, **options)
         exchange.finish()
         call = RpcError(exchange)
         return call.result(), call
 
     def future(self, *args: Any, **options: Any) -> RpcError:
-        call = RpcError(Exchange(self, *args, **options))
+        call = RpcError(self.exchange(self, *args, **options))
         call.ended = threading.Event()
         strand = scheduler.spawn(functools.partial(call._run, call.ended), "call")
         strand.is_daemon = True
@@ -266,13 +268,14 @@ class Stream(Method):
 class BaseChannel:
     method: type[Method]
     misuse: type[Exception]
+    link: Any = None  # Only a channel to the store keeps a connection.
     is_closed = False
 
     def __init__(self, target: str, options: Any = None, compression: Any = None,
                  interceptors: Any = None) -> None:
         if interceptors or "methodConfig" in dict(options or ()).get("grpc.service_config", ""):
             refuse_call("a channel has interceptors or a methodConfig", "make it without these")
-        self.target = target
+        self.target, self.options = target, dict(options or ())
         self.exchanges: list[Exchange] = []
 
     @classmethod
