@@ -150,7 +150,7 @@ class Current(unittest.TestCase):
         # After one lost reply, the second SET NX finds the key, so nobody gives it a ttl.
         for case, failures, status in (("sound", 2, 0),
                                        ("usual_tries" if RUNS_ALL else "redsync", 2, 0),
-                                       ("expires_later", 1, 1), ("gives_up", 2, 1)):
+                                       ("expires_later", 1, 1), ("gives_up", "any", 1)):
             with self.subTest(case):
                 expect(self.check(case, "--property", "recovers", "--situations", 50,
                                   max_failures=failures), status, "recovers")

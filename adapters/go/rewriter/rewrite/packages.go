@@ -211,7 +211,8 @@ func (r *rewriter) packageText(steps *initialisation) string {
 	}
 	atLoad := ""
 	// An importer that is not rewritten may need this package while Go initialises the program.
-	if r.source.IsRewrittenForIDs {
+	// So may a global of the user's that holds a client.
+	if r.source.IsRewrittenForIDs || r.IsWholeClient(r.source.ListedPackage) {
 		atLoad = strings.Join(steps.functions, "; ")
 	}
 	typeList, constants := r.typeLists()
