@@ -298,7 +298,7 @@ TEST_CASE("what a state cannot hold is refused") {
       {"SELECT pg_terminate_backend(1)", "no session may end another one"},
       {"CREATE TEMP TABLE x (n int)", "no temporary tables"},
       {"SET idle_session_timeout = 5000", "idle_session_timeout is not played"},
-      {"COPY t FROM STDIN", "COPY is not played"},
+      {"COPY t FROM STDIN", "only a simulation plays COPY"},
       {"DECLARE c CURSOR WITH HOLD FOR SELECT 1", "a cursor ends with its transaction"},
       {"SELECT random() < 0.5", "a search cannot try each value of random()"},
       {"SELECT extract(epoch FROM now())", "turns it into a number or a text"},
