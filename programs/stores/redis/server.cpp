@@ -22,10 +22,12 @@ using nlohmann::json;
 
 constexpr int command_seconds_max = 20;
 
+// The allocator's thread computes its deadlines from our clock, but waits by the real one. So it
+// would spin whenever our clock is in the past.
 constexpr const char* server_commands = R"sh(
 exec "$@" "$programs" --port 0 --unixsocket socket --save '' --databases 256 --maxmemory 1gb \
   --enable-debug-command yes --sanitize-dump-payload yes --busy-reply-threshold 0 --hz 1 \
-  --crash-log-enabled no --loglevel warning
+  --crash-log-enabled no --loglevel warning --jemalloc-bg-thread no
 )sh";
 
 // These commands reach the machine or a replica, or their replies differ from run to run.
