@@ -42,9 +42,7 @@ def use_old_client(module: str, version: str, grpc: str) -> None:
     PROJECT.go("list", "-mod=mod", "-deps", ".")
 
 
-@functools.cache
-def cases(version=""):
-    """Returns the built program, with the example's version of the client or with another."""
+def take_cases(version):
     PROJECT.take(PROJECT.cases)
     if version in OLD:
         use_old_client(*OLD[version])
@@ -52,12 +50,18 @@ def cases(version=""):
         modules = "client", "client/pkg", "api"
         PROJECT.go("get", *(f"go.etcd.io/etcd/{one}/v3@{version}" for one in modules))
         PROJECT.go("list", "-mod=mod", ".")
+
+
+@functools.cache
+def cases(version=""):
+    """Returns the built program, with the example's version of the client or with another."""
+    take_cases(version)
     return PROJECT.program(*sets(case="stale"))
 
 
 def whole_cases(version=""):
     """Returns the build of the same program that runs the client whole."""
-    cases.__wrapped__(version)
+    take_cases(version)
     return subprocess.run([ROOT / "tests/go/rewriter.sh", "sockets", PROJECT.folder], text=True,
                           stdout=subprocess.PIPE, check=True).stdout.strip()
 

@@ -3,7 +3,7 @@ import functools
 import re
 import zlib
 from collections.abc import Callable, Sequence
-from typing import Any, NoReturn
+from typing import NoReturn
 
 from ..base.failures import refuse
 from ..base.replacing import refuse_call
