@@ -237,7 +237,9 @@ class Responses(channels.RpcError):
         call.wait_for(lambda: call.arrived)
         if call.arrived and call.code != "CANCELLED":
             return call.next_response()
-        raise StopIteration if call.code == "OK" else injected(self) if call.is_lost else self
+        if call.code == "OK":
+            raise StopIteration
+        raise injected(self) if call.is_lost else self
 
 
 class UnaryMethod(channels.BlockingMethod):
