@@ -176,7 +176,8 @@ class Request:
             return body
         if dates := self.dates():
             are_seen = dates.items() <= dates_in(self.seen()["record"]).items()
-            body["dates"] = "seen" if are_seen and "is_recent" not in self.seen() else "new"
+            may_differ = "is_recent" in self.seen() or any(map(is_present, dates.values()))
+            body["dates"] = "seen" if are_seen and not may_differ else "new"
         return body | self.contents()
 
     def take(self, reply: Json) -> Json:
