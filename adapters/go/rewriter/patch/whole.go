@@ -8,6 +8,7 @@ import (
 	"regexp"
 	"strings"
 
+	"scrutineer/lists"
 	"scrutineer/rewriter/importpath"
 )
 
@@ -74,7 +75,13 @@ func wholeKubernetes(ownCode string) *Client {
 			patches[path] = append(patches[path], one)
 		}
 	}
-	c.Patches, c.StubReason = patches, stubsBesides(groupsIn(ownCode))
+	groups, isRemovable := groupsIn(ownCode), c.IsRemovable
+	c.Patches, c.StubReason = patches, stubsBesides(groups)
+	// A typed client compiles only if its configurations for Apply have their methods.
+	c.IsRemovable = func(importPath, file string) bool {
+		group := strings.TrimPrefix(importPath, clientGo+"applyconfigurations/")
+		return isRemovable(importPath, file) && !lists.Has(groups, group)
+	}
 	return c
 }
 
