@@ -10,7 +10,7 @@ TEST_CASE("the shrinking of a very long run ends with its budget") {
   Steps steps(300'000, Step{.kind = Step::Kind::timer, .twist = {.preempt = 1}});
   for (std::uint32_t id = 0; Step & one : steps) one.id = ++id;
   int trials = 0;
-  const Steps result = shrunk(steps, 0, false, 3, [&](const Steps&) {
+  const Steps result = shrunk_steps(steps, 0, false, 3, [&](const Steps&) {
     ++trials;
     return Trial{std::nullopt, 1};
   });

@@ -121,11 +121,16 @@ class ScriptShrinker final : Shrinker {
 
 }  // namespace
 
+Steps shrunk_steps(Steps steps, std::size_t starts, bool has_idle_tail, std::uint64_t budget,
+                   FunctionRef<Trial(const Steps&)> try_steps) {
+  return ScriptShrinker(std::move(steps), starts, budget, try_steps).run(has_idle_tail);
+}
+
 Steps shrunk(const Setup& setup, Steps steps, bool has_idle_tail, std::uint64_t budget,
              FunctionRef<Trial(const Steps&)> try_steps) {
   if (setup.has_sockets)
     return shrunk_faults(setup, std::move(steps), has_idle_tail, budget, try_steps);
-  return ScriptShrinker(std::move(steps), setup.parties(), budget, try_steps).run(has_idle_tail);
+  return shrunk_steps(std::move(steps), setup.parties(), has_idle_tail, budget, try_steps);
 }
 
 }  // namespace scrutineer::simulation

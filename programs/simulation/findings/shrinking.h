@@ -17,7 +17,9 @@ struct Trial {
 /// With `has_idle_tail`, the last steps may be needless too. The first starts always stay.
 [[nodiscard]] Steps shrunk(const Setup& setup, Steps steps, bool has_idle_tail,
                            std::uint64_t budget, FunctionRef<Trial(const Steps&)> try_steps);
-/// `shrunk` calls this for a run with sockets.
+/// `shrunk` calls the second for a run with sockets, and else the first.
+[[nodiscard]] Steps shrunk_steps(Steps steps, std::size_t starts, bool has_idle_tail,
+                                 std::uint64_t budget, FunctionRef<Trial(const Steps&)> try_steps);
 [[nodiscard]] Steps shrunk_faults(const Setup& setup, Steps steps, bool has_idle_tail,
                                   std::uint64_t budget, FunctionRef<Trial(const Steps&)> try_steps);
 
