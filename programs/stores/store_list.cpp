@@ -10,13 +10,8 @@ namespace scrutineer::stores {
 
 std::unique_ptr<Provider> provider_of(std::string_view name, const std::filesystem::path& folder) {
   if (name == "redis") return redis::make_provider();
-
-  // ---- kubernetes
   if (name == "kubernetes") return kubernetes::make_provider();
-
-  // ---- etcd
   if (name == "etcd") return etcd::make_provider();
-
   SCRUTINEER_REQUIRES(name == "postgres");
   return postgres::make_provider(folder);
 }

@@ -300,7 +300,8 @@ class LeaseOffer final : public ProgramOffer {
  private:
   // Recovery is simulated with the wide times of its walks, and the invariants within the user's.
   // Without such bounds nearly every lease has an overlap, which the margins describe better.
-  static void add_simulations(BoundsPlan& plan, const sweep::Target& target) {
+  // But only a simulation has a whole client, and a search may give up late.
+  void add_simulations(BoundsPlan& plan, const sweep::Target& target) const {
     Assignments wide = plan.settings_of(plan.recovery->bounds, target), servers;
     bool has_users_bounds = false;
     std::erase_if(wide, [&](const auto& one) {
@@ -312,7 +313,9 @@ class LeaseOffer final : public ProgramOffer {
              !(is_time || axis == &plan.servers() || axis->fault == Fault::orphan);
     });
     plan.simulations = {{.settings = wide, .tests_invariants = false, .weight = 2},
-                        {.settings = servers, .weight = 2, .is_late = !has_users_bounds}};
+                        {.settings = servers,
+                         .weight = 2,
+                         .is_late = !has_users_bounds && !program().environment().has_sockets}};
     // That overlap would hide two leaders that need no slow call.
     if (has_users_bounds) return;
     Assignments prompt = {{"max_delay", "0"}};

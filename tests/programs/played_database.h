@@ -31,6 +31,7 @@ class PlayedDatabase {
         party_(shared_host(), hello_,
                json{{"service", "store"},
                     {"tick", "1s"},
+                    {"events", true},
                     {"postgres", {{"schema", schema}, {"view", view}, {"migrations", migrations}}}}
                    .dump()) {
     ask(mode == Mode::search ? R"({"type":"start","node":"store"})"

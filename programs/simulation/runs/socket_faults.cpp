@@ -229,9 +229,9 @@ class SocketOutage final : TroubleMaker {
   }
 
   ServerId await_leader() {
-    start_apart(setup.tick());
+    start_apart(election);  // Otherwise the first leader would always poll just before its rivals.
     run_for(2 * election, [&] { return !cluster.leaders().empty(); });
-    run_for(chance.up_to(election / 2), [] { return false; });
+    run_for(chance.up_to(election), [] { return false; });
     return likely_leader(100);
   }
 
