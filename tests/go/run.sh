@@ -134,6 +134,9 @@ case $entry in
     mkdir "$own/src"
     cp -R adapters/go "$own/src/scrutineer"
     rm -r "$own/src/scrutineer/standin/k8s.io" # tests/clients has its library
+    # These two need other versions of gRPC than Debian's, which tests/clients has too.
+    rm "$own/src/scrutineer/standin/google.golang.org/grpc/"store_codec.go \
+      "$own/src/scrutineer/standin/google.golang.org/grpc/"store_balancer.go
     cp -R examples/go/incident/correct tests/go/late_arguments tests/go/odd tests/go/standins \
       tests/go/libraries tests/go/leases tests/go/versions bench/slow_proof "$own/src"
     cp -R tests/go/simulated tests/green/events/library "$own/src"

@@ -24,7 +24,7 @@ var waitingNames = map[string]string{
 	"net/http": " Serve ServeTLS ListenAndServe ListenAndServeTLS Shutdown ServeHTTP " +
 		"Do Get Head Post PostForm RoundTrip ",
 	importpath.Sim: " Call CallContext Get Set Delete Expire CompareAndSet SetIfAbsent " +
-		"DeleteIfEqual Acquire SetFenced Pick WaitFor ",
+		"DeleteIfEqual Acquire SetFenced Pick WaitFor BreakConnections ",
 	importpath.Datastore: " AnyTicks Ask AskOn ",
 }
 
