@@ -6,9 +6,9 @@
 Both builds take the same number of runs of the same lease, on one thread. A first, short simulation
 builds the code, and its time is subtracted, so that only the runs count.
 """
-import json
 import subprocess
 import sys
+import time
 from pathlib import Path
 
 ROOT = Path(__file__).resolve().parent.parent
@@ -27,12 +27,12 @@ LEASES = {
 
 def seconds_of(program: str, lease: str, runs: int) -> float:
     command = [program, "simulate", *lease.split(), "--property", "recovers", "--walks", str(runs),
-               "--seed", "1", "--threads", "1", "--continue", "--quiet", "--json", "-"]
+               "--seed", "1", "--threads", "1", "--continue", "--quiet", "--full"]
+    begin = time.monotonic()
     done = subprocess.run(command, cwd=ROOT, text=True, capture_output=True, check=False)
-    result = json.loads(done.stdout or "{}")
-    if result.get("simulation", {}).get("runs") != runs:
+    if f"simulated    {runs:,} run" not in done.stdout:
         sys.exit(f"{' '.join(command)} ended with status {done.returncode}\n{done.stderr}")
-    return float(result["seconds"])
+    return time.monotonic() - begin
 
 
 def runs_a_second(program: str, lease: str, runs: int) -> float:

@@ -115,9 +115,9 @@ def serve(client, owner): mailer.Mailer(client, topic_in(input()), owner, table[
         self.assertNotRegex("".join(self.texts("once")), r'topic_in|context|}\)?\[')
 
     def test_a_draft_that_meets_an_obstacle_beats_one_that_never_starts(self):
-        self.change("once/mailer.py", 'print("working")', 'self.lock.client.xlen("mail")')
+        self.change("once/mailer.py", 'print("working")', 'self.lock.client.spop("mail")')
         self.init("once")
-        expect(self.done, 0, "XLEN", "Remove that obstacle")
+        expect(self.done, 0, "SPOP", "Remove that obstacle")
 
     def test_the_first_bytes_of_an_unknown_client_choose_the_store(self):
         vendor = self.folder / "unknown/vendor/site-packages"

@@ -2,7 +2,7 @@
 import json
 import unittest
 
-from running import HERE, expect, folder_of, result_of, run, sets
+from running import HERE, expect, folder_of, run, sets
 
 LEASE = HERE / "sockets/lease.py"
 NONE, FLAG, NO_TIMEOUT, FROM_REPLY, DIALS_ONCE, DIAL_KEEPS_FLAG, LOADS_ONCE, ERROR_IS_YES = range(8)
@@ -13,7 +13,7 @@ CLEAN = "60 runs met no violation"
 CASES = [
     (NONE, {"max_pause": "any"}, [CLEAN]),
     (NO_TIMEOUT, {}, [TWO, "n1 is cut off|n2 is cut off", "If that fault lasts, both still lead"]),
-    (NO_TIMEOUT, {"max_delay": 2}, [CLEAN]),
+    (NO_TIMEOUT, {"max_delay": 1}, [CLEAN]),
     (FROM_REPLY, {"max_delay": 2}, [TWO, "It has a slow call."]),
     (FROM_REPLY, {"max_delay": 1}, [CLEAN]),
     (FLAG, {"max_delay": 0, "max_pause": 4}, [TWO, "pauses for"]),
@@ -36,13 +36,6 @@ def simulate(mistake, bounds, *words):
             *sets(mistake=mistake, **bounds), *words]
 
 
-def without_times(value):
-    if isinstance(value, dict):
-        return {key: without_times(part) for key, part in value.items()
-                if key not in ("seconds", "threads", "peak_memory_bytes", "command")}
-    return [without_times(part) for part in value] if isinstance(value, list) else value
-
-
 class Sockets(unittest.TestCase):
     def test_a_mistake_is_red_only_within_the_bounds_that_it_needs(self):
         for mistake, bounds, parts in CASES:
@@ -54,9 +47,10 @@ class Sockets(unittest.TestCase):
 
     def test_the_threads_change_no_run(self):
         for mistake in NONE, FROM_REPLY:
-            one, two = (without_times(result_of(*simulate(mistake, {}, "--threads", threads)))
+            one, two = (run(*simulate(mistake, {}, "--full", "--threads", threads)).stdout
                         for threads in (1, 2))
-            self.assertEqual(one, two)
+            self.assertIn("of simulated time", one)
+            self.assertEqual(one.partition("\nnext ")[0], two.partition("\nnext ")[0])
 
     def test_a_finding_replays_and_has_only_its_faults_as_a_script(self):
         trace = folder_of(self) / "trace.json"

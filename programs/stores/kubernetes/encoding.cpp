@@ -86,7 +86,7 @@ void to_form_of_json(json& value) {
     }
     if (!is_map(name)) to_form_of_json(*one);
     const bool is_empty = (is_time(name) && one->empty()) ||
-                          (*one == "" && !name.empty() && name != "holderIdentity");
+                          (*one == json("") && !name.empty() && name != "holderIdentity");
     one = is_empty ? value.erase(one) : std::next(one);
   }
 }

@@ -147,7 +147,7 @@ json Objects::apply(const Target& target, json wanted, const std::string& manage
 }
 
 // Gives a normalised object the members that belong to the server, and stores it if it is new.
-json Objects::write(const Target& target, json object, std::optional<Managers> applied) {
+json Objects::write(const Target& target, json object, const std::optional<Managers>& applied) {
   static const Stored none;
   const Version found = find(target);
   const Stored& stored = found ? *found : none;

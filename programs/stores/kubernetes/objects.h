@@ -53,7 +53,7 @@ class Objects {
 
  private:
   [[nodiscard]] Version find(const Target& target) const;
-  json write(const Target& target, json object, std::optional<Managers> applied = {});
+  json write(const Target& target, json object, const std::optional<Managers>& applied = {});
   json commit(const Target& target, Stored next, bool deletes = false);
 
   std::map<std::string, Version> all_;  // The keys are those of `Target::key`.

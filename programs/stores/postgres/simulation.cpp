@@ -395,7 +395,7 @@ const json& Simulation::view() {
 ServerId Simulation::holder() {
   if (!view().contains("holder")) return locker_;
   const json& holder = view_["holder"];
-  const bool is_free = holder.is_null() || holder == "" || holder == false;
+  const bool is_free = holder.is_null() || holder == json("") || holder == false;
   return is_free || !writers_.contains(holder) ? no_server : writers_[holder];
 }
 

@@ -21,7 +21,7 @@ Setup setup_of(const Options& options) try {
               own.value("epoch", Milliseconds{1'800'000'000}) * 1000,
               std::max<Milliseconds>(options.tick.count() / 1000, 1)};
   if (own.contains("lease")) setup.lease = own.at("lease").get<std::string>();
-  if (own.contains("protects") && own.at("lease") != "")
+  if (own.contains("protects") && own.at("lease") != nlohmann::json(""))
     setup.protects = own.at("protects").get<std::string>();
   return setup;
 } catch (const json::exception& error) {
