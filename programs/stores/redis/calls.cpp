@@ -34,8 +34,7 @@ json reply_with(const Value& value) {
 // A real call falls between two ticks, so the server gets the keys with slightly other ttls:
 //
 // - TTL rounds to seconds. The caller chooses by `rounds` whether it sees a bit less or more than
-// is
-//   left, but the number never rises unless the key gets a new ttl.
+//   is left, but the number never rises unless the key gets a new ttl.
 // - A moment has passed since any earlier call, so for GT an equal ttl ends later.
 Keys as_seen(Keys keys, const std::vector<Words>& commands, const json& rounds, Milliseconds tick) {
   static const RE2 greater(R"((?i)^gt$|["']gt["'])", RE2::Latin1);
@@ -145,10 +144,11 @@ json Calls::run(const Keyspace::Call& call, const json& body, json& answer) {
     if (!body.contains("rounds") || !key.left || key.ttl_max * 1000 == key.left ||
         !names_key(call.commands, name.first))
       continue;
-    answer["note"].push_back(fmt::format(
+    const std::string text = fmt::format(
         "the store's clock rounds: TTL shows {} s for {}, since the call falls inside a "
         "second ({:g} s at this tick)",
-        key.ttl_max, escaped(name.first), static_cast<double>(*key.left) / 1000));
+        key.ttl_max, escaped(name.first), static_cast<double>(*key.left) / 1000);
+    answer["note"].push_back({{"text", text}, {"why", true}});
   }
   break_watches(written);
   const Keyspace::Outcome outcome = keyspace.apply(call, written);
