@@ -56,6 +56,8 @@ type Client struct {
 	CallsLead  bool     // The client runs the leader's callback with Lead.
 	TakesSQL   bool     // The options have SQL in place of keys.
 
+	// LacksClient, if set, may report that the code links no client that could run whole.
+	LacksClient func() bool
 	// Announce, if set, adds members to the answer to hello.
 	Announce func(hello jsonbuf.Object)
 
@@ -96,6 +98,9 @@ func Use(name string, chosen Options) {
 		}
 	}
 	sched.RefuseIf(chosen.check(client))
+	if client.LacksClient != nil && client.LacksClient() && !program.Build.HasWholeClients {
+		client.Sockets = false
+	}
 	active, options, grid = client, chosen, clock.Grid{Tick: chosen.Tick, ChosenBy: "sim.Use" + name}
 	clock.UseTicks(clock.TickOptions{Grid: grid, Memory: usualMemory()})
 	state.LeaveOut(client.LeaveOut...)

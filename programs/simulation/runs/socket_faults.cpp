@@ -231,7 +231,8 @@ class SocketOutage final : TroubleMaker {
   ServerId await_leader() {
     start_apart(election);  // Otherwise the first leader would always poll just before its rivals.
     run_for(2 * election, [&] { return !cluster.leaders().empty(); });
-    run_for(chance.up_to(election), [] { return false; });
+    // A new leader has its first work still to do.
+    if (chance.percent(65)) run_for(chance.up_to(election), [] { return false; });
     return likely_leader(100);
   }
 

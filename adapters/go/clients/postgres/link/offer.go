@@ -20,12 +20,17 @@ const Name = "Postgres"
 // A longer limit on the age of a connection would multiply the states by its length.
 const lifetimeTicksMax = 30
 
+// HasDriver is set if the code links a driver. A package may leave that to its main package, and
+// then gets ours, which has no sockets.
+var HasDriver bool
+
 func init() {
 	var options datastore.Options
 	program.PoolPaths = []string{"rewritten/database/sql", "github.com/jackc/"}
 	datastore.Offer(datastore.Client{Name: Name, TakesSQL: true, Sockets: true,
-		Prepare:  func(chosen datastore.Options) { options = chosen },
-		Announce: func(hello jsonbuf.Object) { announce(options, hello) },
+		LacksClient: func() bool { return !HasDriver },
+		Prepare:     func(chosen datastore.Options) { options = chosen },
+		Announce:    func(hello jsonbuf.Object) { announce(options, hello) },
 		Hides: strings.Fields(
 			"connection session options types columns parameters earlier form position hint detail"),
 		Assumes: []string{

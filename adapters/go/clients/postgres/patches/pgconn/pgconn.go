@@ -9,12 +9,14 @@ import (
 	"context"
 	"net"
 
+	"scrutineer/clients/postgres/link"
 	"scrutineer/clients/postgres/protocol"
 	"scrutineer/sched"
 	"scrutineer/state"
 )
 
 func init() {
+	link.HasDriver = true
 	// The socket shows the messages that are under way.
 	state.KeepOnly[PgConn]("conn", "status", "txStatus", "customData")
 	state.KeepOnly[ResultReader]("commandTag", "closed", "err")

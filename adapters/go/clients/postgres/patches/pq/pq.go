@@ -7,8 +7,11 @@ package pq
 import (
 	"database/sql/driver"
 
+	"scrutineer/clients/postgres/link"
 	"scrutineer/clients/postgres/sqldriver"
 )
+
+func init() { link.HasDriver = true }
 
 func DialOpen(_ Dialer, name string) (driver.Conn, error) {
 	checker, _ := interface{}(&conn{}).(driver.NamedValueChecker)

@@ -24,7 +24,7 @@ func init() {
 // Register keeps the drivers of packages that run as they are, since these register only once.
 func Register(name string, d driver.Driver) {
 	if sched.IsLoading() {
-		sqldriver.Registered[name] = d
+		sqldriver.Registered[name], link.HasDriver = d, true
 	} else {
 		real_Register(name, d)
 	}
