@@ -96,7 +96,8 @@ class WholeDrivers(unittest.TestCase):
         option, command = python(CASES / "whole.py")
         for driver in "psycopg2", "asyncpg":
             expect(run("check", option, f"{command} {driver}"), 65, "only a simulation can run")
-        expect(run("sweep", option, f"{command} asyncpg", "--no-recovery"), 1, "single_leader")
+        expect(run("sweep", option, f"{command} asyncpg", "--no-recovery", calls="15k"), 1,
+               "single_leader")
 
     def test_a_seed_gives_the_same_runs_on_any_number_of_threads(self):
         option, command = python(CASES / "whole.py")
