@@ -236,8 +236,10 @@ class SocketOutage final : TroubleMaker {
     return likely_leader(100);
   }
 
-  // An outage ends early once another node has taken over, and has ended its calls.
+  // An outage ends early once another node has taken over, and has ended its calls. But a late
+  // write of the old leader does harm only after the new one has written.
   void await_successor(ServerId leader) {
+    if (setup.reads_store) return run_for(3 * election, [] { return false; });
     run_for(2 * election,
             [&] { return cluster.leaders().size() > (cluster.leads(leader) ? 1U : 0U); });
     run_for(setup.tick() / 10, [] { return false; });
