@@ -99,6 +99,7 @@ class WholeDrivers(unittest.TestCase):
         expect(run("sweep", option, f"{command} asyncpg", "--no-recovery", calls="15k"), 1,
                "single_leader")
 
+    @only_with_all
     def test_a_seed_gives_the_same_runs_on_any_number_of_threads(self):
         option, command = python(CASES / "whole.py")
         traces = [folder_of(self) / "trace.json" for _ in range(2)]

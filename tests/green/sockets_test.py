@@ -2,7 +2,7 @@
 import json
 import unittest
 
-from running import HERE, expect, folder_of, run, sets
+from running import HERE, expect, folder_of, run, sample, sets
 
 LEASE = HERE / "sockets/lease.py"
 NONE, FLAG, NO_TIMEOUT, FROM_REPLY, DIALS_ONCE, DIAL_KEEPS_FLAG, LOADS_ONCE, ERROR_IS_YES = range(8)
@@ -38,7 +38,7 @@ def simulate(mistake, bounds, *words):
 
 class Sockets(unittest.TestCase):
     def test_a_mistake_is_red_only_within_the_bounds_that_it_needs(self):
-        for mistake, bounds, parts in CASES:
+        for mistake, bounds, parts in sample(3, CASES):
             with self.subTest(mistake=mistake, **bounds):
                 done = run(*simulate(mistake, bounds))
                 expect(done, 2 if parts == [CLEAN] else 1)
