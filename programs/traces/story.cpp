@@ -66,7 +66,7 @@ Sentence needs_sentence(const CheckedProgram& checked, const served::KitTrace& t
                         const Run& run) {
   const served::Uses uses = served::uses_of(trace.settings, trace.path);
   std::vector<NeededFault> all = {
-      {"preemption", uses.fault[kit::Fault::preemption], kit::row_of(kit::Fault::preemption).name},
+      {"preemption", uses.fault[kit::Fault::preemption], "a race inside a node"},
       {"duplicate message", uses.fault[kit::Fault::duplicate]}};
   // These faults are rare, so the sentence mentions them only if the run has them.
   for (const kit::FaultRow& row : kit::faults) {
