@@ -30,7 +30,7 @@ target_sources(scrutineer_words PRIVATE
   report/advice.cpp report/hunt.cpp report/json.cpp report/saved_check.cpp report/simulation.cpp
   report/coverage.cpp report/simulated.cpp report/text.cpp
   subject/basis.cpp subject/evidence.cpp subject/ignored_settings.cpp subject/schedule.cpp
-  subject/simulator.cpp subject/subject.cpp
+  subject/cause.cpp subject/simulator.cpp subject/subject.cpp
   suite/baseline.cpp suite/judged_result.cpp suite/outcome_record.cpp suite/suite.cpp
   suite/suite_search.cpp
   suite/reports/github.cpp suite/reports/html.cpp suite/reports/json.cpp suite/reports/junit.cpp

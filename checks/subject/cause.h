@@ -34,6 +34,9 @@ enum class Harm : std::uint8_t {
 /// at the same line, so this symptom tells the two apart.
 inline constexpr std::string_view after_failed_call = "after a failed call";
 
+/// A race is another cause than a plain bug at the same line.
+inline constexpr std::string_view after_race = "after a race inside a node";
+
 /// A wrong bootstrap is one cause, whichever property it breaks.
 inline constexpr std::string_view separate_clusters = "the nodes form two clusters";
 
@@ -53,6 +56,11 @@ struct Cause {
   /// pause cannot tell whether it needs one.
   enum class Doubt : std::uint8_t { none, about_time, about_harm };
   Doubt doubt = Doubt::none;
+  /// The symptom says all, and the line is only where this run happens to show it.
+  bool ignores_line = false;
+
+  /// Returns the name by which a team accepts this cause. Harmless edits do not change it.
+  [[nodiscard]] std::string name() const;
 
   /// A helper such as `must(err)` panics for all its callers, so a panic's cause has the caller.
   [[nodiscard]] const SourceLine* caller() const {
@@ -68,6 +76,7 @@ struct Cause {
   [[nodiscard]] bool is_same(const Cause& other) const {
     if (symptom == separate_clusters && other.symptom == symptom) return true;
     if (property != other.property || symptom != other.symptom || harm != other.harm) return false;
+    if (ignores_line && other.ignores_line) return true;
     if (!line || !other.line || (signature != 0 && signature == other.signature)) return true;
     return line->is_at(*other.line) &&
            (caller() == nullptr || other.caller() == nullptr || caller()->is_at(*other.caller()));

@@ -54,7 +54,8 @@ PropertyVerdict earned_verdict(const LivenessResult& answer) {
 Verdict earned_verdict(const SweepEvidence& evidence) {
   if (!evidence.can_ask) return Verdict::expectation_not_met;
   if (evidence.has_proof && !evidence.is_inconclusive) return Verdict::holds;
-  return evidence.has_work_left ? Verdict::incomplete : Verdict::expectation_not_met;
+  if (!evidence.has_work_left) return Verdict::expectation_not_met;
+  return evidence.has_sample ? Verdict::sampled : Verdict::incomplete;
 }
 
 Verdict earned_verdict(std::span<const SweepEvidence> choices, bool has_finding) {
@@ -64,7 +65,8 @@ Verdict earned_verdict(std::span<const SweepEvidence> choices, bool has_finding)
   };
   if (has_finding) return Verdict::violated;
   if (has_any(Verdict::expectation_not_met)) return Verdict::expectation_not_met;
-  return choices.empty() || has_any(Verdict::incomplete) ? Verdict::incomplete : Verdict::holds;
+  if (choices.empty() || has_any(Verdict::incomplete)) return Verdict::incomplete;
+  return has_any(Verdict::sampled) ? Verdict::sampled : Verdict::holds;
 }
 
 }  // namespace scrutineer

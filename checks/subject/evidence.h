@@ -26,9 +26,11 @@ struct SweepEvidence {
   bool has_proof = false;        // a judged search that has come to its end, and is large enough
   bool is_inconclusive = false;  // a remark or a property that no proof has put to the test
   bool has_work_left = true;     // a search that might settle both has not come to its end
+  bool has_sample = false;       // enough simulated runs have met no bug
 };
 [[nodiscard]] Verdict earned_verdict(const SweepEvidence& evidence);
-/// Returns *holds* for a whole sweep only if it has no finding, and every choice holds.
+/// Returns *holds* for a whole sweep only if it has no finding, and every choice holds. If some
+/// have only a sample, the verdict is *sampled*.
 [[nodiscard]] Verdict earned_verdict(std::span<const SweepEvidence> choices, bool has_finding);
 
 }  // namespace scrutineer

@@ -38,4 +38,19 @@ std::string Tally::shortcoming() const {
   return untested.empty() ? "" : fmt::format("no run has tested {}", fmt::join(untested, ", "));
 }
 
+std::string Tally::shortcoming_for_sweep() const {
+  constexpr std::uint64_t changes_min = 20;
+  if (!obstacle.empty()) return obstacle;
+  if (runs < runs_of_pass)
+    return fmt::format("the time has allowed {} of the {} runs that a pass needs", runs,
+                       runs_of_pass);
+  if (std::string why = shortcoming(); !why.empty()) return why;
+  if (leader_changes < changes_min)
+    return fmt::format("the leader has changed only {}",
+                       count_text(leader_changes, "time", "times"));
+  if (awaits_figures) return "the margins were not measured in time";
+  return missing_faults.empty() ? ""
+                                : fmt::format("no run has had {}", fmt::join(missing_faults, ", "));
+}
+
 }  // namespace scrutineer::simulation

@@ -4,6 +4,7 @@
 #pragma once
 
 #include <array>
+#include <chrono>
 #include <functional>
 #include <map>
 #include <memory>
@@ -30,8 +31,34 @@ inline constexpr Achievement cut_off_leader_resigns = {
     "cut_off_leader_resigns", "a leader that is cut off no longer resigns"};
 inline constexpr std::array achievements = {&steady_leader, &cut_off_leader_resigns};
 
+/// A figure of a lease, which a sweep measures and a gate keeps.
+struct Figure {
+  enum class Kind : std::uint8_t { margin, time, count };
+
+  std::string_view name;  // A suite has this key under `margins` or `measured`.
+  Kind kind;
+  std::string_view words;  // Only a margin has no {} here for the value.
+};
+/// Any lease has two leaders if one of these faults lasts long enough. Its margin is the longest
+/// one that it survives. The first figures have the same order.
+inline constexpr std::array faults_of_time = {kit::Fault::slow_call, kit::Fault::pause,
+                                              kit::Fault::slow_clock};
+inline constexpr auto figure_rows = std::to_array<Figure>({
+    {"slow_calls", Figure::Kind::margin, "slow calls"},
+    {"pauses", Figure::Kind::margin, "pauses"},
+    {"clock_drift", Figure::Kind::margin, "clock drift"},
+    {"failover", Figure::Kind::time, "a lost leader is replaced within {}"},
+    {"failover_after_stop", Figure::Kind::time, "a leader that is stopped is replaced within {}"},
+    {"calls_a_minute", Figure::Kind::count, "the nodes call the store {} times a minute"},
+    {"leaked_threads", Figure::Kind::count, "each term of a leader leaves {} more threads behind"},
+});
+/// The key is the name of a figure. Times are in seconds.
+using Figures = std::map<std::string_view, double>;
+
 /// A suite takes this many runs by default.
 inline constexpr std::uint64_t usual_runs = 500;
+/// A sweep passes only after this many runs.
+inline constexpr std::uint64_t runs_of_pass = 200;
 
 /// The part of a check that only a simulation reads.
 struct Request {
@@ -42,6 +69,14 @@ struct Request {
   /// and entries, which only serve to keep a search small.
   std::set<std::string> given_keys = {};
   std::set<std::string_view> keeps = {};  // The code must have these achievements.
+  /// The user has given these bounds on time in seconds, which need not be whole ticks.
+  std::map<std::string, std::chrono::microseconds> given_times = {};
+  /// A lease meets slow calls, pauses and slow clocks of any length that the user has not bounded.
+  /// An overlap is then a violation only if none of them, and no lost session, explains it.
+  bool allows_limits = false;
+  bool seeks_margins = false;  // It measures the margins, and not just tests the kept ones.
+  Figures kept = {};           // The code must not be much worse than this.
+  std::set<std::string> accepted = {};  // The causes of these names are not reported.
 };
 
 /// Returns a text such as "0.42 s" or "3.1 h".
@@ -98,6 +133,17 @@ struct Tally {
   Durations failover;     // A leader is lost, and another node leads this much later.
   Durations resignation;  // A leader is cut off, and leads this much longer.
   std::set<std::string_view> achieved;
+  std::set<std::string> accepted;  // The runs have met these accepted causes.
+  /// These faults could strike the code, but no run has had them.
+  std::set<std::string_view> missing_faults;
+
+  // ---- only a simulation that allows the limits of a lease has these members
+
+  Figures figures;
+  Figures overlaps_at;          // A fault of this length, just beyond its margin, breaks the lease.
+  bool awaits_figures = false;  // They have not been measured yet.
+  Durations session_overlaps;   // Two nodes lead this long after one has lost its session.
+
   std::vector<Remark> remarks;
 
   std::uint64_t blocks = 0;                // This many blocks of the user's code have run.
@@ -105,6 +151,8 @@ struct Tally {
 
   /// Says why these runs are too weak to pass as *sampled*; empty if they are enough.
   [[nodiscard]] std::string shortcoming() const;
+  /// The same for a sweep. Nobody has chosen the size of its sample, so it asks for more.
+  [[nodiscard]] std::string shortcoming_for_sweep() const;
 };
 
 /// A violation with a new cause. It is shrunk, and the judge has replayed its trace.

@@ -1,0 +1,17 @@
+#include "checks/subject/cause.h"
+
+#include <re2/re2.h>
+
+namespace scrutineer {
+
+std::string Cause::name() const {
+  static const RE2 gaps("[^A-Za-z0-9_.]+");
+  std::string all;
+  for (std::string part : {property, line && !ignores_line ? line->function : "", symptom}) {
+    RE2::GlobalReplace(&part, gaps, "-");
+    if (!part.empty()) all += (all.empty() ? "" : "/") + part;
+  }
+  return all;
+}
+
+}  // namespace scrutineer
