@@ -16,6 +16,12 @@ std::string simulated_time_text(double seconds) {
   return seconds < 10 ? fmt::format("{:.2g} s", seconds) : fmt::format("{:.0f} s", seconds);
 }
 
+std::string Figure::text_with(double value) const {
+  SCRUTINEER_REQUIRES(kind != Kind::margin);
+  return fmt::format(fmt::runtime(words), kind == Kind::time ? simulated_time_text(value)
+                                                             : fmt::format("{:.0f}", value));
+}
+
 void Durations::add(double seconds) {
   constexpr std::size_t kept_max = 1000;
   if (count_++ < kept_max) sorted_.insert(std::ranges::upper_bound(sorted_, seconds), seconds);

@@ -38,6 +38,9 @@ struct Figure {
   std::string_view name;  // A suite has this key under `margins` or `measured`.
   Kind kind;
   std::string_view words;  // Only a margin has no {} here for the value.
+
+  /// REQUIRES: it is no margin.
+  [[nodiscard]] std::string text_with(double value) const;
 };
 /// Any lease has two leaders if one of these faults lasts long enough. Its margin is the longest
 /// one that it survives. The first figures have the same order.
