@@ -31,7 +31,8 @@ def seconds_of(program: str, lease: str, runs: int) -> float:
     begin = time.monotonic()
     done = subprocess.run(command, cwd=ROOT, text=True, capture_output=True, check=False)
     if f"INCOMPLETE: {runs:,} run" not in done.stdout:
-        sys.exit(f"{' '.join(command)} ended with status {done.returncode}\n{done.stdout}{done.stderr}")
+        output = done.stdout + done.stderr
+        sys.exit(f"{' '.join(command)} ended with status {done.returncode}\n{output}")
     return time.monotonic() - begin
 
 
