@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include <fmt/format.h>
+
 #include "checks/subject/evidence.h"
 #include "explorer/search/progress.h"
 
@@ -31,10 +33,34 @@ std::vector<CheckedProperty> sampled_properties(const Check& check,
   return all;
 }
 
+// Samples differ a little after any edit, so a figure has to be nearly twice as bad.
+void keep_figures(const simulation::Figures& kept, const Tally& tally,
+                  std::vector<Remark>& remarks) {
+  constexpr double factor = 1.8;
+  for (const simulation::Figure& row : simulation::figure_rows) {
+    if (row.kind == simulation::Figure::Kind::margin || !kept.contains(row.name)) continue;
+    // A node that no longer listens for a signal stops as if it had crashed.
+    const auto found = tally.figures.find(
+        row.name == "failover_after_stop" && !tally.figures.contains(row.name) ? "failover"
+                                                                               : row.name);
+    const double before = kept.at(row.name);
+    if (found == tally.figures.end()) {
+      remarks.push_back(
+          {std::string(row.name), fmt::format("no run could measure {}", row.name), true});
+    } else if (found->second >= std::max(before * factor, before + 1)) {
+      remarks.push_back({std::string(row.name),
+                         fmt::format("{}; the gate has {} = {:g}", row.text_with(found->second),
+                                     row.name, before),
+                         true});
+    }
+  }
+}
+
 // No `allow` accepts these remarks, since the run would then pass without evidence.
 void demand_evidence(const Check& check, const Tally& tally, std::vector<Remark>& remarks) {
   if (const std::string why = tally.shortcoming(); !why.empty())
     remarks.push_back({"simulation", why, true});
+  if (tally.obstacle.empty()) keep_figures(check.simulation.kept, tally, remarks);
   for (const simulation::Achievement* one : simulation::achievements) {
     if (check.simulation.keeps.contains(one->name) && !tally.achieved.contains(one->name) &&
         tally.obstacle.empty())
@@ -84,10 +110,17 @@ Simulated run_simulation(const Check& check, const SearchOptions& options) {
   CheckOutcome& outcome = result.outcome;
   outcome.simulated = std::make_shared<const Tally>(tally);
   outcome.remarks = tally.remarks;
-  if (result.findings.empty()) outcome.coverage = simulator->coverage();
+  outcome.coverage = simulator->coverage();
   if (!result.findings.empty()) {
     outcome.stop = StopReason::violation;
-  } else if (tally.runs < check.simulation.runs && tally.obstacle.empty()) {
+    const Found& worst = result.findings[0];
+    if (check.simulation.allows_limits) {
+      outcome.remarks.push_back(notice(
+          "accept", fmt::format("{}{}the name of this cause, for accept, is {}", worst.advice,
+                                worst.advice.empty() ? "" : "; ", worst.cause.name())));
+    }
+  } else if ((tally.runs < check.simulation.runs || tally.awaits_figures) &&
+             tally.obstacle.empty()) {
     outcome.stop = effort.deadline.reason_to_stop().value_or(StopReason::time_limit);
   } else {
     demand_evidence(check, tally, outcome.remarks);

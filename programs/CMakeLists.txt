@@ -50,7 +50,8 @@ target_sources(scrutineer_simulation PRIVATE
   recovery/program_nodes.cpp
   simulation/cluster/connections.cpp simulation/cluster/socket_steps.cpp
   simulation/findings/socket_shrinking.cpp simulation/runs/socket_driver.cpp
-  simulation/runs/socket_faults.cpp
+  simulation/runs/socket_faults.cpp simulation/runs/figures.cpp simulation/runs/worst_case.cpp
+  simulation/cluster/overlap_watch.cpp
   simulation/cluster/cluster.cpp simulation/cluster/processes.cpp
   simulation/cluster/property_watch.cpp simulation/cluster/reply.cpp
   simulation/cluster/requests.cpp simulation/cluster/setup.cpp simulation/cluster/spins.cpp

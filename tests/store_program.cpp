@@ -111,7 +111,7 @@ class Listener {
 
   nlohmann::json obey(const std::string& line) {
     if (line == "view") return store_.view();
-    if (line == "holder") return store_.holder();
+    if (line == "holder") return store_.grant().holder;
     if (line.starts_with("reject ")) rejects_ = line == "reject on";
     if (line == "restart") {
       store_.restart();

@@ -44,6 +44,36 @@ std::vector<Remark> remarks_of(const simulation::Tally& tally) {
   return all;
 }
 
+std::string figures_text(const simulation::Tally& tally, bool is_full) {
+  std::string text;
+  for (const simulation::Figure& row : simulation::figure_rows) {
+    if (!tally.figures.contains(row.name)) continue;
+    const double value = tally.figures.at(row.name);
+    if (row.kind != simulation::Figure::Kind::margin) {
+      const bool is_shown = is_full || row.name == "failover_after_stop" ||
+                            (row.name == "leaked_threads" && value > 0);
+      if (is_shown) text += labelled("measured", row.text_with(value));
+      continue;
+    }
+    const auto limit = tally.overlaps_at.find(row.name);
+    const std::string survived = value > 0 ? fmt::format("survives {:g} s; ", value) : "";
+    text +=
+        labelled("margin", fmt::format("{}: {}{}", row.words, survived,
+                                       limit == tally.overlaps_at.end()
+                                           ? "longer ones were not tried"
+                                           : fmt::format("two leaders at {:g} s", limit->second)));
+  }
+  if (tally.session_overlaps.count() > 0) {
+    text += labelled(
+        "limit",
+        fmt::format(
+            "the lease goes with its session or connection; two nodes then lead for up to {}",
+            simulated_time_text(tally.session_overlaps.worst())));
+  }
+  for (const std::string& name : tally.accepted) text += labelled("accepted", name);
+  return text;
+}
+
 }  // namespace
 
 std::string effort_text(const simulation::Tally& tally) {
@@ -74,6 +104,7 @@ std::string tally_text(const simulation::Tally& tally, bool is_full) {
   if (tally.resignation.count() > 0)
     text += labelled("cut off",
                      "a leader that is cut off resigns after " + durations_text(tally.resignation));
+  text += figures_text(tally, is_full);
   for (const Remark& one : remarks_of(tally)) {
     const bool is_warning = one.kind == Remark::Kind::warning;
     if (is_full || one.kind != Remark::Kind::caveat)
@@ -105,6 +136,10 @@ nlohmann::ordered_json tally_json(const simulation::Tally& tally) {
           {"failover", durations_json(tally.failover)},
           {"resignation", durations_json(tally.resignation)},
           {"achieved", tally.achieved},
+          {"figures", tally.figures},
+          {"overlaps_at", tally.overlaps_at},
+          {"session_overlap", durations_json(tally.session_overlaps)},
+          {"accepted", tally.accepted},
           {"assumes", tally.relies_on},
           {"warnings", warnings},
           {"remarks", remarks}};
@@ -129,6 +164,8 @@ std::string simulated_verdict(const CheckOutcome& outcome,
 }
 
 std::string cause_text(const Cause& cause) {
+  if (cause.ignores_line && cause.harm != Harm::panic)
+    return fmt::format("{}: {}", name_of(cause.harm), cause.symptom);
   return fmt::format("{}: {}{}{}{}", name_of(cause.harm), cause.property,
                      cause.line ? " at " + place_text(*cause.line) : "",
                      cause.caller() ? ", called from " + place_text(*cause.caller()) : "",
@@ -144,8 +181,10 @@ std::string findings_text(std::span<const std::string> findings) {
 }
 
 nlohmann::ordered_json cause_json(const Cause& cause) {
-  nlohmann::ordered_json json = {
-      {"harm", name_of(cause.harm)}, {"place", nullptr}, {"symptom", nullptr}};
+  nlohmann::ordered_json json = {{"cause", cause.name()},
+                                 {"harm", name_of(cause.harm)},
+                                 {"place", nullptr},
+                                 {"symptom", nullptr}};
   if (cause.line) json["place"] = place_text(*cause.line);
   if (!cause.symptom.empty()) json["symptom"] = cause.symptom;
   return json;

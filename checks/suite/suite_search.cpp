@@ -58,6 +58,10 @@ class SuiteSearch {
         doubts_(suite.runs.size()) {}
 
   std::vector<RunResult> run() {
+    // A sample meets most regressions far sooner than a proof does.
+    for (std::size_t k = 0; k < results_.size(); ++k) {
+      if (suite_.runs[k].method == Method::simulate && !suite_.runs[k].schedule) attempt(k, false);
+    }
     try_small_runs();
     for (std::size_t k = 0; k < results_.size(); ++k) {
       if (states_[k] != State::done) attempt(k, false);
@@ -76,7 +80,9 @@ class SuiteSearch {
   void try_small_runs() {
     std::atomic<std::size_t> next{0};
     const auto work = [&] {
-      for (std::size_t k = next++; k < results_.size(); k = next++) attempt(k, true);
+      for (std::size_t k = next++; k < results_.size(); k = next++) {
+        if (states_[k] != State::done) attempt(k, true);
+      }
     };
     std::vector<std::thread> others;
     try {

@@ -102,20 +102,13 @@ struct BoundsPlan {
   /// Real code with real timers has these; see `simulating.h`.
   struct Simulation {
     Assignments settings;
-    bool tests_invariants = true;
     int weight = 1;  // Its share of the time is in proportion to this.
-    /// It runs only if all other phases have left time. They must have found nothing; or, if it is
-    /// an extra one, they must have left bounds unproved.
-    bool is_late = false;
     /// The code may be written for other settings. So an error is no surprise, and no gate has it.
     bool is_extra = false;
     std::vector<Fault> switches = {};  // `settings` turns on these faults.
-    /// These settings are added if a finding `after_failed_call` is known when the runs begin.
-    Assignments without_failed_calls = {};
   };
   std::vector<Simulation> simulations = {};
-  /// The sweep names its findings about invariants by their margins, so a simulation's come last.
-  bool has_margins = false;
+  bool has_margins = false;  // The subject is a lease.
 
   [[nodiscard]] const Axis& servers() const { return axes.at(0); }
   [[nodiscard]] std::span<const Axis> other_axes() const { return std::span(axes).subspan(1); }

@@ -96,20 +96,21 @@ std::vector<ProvedRun> proved_runs(const SweepResult& result) {
 }
 
 std::vector<ProvedRun> gate_runs(const SweepResult& result) {
-  std::vector<ProvedRun> all = proved_runs(result);
-  const bool is_sampled = result.verdict == Verdict::incomplete;
-  if (all.empty() && !is_sampled) return all;
-  if (is_sampled) all.clear();
+  std::vector<ProvedRun> all, proofs = proved_runs(result);
+  const bool is_sampled =
+      result.verdict == Verdict::incomplete || result.verdict == Verdict::sampled;
+  if (proofs.empty() && !is_sampled) return all;
   for (const ResultTable& table : result.tables) {
-    bool tests_invariants = false;
+    const std::size_t known = all.size();
     for (const Attempt& one : table.simulations) {
-      if (one.outcome.verdict != Verdict::sampled) continue;
+      if (one.outcome.verdict != Verdict::sampled || one.outcome.simulated->awaits_figures)
+        continue;
       all.push_back({run_of(one), &one});
-      all.back().run.name +=
-          fmt::format("/{}", one.check.properties.names.empty() ? recovers_name : "simulated");
-      tests_invariants |= !one.check.properties.names.empty();
+      all.back().run.name += "/simulated";
     }
-    if (is_sampled && !tests_invariants) return {};
+    if (is_sampled && all.size() == known) return {};
+    // A lease's sample keeps more than its few proofs would.
+    if (table.plan.has_margins && all.size() > known && !result.wants_proof) proofs.clear();
     for (const Attempt& one : table.clean_hunts) {
       all.push_back({run_of(one), &one});
       all.back().run.name += "/sampled";
@@ -122,6 +123,8 @@ std::vector<ProvedRun> gate_runs(const SweepResult& result) {
     run.properties.set_sample({}, std::min(table.sample->outcome.distinct, usual_situations));
     all.push_back({std::move(run), &*table.sample});
   }
+  // A sample meets most regressions far sooner than a proof does.
+  if (!is_sampled) std::ranges::move(proofs, std::back_inserter(all));
   return all;
 }
 
@@ -138,6 +141,8 @@ std::string gate_text(const std::vector<ProvedRun>& runs, const std::string& fil
       text += fmt::format("\n               {}: sampled, not proved{}{}",
                           count_text(request.runs, "simulated run", "simulated runs"),
                           request.keeps.empty() ? "" : "; keeps ", fmt::join(request.keeps, ", "));
+      if (request.allows_limits)
+        text += "\n               it fails if a margin shrinks, or a failover gets twice as slow";
       continue;
     }
     const LivenessQuestion* const sample = one.run.properties.recovery();
@@ -173,6 +178,14 @@ SuiteReport suite_report_of(const SweepResult& result, const Check& check) {
     add(run, one.attempt);
   }
   for (const ProvedRun& one : proved_runs(result)) add(one.run, *one.proof);
+  for (const ProvedRun& one : gate_runs(result)) {
+    if (result.verdict != Verdict::sampled || one.run.method != Method::simulate) continue;
+    SuiteRun run = one.run;
+    expect_sample(run);
+    Attempt sample = *one.proof;
+    sample.outcome.stop = StopReason::exhausted;
+    add(run, sample);
+  }
   if (result.reason.empty()) return report;
   report.suite.runs.push_back(run_of({{}, check, {}}));
   RunResult& open = report.results.emplace_back();

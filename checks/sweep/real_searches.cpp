@@ -133,7 +133,7 @@ Searches::Simulating RealSearches::simulating(const BoundsPlan::Simulation& plan
   check.simulation.seed = seed;
   add_simulated_defaults(check);
   check.properties.companions_stop = true;
-  if (!plan.tests_invariants) check.properties.names.clear();
+  check.simulation.allows_limits = check.simulation.seeks_margins = offer_of(check).finds_margins();
   if (asks_recovery) check.properties.liveness = {{LivenessKind::recovers, ""}};
   return {{plan.settings, check}, check.protocol->simulator(check)};
 }

@@ -185,11 +185,11 @@ std::set<std::string> fixed_choices_in(const SweepResult& result) {
 // A hunt may have run the code that these searches have missed, so the text names them.
 std::string coverage_lines(const SweepResult& result, std::size_t shown_max) {
   const auto is_simulated = [](const ResultTable& one) { return !one.simulations.empty(); };
+  // Beside a proof, the user wants to know which code that proof has not seen.
   if (result.verdict == Verdict::holds)
-    return coverage_text(coverage_of(result), label_width, shown_max,
+    return coverage_text(coverage_of(result, false), label_width, shown_max,
                          "the searches up to the last proof");
-  if (result.verdict != Verdict::incomplete || std::ranges::none_of(result.tables, is_simulated))
-    return "";
+  if (std::ranges::none_of(result.tables, is_simulated)) return "";
   return coverage_text(
       coverage_of(result), label_width, shown_max,
       proved_runs(result).empty() ? "the simulated runs" : "the simulated runs and some searches");
@@ -206,7 +206,15 @@ std::string verdict_details(const SweepResult& result) {
   for (const Finding& one : result.others) others.add(one.property());
   if (const std::string list = others.text(); !list.empty())
     text += fmt::format("  also violated: {}\n", printable(list));
-  if (!result.findings.empty()) return text;
+  if (!result.findings.empty()) {
+    const Finding& first = result.findings[0];
+    if (first.cause && first.attempt.check.protocol->has_simulator())
+      text += fmt::format("  if it is by design: --accept {}\n", shell_word(first.cause->name()));
+    return text;
+  }
+  if (result.verdict == Verdict::sampled && proved_runs(result).empty())
+    return text + "  nothing is proved" +
+           (result.search_obstacle.empty() ? "; --prove asks for a proof\n" : "\n");
   for (const ProvedRun& one : proved_runs(result)) {
     text +=
         fmt::format("  {}proved with {}\n", result.tables[0].plan.lacks_terms ? "no_panic is " : "",
@@ -214,6 +222,21 @@ std::string verdict_details(const SweepResult& result) {
   }
   const std::vector<std::string> faults = faults_left_out(result);
   return faults.empty() ? text : text + fmt::format("  no proof had {}\n", fmt::join(faults, ", "));
+}
+
+std::string sampled_verdict(const SweepResult& result) {
+  std::uint64_t runs = 0;
+  for (const ResultTable& table : result.tables) {
+    for (const Attempt& one : table.simulations) runs += one.outcome.simulated->runs;
+  }
+  const Check& check = result.tables.at(0).simulations.at(0).check;
+  std::vector<std::string> names = check.properties.asked();
+  std::erase_if(names, [&](const std::string& name) {
+    const auto text = std::ranges::find(check.protocol->properties, name, &PropertyText::name);
+    return text != check.protocol->properties.end() && text->kind == PropertyKind::reachable;
+  });
+  return fmt::format("PASSED (sampled): {} with faults met no bug; checked: {}",
+                     count_text(runs, "run", "runs"), fmt::join(names, ", "));
 }
 
 std::vector<std::string> names_of(const SweepResult& result, bool are_witnesses) {
@@ -229,18 +252,6 @@ std::vector<std::string> names_of(const SweepResult& result, bool are_witnesses)
     }
   }
   return names;
-}
-
-// A lease's finding may be an overlap that any lease has. A leader that never notices the loss of
-// its store is a plain bug, so its warning must not vanish behind that finding.
-std::string lasting_tenure_text(const ResultTable& table) {
-  for (const Attempt& one : table.simulations) {
-    const std::vector<Remark>& remarks = one.outcome.simulated->remarks;
-    const auto warning =
-        std::ranges::find(remarks, simulation::cut_off_leader_resigns.name, &Remark::topic);
-    if (warning != remarks.end()) return labelled("warning", warning->text);
-  }
-  return "";
 }
 
 }  // namespace
@@ -260,6 +271,8 @@ std::vector<std::string> command_for(const Finding& finding, const Invocation& i
   std::vector<std::string> words = {invocation.program,
                                     check.method == Method::hunt && !sample ? "hunt" : "check"};
   if (check.method == Method::simulate) words.back() = "simulate";
+  // Only a sweep tells the limits of a lease from its bugs.
+  if (check.simulation.allows_limits) words.back() = "sweep";
   words.insert(words.end(), invocation.target.begin(), invocation.target.end());
   for (const auto& [key, value] : finding.attempt.settings) {
     // A margin's finding may exceed a bound that the user has set, so its value replaces the
@@ -273,11 +286,13 @@ std::vector<std::string> command_for(const Finding& finding, const Invocation& i
   if (check.method == Method::simulate) {
     // Each finding steers the later runs, so the command has to ask the same properties.
     for (const std::string& name : check.properties.asked()) {
-      if (!invocation.has_usual_properties || check.properties.names.empty())
+      if (!invocation.has_usual_properties &&
+          !(check.simulation.allows_limits && name == recovers_name))
         words.insert(words.end(), {"--property", asked_as(check.protocol->properties, name)});
     }
-    words.insert(words.end(), {"--seed", std::to_string(check.simulation.seed), "--walks",
-                               std::to_string(check.simulation.runs), "--continue"});
+    words.insert(words.end(), {"--seed", std::to_string(check.simulation.seed), "--continue"});
+    if (!check.simulation.allows_limits)
+      words.insert(words.end() - 1, {"--walks", std::to_string(check.simulation.runs)});
     return words;
   }
   words.insert(words.end(),
@@ -346,14 +361,15 @@ std::string table_text(const SweepResult& result, const Invocation& invocation) 
 std::string summary_text(const SweepResult& result, const Invocation& invocation) {
   const bool has_finding = !result.findings.empty();
   std::string text;
+  const bool is_only_sample = result.verdict == Verdict::sampled && proved_runs(result).empty();
+  constexpr std::size_t branches_max = 2;
   std::size_t caveats = 0;
   for (const ResultTable& table : result.tables) {
     std::string own;
     for (const auto& one : table.sections) {
       if (!has_finding || !one->margin_texts().empty()) own += one->text();
     }
-    if (has_finding && table.plan.has_margins) own += lasting_tenure_text(table);
-    if (!has_finding && result.search_obstacle.empty()) {
+    if (!has_finding && result.search_obstacle.empty() && !is_only_sample) {
       std::vector<std::string> notes = notes_on_plan(table);
       std::ranges::move(urgent_remarks_in(table.validated_results()), std::back_inserter(notes));
       for (const std::string& note : notes) {
@@ -372,7 +388,9 @@ std::string summary_text(const SweepResult& result, const Invocation& invocation
   }
   for (const std::string& one : invocation.relies_on) text += labelled("assumes", one);
   add_warnings(invocation, text);
-  if (has_finding) return text + labelled("no search", result.search_obstacle);
+  if (has_finding) return text + coverage_lines(result, 1);
+  if (is_only_sample)
+    return text + not_varied_text(invocation) + coverage_lines(result, branches_max);
   text += not_varied_text(invocation);
   text += labelled("fixed", fixed_choices_text(fixed_choices_in(result), true));
   text +=
@@ -380,7 +398,6 @@ std::string summary_text(const SweepResult& result, const Invocation& invocation
                fmt::format("{} and {}; --full lists them, and all bounds",
                            count_text(invocation.assumptions.size(), "assumption", "assumptions"),
                            count_text(caveats, "remark", "remarks")));
-  constexpr std::size_t branches_max = 2;
   return text + coverage_lines(result, branches_max);
 }
 
@@ -393,14 +410,13 @@ std::vector<std::string> margin_texts(const SweepResult& result) {
   return texts;
 }
 
-SharedCoverage coverage_of(const SweepResult& result) {
+SharedCoverage coverage_of(const SweepResult& result, bool counts_simulation) {
   std::vector<const CheckOutcome*> outcomes;
   for (const ResultTable& table : result.tables) {
     for (const BoundsResult* one : table.validated_results())
       outcomes.push_back(&one->proof->attempt.outcome);
-    // Beside a proof, the user wants to know which code that proof has not seen.
     for (const Attempt& one : table.simulations) {
-      if (result.verdict != Verdict::holds) outcomes.push_back(&one.outcome);
+      if (counts_simulation) outcomes.push_back(&one.outcome);
     }
   }
   return coverage_in(outcomes);
@@ -434,6 +450,8 @@ std::string verdict_text(const SweepResult& result) {
     text = "INCOMPLETE: " + result.reason;
   } else if (result.verdict == Verdict::expectation_not_met) {
     text = "EXPECTATION NOT MET: " + result.reason;
+  } else if (result.verdict == Verdict::sampled) {
+    text = sampled_verdict(result);
   } else if (result.verdict == Verdict::holds) {
     text =
         fmt::format("HOLDS within the proved bounds: {}", fmt::join(names_of(result, false), ", "));

@@ -38,9 +38,8 @@ struct Invocation {
 /// Returns the verdict. Unless a property is violated, the text also lists the largest proved
 /// bounds, and the faults that no proof had.
 [[nodiscard]] std::string verdict_text(const SweepResult& result);
-/// Returns the code that has run in any proof, or else in a simulation; null if the target reports
-/// none.
-[[nodiscard]] SharedCoverage coverage_of(const SweepResult& result);
+/// Returns the code that has run in any proof or simulation; null if the target reports none.
+[[nodiscard]] SharedCoverage coverage_of(const SweepResult& result, bool counts_simulation = true);
 /// `docs/json.md` describes the members.
 [[nodiscard]] std::string json_text(const SweepResult& result, const Invocation& invocation);
 

@@ -140,6 +140,7 @@ struct ResultTable {
   /// These simulations have found nothing. A gate repeats the ones whose verdict is *sampled*.
   std::vector<Attempt> simulations;
   std::string simulation_obstacle;  // If set, this says why no run can be simulated.
+  std::string sample_shortcoming;   // If set, this says why the simulated runs are no pass.
   std::string view_error;           // If set, this mistake in the view invalidates all searches.
   SweepEvidence evidence;
   // The reason says why the evidence is not enough.
@@ -158,6 +159,7 @@ struct SweepResult {
   std::string reason;           // The reason says why the sweep neither holds nor is violated.
   std::string search_obstacle;  // If set, this says why the sweep has only simulated.
   bool is_interrupted = false;
+  bool wants_proof = false;  // See `SweepOptions`.
 };
 
 }  // namespace scrutineer::sweep

@@ -33,6 +33,10 @@ inline constexpr double little = 0.1;   // It seldom does, or it only improves a
 inline constexpr double glance = 0.03;  // The user is waiting for a finding.
 inline constexpr std::chrono::seconds glance_max{6};
 
+/// The sweep of a lease samples for most of this time. It then proves, if the lease is short.
+inline constexpr std::chrono::seconds time_of_lease{26};
+inline constexpr double sample_of_lease = 0.6;
+
 /// Before a simulation, the first walks only have to tell which members the view has.
 inline constexpr double first_walks = 0.01;
 

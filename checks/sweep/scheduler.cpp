@@ -29,6 +29,10 @@ std::string final_remarks_text(const CheckOutcome& outcome) {
 
 SweepResult Scheduler::run(const std::vector<Assignments>& variations, Strategies strategies) {
   SCRUTINEER_REQUIRES(!variations.empty() && result_.tables.empty());
+  if (options.accepts_causes) {
+    result_.search_obstacle = "a search cannot leave out an accepted cause";
+    std::erase_if(strategies, [](const auto& one) { return one->needs_searches(); });
+  }
   try {
     do {
       try {
@@ -258,9 +262,13 @@ void Scheduler::conclude(std::size_t planned) {
       table.evidence.can_ask = false;
       table.reason = table.view_error;
     }
+    if (!table.sample_shortcoming.empty() && !options.wants_proof && table.evidence.can_ask &&
+        table.evidence.has_work_left)
+      table.reason = table.sample_shortcoming;
     evidence[k] = table.evidence;
   }
   result_.closed = searches.closed;
+  result_.wants_proof = options.wants_proof;
   result_.is_interrupted = searches.deadline.is_interrupted();
   result_.verdict = earned_verdict(evidence, has_finding());
   if (!lost_finding_.empty() && !has_finding()) {
@@ -268,7 +276,8 @@ void Scheduler::conclude(std::size_t planned) {
     result_.reason = lost_finding_;
     return;
   }
-  if (result_.verdict == Verdict::holds || result_.verdict == Verdict::violated) return;
+  if (result_.verdict != Verdict::incomplete && result_.verdict != Verdict::expectation_not_met)
+    return;
   result_.reason = "some varied settings were not tried";
   for (const ResultTable& table : result_.tables) {
     if (earned_verdict(table.evidence) != result_.verdict) continue;

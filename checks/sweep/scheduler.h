@@ -21,7 +21,11 @@
 namespace scrutineer::sweep {
 
 struct SweepOptions {
-  bool continues = false;  // After a finding, the sweep goes on with the other properties.
+  bool continues = false;       // After a finding, the sweep goes on with the other properties.
+  bool accepts_causes = false;  // Only a simulation can do that.
+  bool wants_proof = false;     // A sample is not enough for a pass.
+  /// Unless a proof is wanted, the sweep of a lease ends after this long, or once it has evidence.
+  Seconds time_of_lease = schedule::time_of_lease;
   /// Called as soon as a violation is found.
   std::function<void(const Attempt&)> on_violation = [](const Attempt&) {};
   std::function<void()> on_postponed = [] {};
@@ -54,6 +58,10 @@ class Scheduler {
   /// Returns the moment at which this share of the time until `end` has passed.
   [[nodiscard]] Deadline within_part(const Deadline& end, double share) const {
     return Deadline(searches.now()).later_by(left_until(end) * share);
+  }
+  /// Returns the moment at which this share of `SweepOptions::time_of_lease` has passed.
+  [[nodiscard]] Deadline within_time_of_lease(double share) const {
+    return Deadline(begin_).later_by(std::min(options.time_of_lease, whole_) * share);
   }
   /// Returns zero after `stop`, and when the sweep has to restart.
   [[nodiscard]] Seconds left_until(const Deadline& end) const;

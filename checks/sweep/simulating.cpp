@@ -30,6 +30,9 @@ constexpr std::uint64_t runs_min = 100;       // The report warns if the time al
 constexpr std::uint64_t first_runs = 10;
 // A gate repeats about this many events at most, which takes seconds to a minute.
 constexpr std::uint64_t events_of_gate = 600'000;
+constexpr std::uint64_t runs_of_lease_gate = 300;
+// A lease gets at most this many runs for each second of its time, since few bugs need more.
+constexpr double runs_of_second = 40;
 
 // One simulation of the plan, and its lines in the report.
 struct Session final : Section {
@@ -95,13 +98,12 @@ Finding finding_of(const Session& session, const Found& found, const BoundsPlan&
   return finding;
 }
 
-// A lease's search describes a violation better than its simulation does. So the latter adds only
-// worse harm, the same harm without the failed call that the known runs have, or another panic.
+// A search describes a violation better than a simulation does. So the latter adds only worse harm,
+// another symptom, or another panic.
 bool is_news(const Scheduler& scheduler, const Cause& cause) {
-  if (cause.harm == Harm::panic) return true;
-  const auto rank = [](const Cause& one) { return std::pair(one.harm, !one.symptom.empty()); };
-  return !scheduler.has_cause([&](const Cause& known) {
-    return known.property == cause.property && rank(known) <= rank(cause);
+  return cause.harm == Harm::panic || !scheduler.has_cause([&](const Cause& known) {
+    return known.property == cause.property && known.harm <= cause.harm &&
+           known.symptom == cause.symptom;
   });
 }
 
@@ -137,11 +139,15 @@ class Simulating final : public Strategy {
   [[nodiscard]] bool needs_searches() const override { return false; }
   [[nodiscard]] std::vector<Phase> phases() override {
     const auto first = [this](Scheduler& scheduler, ResultTable& table, const Deadline& end) {
-      has_hunted_ = false;
-      go_on(scheduler, table, end, 1);
+      has_hunted_ = table.plan.has_margins;
+      go_on(scheduler, table, table.plan.has_margins ? Deadline() : end, 1);
     };
     const auto after_hunts = [this](Scheduler& scheduler, ResultTable& table, const Deadline& end) {
       const bool was_interrupted = take_waiting(scheduler, table);
+      if (table.plan.has_margins) return;
+      if (lacks_runs(table) && !scheduler.options.wants_proof) {
+        go_on(scheduler, table, scheduler.within_share({}, schedule::half), 0);
+      }
       if (table.plan.lacks_terms) {  // No proof can make this sweep hold.
         go_on(scheduler, table, scheduler.within_share({}, schedule::some), thorough_factor);
       } else if (was_interrupted || table.simulations.empty()) {
@@ -151,7 +157,7 @@ class Simulating final : public Strategy {
     const auto again = [this](Scheduler& scheduler, ResultTable& table, const Deadline& end) {
       const bool lacks_proof = !scheduler.has_finding() && table.has_partly_searched_bounds();
       const std::uint64_t patience = lacks_proof ? endless : thorough_factor;
-      go_on(scheduler, table, end, table.plan.has_margins ? 1 : patience, true);
+      if (!table.plan.has_margins) go_on(scheduler, table, end, patience);
     };
     return {{schedule::first_runs, first},
             {schedule::after_hunts, after_hunts},
@@ -162,8 +168,7 @@ class Simulating final : public Strategy {
   void look_further(Scheduler& scheduler, ResultTable& table, const Deadline& /*end*/) override {
     (void)take_waiting(scheduler, table);
     go_on(scheduler, table,
-          scheduler.searches.deadline.later_by(-scheduler.share_of_whole(schedule::glance)), 1,
-          true);
+          scheduler.searches.deadline.later_by(-scheduler.share_of_whole(schedule::glance)), 1);
   }
 
   void finish(Scheduler& scheduler, ResultTable& table) override {
@@ -181,10 +186,15 @@ class Simulating final : public Strategy {
     }
     auto attempt = table.simulations.begin();
     for (const auto& session : all) {
-      if (session->has_runs() && !scheduler.has_finding())
+      if (session->has_runs())
         attempt++->outcome.coverage = session->running->simulator->coverage();
     }
-    if (all.empty() || !all[0]->has_runs() || !asks_recovery(table)) return;
+    if (all.empty() || !all[0]->has_runs()) return;
+    table.sample_shortcoming = all[0]->tally().shortcoming_for_sweep();
+    table.evidence.has_sample = table.sample_shortcoming.empty() &&
+                                !scheduler.options.wants_proof &&
+                                table.plan.unobservable_reason.empty();
+    if (!asks_recovery(table)) return;
     const bool is_violated =
         scheduler.has_cause([](const Cause& one) { return one.property == recovers_name; });
     table.sections.insert(std::ranges::find(table.sections, all[0]),
@@ -209,7 +219,6 @@ class Simulating final : public Strategy {
     }
     all.clear();
     for (const BoundsPlan::Simulation& one : table.plan.simulations) {
-      if (!one.tests_invariants && !asks_recovery(table)) continue;
       table.sections.push_back(all.emplace_back(std::make_shared<Session>(one, all.empty())));
     }
     return all;
@@ -219,16 +228,17 @@ class Simulating final : public Strategy {
     return asks_recovery_ && table.plan.recovery->obstacle.empty();
   }
 
-  void go_on(Scheduler& scheduler, ResultTable& table, const Deadline& end, std::uint64_t patience,
-             bool is_late = false) {
+  [[nodiscard]] bool lacks_runs(ResultTable& table) {
+    const Sessions& all = sessions_of(table);
+    return !all.empty() && all[0]->has_runs() && all[0]->tally().runs < simulation::runs_of_pass;
+  }
+
+  // With a patience of 0, it only takes the runs that a pass needs.
+  void go_on(Scheduler& scheduler, ResultTable& table, const Deadline& end,
+             std::uint64_t patience) {
     if (scheduler.options.continues || !scheduler.can_search()) patience *= thorough_factor;
     Sessions all = sessions_of(table);
-    const bool lacks_proof =
-        table.has_partly_searched_bounds() || table.validated_results().empty();
-    std::erase_if(all, [&](const auto& one) {
-      const bool is_needed = one->plan.is_extra ? lacks_proof : !scheduler.has_finding();
-      return one->plan.is_late && !(is_late && is_needed);
-    });
+    if (patience == 0) all.resize(1);
     int weights = 0;
     for (const auto& one : all) weights += one->plan.weight;
     for (const auto& one : all) {
@@ -250,8 +260,6 @@ class Simulating final : public Strategy {
     plan.settings = with_changes(with_changes(table.plan.varied, table.plan.raised), plan.settings);
     for (const Postponed& one : table.postponed)
       plan.settings = with_changes(plan.settings, {{table.plan.axis_of(one.fault)->key(), "0"}});
-    if (scheduler.has_cause([](const Cause& one) { return one.symptom == after_failed_call; }))
-      plan.settings = with_changes(plan.settings, plan.without_failed_calls);
     session.running = scheduler.searches.simulating(plan, seed_, asks_recovery(table));
   }
 
@@ -261,11 +269,14 @@ class Simulating final : public Strategy {
     if (!session.running) begin(scheduler, table, session);
     Deadline last = end;
     // A slow first run must leave the short hunts their turn.
-    if (session.lacks_first_run() && (has_hunted_ || table.plan.has_margins))
+    if (session.lacks_first_run() && has_hunted_)
       last = scheduler.within_share({}, schedule::half).not_before(end.end());
     simulation::Effort effort{.deadline = searches.deadline.not_after(last.end()),
                               .of_finding = searches.deadline};
     const auto is_patient = [&](const Tally& tally) {
+      if (table.plan.has_margins) return needs_more_runs(scheduler, tally);
+      if (session.is_first && !scheduler.has_finding() && tally.runs < simulation::runs_of_pass)
+        return true;
       const std::uint64_t blocks = std::max(tally.blocks, blocks_min);
       return tally.events - tally.events_at_last_cause <
              patience * at(session.plan.weight) * events_of_block * blocks;
@@ -273,8 +284,7 @@ class Simulating final : public Strategy {
     const auto is_unfit = [&] { return session.plan.is_extra && session.tally().may_list_three; };
     effort.goes_on = [&](const Tally& tally) {
       const bool is_in_overtime = last.end() > end.end() && searches.now() >= end.end();
-      const bool has_tested =
-          !table.plan.has_margins && tally.runs > 0 && tally.shortcoming().empty();
+      const bool has_tested = tally.runs > 0 && tally.shortcoming().empty();
       if (is_in_overtime && (has_tested || tally.runs >= first_runs)) return false;
       return scheduler.time_left() > Seconds() && !is_unfit() && is_patient(tally);
     };
@@ -299,27 +309,38 @@ class Simulating final : public Strategy {
     session.error = refusal.what();
   }
 
-  // A search describes a violation better, so the short hunts or a lease's margins go first. And
-  // a lost state waits as long as a search's does (`Postponed`).
+  // A slow lease goes beyond its time until it has enough runs for a pass.
+  [[nodiscard]] static bool needs_more_runs(const Scheduler& scheduler, const Tally& tally) {
+    const Deadline end = scheduler.within_time_of_lease(schedule::sample_of_lease);
+    const bool has_time = scheduler.searches.now() < end.end();
+    const bool has_few = tally.runs < simulation::runs_of_pass;
+    if (scheduler.has_finding()) return has_time && (has_few || scheduler.options.continues);
+    if (static_cast<double>(tally.runs) <
+            runs_of_second * scheduler.options.time_of_lease.count() &&
+        has_time)
+      return true;
+    return has_few ||
+           (tally.runs < 5 * simulation::runs_of_pass && !tally.shortcoming_for_sweep().empty());
+  }
+
+  // A search describes a violation among peers better, so the short hunts go first. And a lost
+  // state waits as long as a search's does (`Postponed`).
   void take(Scheduler& scheduler, ResultTable& table, Waiting one) {
     const Found& found = one.found;
     const bool waits_for_hunts = !has_hunted_ && (found.is_searchable || found.loses_state);
-    const bool waits = table.plan.has_margins
-                           ? !found.property.liveness
-                           : waits_for_hunts || (found.loses_state && !table.postponed.empty());
-    if (waits && scheduler.can_search()) {
-      if (!table.plan.has_margins && !found.loses_state)
-        scheduler.options.on_violation(one.finding.attempt);
+    if ((waits_for_hunts || (found.loses_state && !table.postponed.empty())) &&
+        scheduler.can_search()) {
+      if (!found.loses_state) scheduler.options.on_violation(one.finding.attempt);
       return waiting_[table.plan.varied].push_back(std::move(one));
     }
-    search_for_same(scheduler, table, one.finding, found);
+    if (!table.plan.has_margins) search_for_same(scheduler, table, one.finding, found);
     scheduler.close(found.property.name);
     scheduler.add_finding(std::move(one.finding));
     if (!scheduler.options.continues && !scheduler.looks_further()) scheduler.stop();
   }
 
   [[nodiscard]] bool awaits_hunts(const ResultTable& table) {
-    return !has_hunted_ && !table.plan.has_margins && !waiting_[table.plan.varied].empty();
+    return !has_hunted_ && !waiting_[table.plan.varied].empty();
   }
 
   // Returns whether a violation had interrupted the first runs.
@@ -327,7 +348,7 @@ class Simulating final : public Strategy {
     has_hunted_ = true;
     std::vector<Waiting> all = std::exchange(waiting_[table.plan.varied], {});
     for (Waiting& one : all) take(scheduler, table, std::move(one));
-    return !all.empty() && !table.plan.has_margins;
+    return !all.empty();
   }
 
   // Tells the other strategies and the gate what the simulations have done so far.
@@ -340,7 +361,11 @@ class Simulating final : public Strategy {
       attempt.check.simulation.runs =
           std::clamp(tally.runs * events_of_gate / tally.events,
                      std::min(tally.runs, simulation::usual_runs), tally.runs);
+      if (table.plan.has_margins)
+        attempt.check.simulation.runs = std::min(tally.runs, runs_of_lease_gate);
       attempt.check.simulation.keeps = tally.achieved;
+      attempt.check.simulation.kept = tally.figures;
+      attempt.check.simulation.seeks_margins = false;
       attempt.outcome.simulated = std::make_shared<const Tally>(tally);
       if (!session->plan.is_extra && tally.shortcoming().empty())
         attempt.outcome.verdict = Verdict::sampled;

@@ -47,16 +47,16 @@ constexpr CommandHelp sweep_help = {
 The sweep tries growing bounds on servers, terms, entries and crashes, with partial searches (hunts)
 and complete ones (proofs). It samples whether the cluster recovers once faults stop, and simulates
 ordinary code with its real timers. A bound that you set stays fixed. For a lease in a store, it
-finds how much delay, pause and clock drift the lease survives. It lists each cause, the worst
-first. The commands show and replay take that one by default.)",
+tells bugs from the limits that any lease has, and measures how much delay, pause and clock drift
+it survives. It lists each cause, the worst first. The commands show and replay take that one.)",
     .examples = R"(
   {0} sweep --time-limit 10s --trace found.json
   {0} sweep --time-limit 10s --write-suite proved.toml)",
     .ending = R"(
 Exit status:
-  0 at least 3 servers are proved, with two elections if the nodes show any (for a lease, 2 servers
-    are enough), and each property was put to the test
-  1 a property is violated   2 the time was too short   3 the bounds cannot test a property
+  0 holds: 3 servers are proved (for a lease, 2), and each property was put to the test;
+    or passed: hundreds of simulated runs of real code met no bug
+  1 a bug   2 too little evidence   3 the bounds cannot test a property
   others: {0} help)"};
 
 bool lacks_terms(const sweep::SweepResult& result) {
@@ -72,6 +72,8 @@ class SweepCommand final : public Command {
     add(option::holds, &properties_.holds);
     add(option::reaches, &properties_.reaches);
     add(option::recovery_seed, &seed_);
+    add(option::prove, &options_.wants_proof);
+    add(option::accept, &accepted_);
     add(option::no_recovery, &lacks_recovery_);
     add(option::keep_going, &options_.continues,
         "go on searching after a finding, and show the trace of each");
@@ -79,7 +81,7 @@ class SweepCommand final : public Command {
     add(option::max_memory, &limits_.memory_bytes_max,
         "the memory for each search: 512M, 4G; default: 90% of the machine's");
     add(option::time_limit, &limits_.time_max,
-        "the time for all searches together: 30s, 10m, 1h; default: 2m");
+        "the time for all searches together: 30s, 10m, 1h; default: 2m, and for a lease about 30s");
     add(option::json, &json_);
     add(option::trace, &trace_, "write the trace of the first finding to a file, for 'replay'");
     add(option::write_suite, &suite_file_);
@@ -97,6 +99,8 @@ class SweepCommand final : public Command {
     const SignalWatch signals;
     const auto counting = take_budget_in_calls();
     limit_builds(Deadline::after(limits_.time_max, begun_));
+    if (limits_.time_max) options_.time_of_lease = *limits_.time_max;
+    options_.accepts_causes = !accepted_.empty();
     if (!limits_.time_max) limits_.time_max = std::chrono::minutes(2);
     limit_programs(Deadline::after(limits_.time_max, begun_), limits_.memory_bytes_max);
     limit_first_walks();
@@ -152,6 +156,7 @@ class SweepCommand final : public Command {
     Check check = check_of_target(target, streams);
     take_properties(properties_, check);
     check.allowed.merge(allowed_words(allowed_));
+    check.simulation.accepted = {accepted_.begin(), accepted_.end()};
     check.shown = shown_expressions(view_.shown, check);
     return check;
   }
@@ -185,6 +190,9 @@ class SweepCommand final : public Command {
           "a sweep needs an invariant, and none is asked; accepted: --property or --holds with "
           "one, or the command check");
     }
+    if (!accepted_.empty() && !check.protocol->has_simulator())
+      throw UsageError(
+          "--accept needs code that can be simulated; accepted: --go, --python or --java");
     require_heeded(target_, check, true);
     for (std::string& key : varied_) key = usual_key(check.settings.table(), key);
     for (const auto& [key, value] : target_.settings()) {
@@ -291,7 +299,8 @@ class SweepCommand final : public Command {
       return {};
     // More time cannot prove an election without terms, or code that no search can run.
     const bool wants_gate =
-        !suite_file_.empty() || !result.search_obstacle.empty() || lacks_terms(result);
+        !suite_file_.empty() ||
+        (options_.wants_proof && (!result.search_obstacle.empty() || lacks_terms(result)));
     if (result.verdict == Verdict::incomplete &&
         !(wants_gate && obstacle_to_gate(result).empty())) {
       const auto minutes = std::chrono::ceil<std::chrono::minutes>(*limits_.time_max * 5);
@@ -332,7 +341,9 @@ class SweepCommand final : public Command {
     };
     options_.on_finding = [&, this, say, found,
                            is_first = true](const sweep::Finding& one) mutable {
-      const bool seeks_margins = sweep::offer_of(check).finds_margins() && !one.property().liveness;
+      const bool seeks_margins = sweep::offer_of(check).finds_margins() &&
+                                 !one.property().liveness &&
+                                 !one.attempt.check.simulation.allows_limits;
       if (reports_findings_last_) {
         if (!std::exchange(is_first, false)) {
           if (one.cause) say("also found   " + cause_text(*one.cause));
@@ -524,7 +535,7 @@ class SweepCommand final : public Command {
   sweep::Clock::time_point begun_ = sweep::Clock::now();
   Target target_;
   PropertyWords properties_;
-  std::vector<std::string> varied_, allowed_;
+  std::vector<std::string> varied_, allowed_, accepted_;
   Limits limits_;
   std::string json_, trace_, suite_file_, gate_file_, coverage_;
   SuiteOutputs outputs_;

@@ -165,6 +165,11 @@ inline constexpr Option search{"--search", "KIND", checked,
     [] { return Choices{"check", "cover"}; }};
 inline constexpr Option vary{"--vary", "NAME", checked,
     "also try the other values of this setting; repeatable"};
+inline constexpr Option prove{"--prove", "", checked,
+    "demand a proof: enough random runs of real code are not a pass"};
+inline constexpr Option accept{"--accept", "CAUSE", checked,
+    "do not report the cause of this name, and only simulate; repeatable", nullptr,
+    {.excludes = {"--prove"}}};
 inline constexpr Option keep_going{"--continue", "", checked,
     "continue after a violation, to find the shortest counterexample for each property"};
 inline constexpr Count another{count_up_to<9>, {"--another", "N", checked,

@@ -25,9 +25,9 @@ namespace {
 
 const std::vector<std::string_view> keys_of_any = [] {
   std::vector<std::string_view> keys = {
-      "protocol",  "properties",  "continue",   "reductions", "budget", "allow",
-      "guards",    "mitigations", "within",     "show",       "search", "max_inputs",
-      "leave_out", "seed",        "situations", "runs",       "keeps"};
+      "protocol",    "properties", "continue", "reductions",   "budget",     "allow",     "guards",
+      "mitigations", "within",     "show",     "search",       "max_inputs", "leave_out", "seed",
+      "situations",  "runs",       "keeps",    "allow_limits", "margins",    "measured",  "accept"};
   keys.insert(keys.end(), program_keys.begin(), program_keys.end());
   return keys;
 }();
@@ -385,7 +385,8 @@ class SuiteReader {
       return find_setting(run.settings.table(), key) == nullptr;
     };
     const bool simulates = run.method == Method::simulate;
-    for (const std::string_view key : {"runs", "keeps"}) {
+    for (const std::string_view key :
+         {"runs", "keeps", "allow_limits", "margins", "measured", "accept"}) {
       if (!table.contains(key) || !is_ours(key) || simulates) continue;
       reject_node(path_, *table.get(key),
                   fmt::format("{} is about a simulation; accepted: search = \"simulate\"", key));
@@ -403,9 +404,47 @@ class SuiteReader {
       request.runs = sample_number(run, table, key, 1).value_or(request.runs);
     if (const toml::node* const node = value(table, "keeps"); node != nullptr && is_ours("keeps"))
       request.keeps = achievements_in(*node);
+    if (const toml::node* const node = value(table, "accept");
+        node != nullptr && is_ours("accept")) {
+      for (const std::string& name : scalar_texts(path_, "accept", *node))
+        request.accepted.insert(name);
+    }
+    if (const toml::node* const node = value(table, "allow_limits")) {
+      if (!node->is_boolean()) reject_type(*node, "allow_limits", "true or false");
+      request.allows_limits = node->as_boolean()->get();
+    }
+    for (const std::string_view key : {"margins", "measured"}) {
+      if (const toml::node* const node = value(table, key); node != nullptr && is_ours(key))
+        take_figures(request, key, *node);
+    }
     Check check = run.check();
     ask_for_simulation(check);
     run.properties = check.properties;
+  }
+
+  void take_figures(simulation::Request& request, std::string_view key,
+                    const toml::node& node) const try {
+    using simulation::Figure;
+    if (!node.is_table()) reject_type(node, key, "a table");
+    if (!request.allows_limits)
+      reject_node(path_, node, fmt::format("{} needs allow_limits = true", key));
+    std::vector<std::string_view> known;
+    for (const Figure& row : simulation::figure_rows) {
+      if ((row.kind == Figure::Kind::margin) != (key == "margins")) continue;
+      known.push_back(row.name);
+      const toml::node* const one = node.as_table()->get(row.name);
+      if (one == nullptr) continue;
+      const std::string name(row.name);
+      if (row.kind == Figure::Kind::count && one->value_exact<std::int64_t>().value_or(-1) < 0)
+        reject_type(*one, name, "an integer of at least 0");
+      request.kept[row.name] =
+          row.kind == Figure::Kind::count
+              ? one->value_or(0.0)
+              : Deadline::Seconds(parse_duration(name, scalar_text(path_, name, *one))).count();
+    }
+    require_keys(*node.as_table(), known, {}, key);
+  } catch (const UsageError& error) {
+    reject_node(path_, node, error.what());
   }
 
   [[nodiscard]] std::set<std::string_view> achievements_in(const toml::node& node) const {

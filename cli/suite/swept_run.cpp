@@ -146,6 +146,8 @@ std::optional<SweptRun> read_swept_run(const std::string& path, const toml::tabl
   if (search == name_of(Method::simulate)) {
     swept.kind = SweptRun::Kind::simulation;
     swept.samples = number("runs", simulation::usual_runs);
+    if (toml::node_view(value("allow_limits")).value_or(false))
+      swept.other_settings["allow_limits"] = 1;
     swept.keeps = texts_of(path, "keeps", value("keeps"));
   } else if (search == name_of(Method::hunt)) {
     swept.kind = SweptRun::Kind::hunt;

@@ -112,6 +112,25 @@ bool has_default(const toml::table& defaults, const Setting& row) {
   return defaults[row.key.substr(0, dot)][row.key.substr(dot + 1)].node() != nullptr;
 }
 
+// A margin of 0 keeps nothing.
+std::string figure_lines(const simulation::Figures& figures) {
+  using Kind = simulation::Figure::Kind;
+  std::string text;
+  for (const simulation::Figure& row : simulation::figure_rows) {
+    if (!figures.contains(row.name) || (row.kind == Kind::margin && figures.at(row.name) == 0))
+      continue;
+    const double value = figures.at(row.name);
+    text +=
+        fmt::format("{}.{} = {}\n", row.kind == Kind::margin ? "margins" : "measured", row.name,
+                    row.kind == Kind::count
+                        ? fmt::format("{:.0f}", value)
+                        : fmt::format("\"{:g}s\"", row.kind == Kind::time
+                                                       ? std::max(std::ceil(value * 10), 1.0) / 10
+                                                       : value));
+  }
+  return text;
+}
+
 // A simulation must repeat each bound that the user has set, even if it has its default.
 std::string simulation_lines(const Settings& settings, const Settings& usual,
                              const simulation::Request& request, const toml::table& defaults = {}) {
@@ -124,6 +143,9 @@ std::string simulation_lines(const Settings& settings, const Settings& usual,
       text += setting_line(row, settings.get(row));
   }
   if (!request.keeps.empty()) text += fmt::format("keeps = {}\n", toml_list(request.keeps));
+  if (request.allows_limits) text += "allow_limits = true\n";
+  text += figure_lines(request.kept);
+  if (!request.accepted.empty()) text += fmt::format("accept = {}\n", toml_list(request.accepted));
   return text.append(expectation_of_hunt);
 }
 
@@ -207,7 +229,7 @@ std::string run_text(const sweep::ProvedRun& one, const std::vector<std::string>
 std::string suite_head(const sweep::ProvedRun& first, const std::vector<std::string>& properties,
                        const std::string& path) {
   const Check& check = first.proof->check;
-  const char* const title = can_prove(check.method) ? "the proved bounds of " : "sampled runs of ";
+  const char* const title = can_prove(check.method) ? "the proved bounds of " : "the gate of ";
   return fmt::format("title = {}\n\n[defaults]\n{}{}", toml_text(title + check.variant),
                      subject_line(*check.protocol, path),
                      unless_default(properties_line(check, properties), {}));

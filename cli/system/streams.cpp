@@ -54,7 +54,9 @@ Terminal describe_terminal(int descriptor) {
 namespace {
 
 Ink ink_of(std::string_view line) {
-  if (line.starts_with("HOLDS") || line.starts_with("SAMPLED")) return Ink::strong;
+  if (line.starts_with("HOLDS") || line.starts_with("SAMPLED") ||
+      line.starts_with("PASSED (sampled)"))
+    return Ink::strong;
   if (line.starts_with("VIOLATED")) return Ink::alarm;
   const bool is_open = line.starts_with("INCOMPLETE") || line.starts_with("EXPECTATION NOT MET");
   return is_open ? Ink::rising : Ink::plain;

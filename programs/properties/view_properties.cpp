@@ -205,14 +205,27 @@ void require_no_dummy(const Rules& rules, std::string_view property) {
 
 }  // namespace
 
-void classify(Cause& cause, bool has_time_fault, bool has_failed_call) {
+void classify(Cause& cause, const kit::ByFault<int>& faults) {
+  using kit::Fault;
   cause.harm = cause.symptom == separate_clusters ? Harm::two_leaders : harm_of(cause.property);
-  if (cause.property != without_terms) return;
-  if (has_time_fault) {
-    cause.harm = Harm::lease_overlap;
-  } else if (has_failed_call) {
-    cause.symptom = after_failed_call;
+  if (cause.property == without_terms) {
+    if (faults[Fault::slow_call] + faults[Fault::pause] + faults[Fault::slow_clock] > 0) {
+      cause.harm = Harm::lease_overlap;
+    } else if (faults[Fault::failed_call] > 0) {
+      cause.symptom = after_failed_call;
+    }
   }
+  if (!cause.symptom.empty()) return;
+  // Code that gives up at one kind of failure mostly does so in many places.
+  for (const Fault one : {Fault::failed_write, Fault::failed_dial, Fault::failed_call}) {
+    if (cause.harm != Harm::panic || faults[one] == 0) continue;
+    cause.symptom = fmt::format("after {}", kit::row_of(one).name);
+    cause.ignores_line = true;
+    return;
+  }
+  if (faults[Fault::preemption] > 0 && cause.harm != Harm::lease_overlap &&
+      !is_client_property(cause.property))
+    cause.symptom = after_race;
 }
 
 bool is_election_without_terms(const Vocabulary& words) {

@@ -17,9 +17,8 @@
 
 namespace scrutineer::node {
 
-/// Sets the harm and the symptom of a violated invariant. `has_time_fault` says that the run of a
-/// lease has a slow call, a pause or a slow clock.
-void classify(Cause& cause, bool has_time_fault, bool has_failed_call);
+/// Sets the harm and the symptom of a violated invariant, whose shortened run has these faults.
+void classify(Cause& cause, const kit::ByFault<int>& faults);
 /// Returns whether peers show a role, and nothing suggests that their view has forgotten a term.
 [[nodiscard]] bool is_election_without_terms(const Vocabulary& words);
 /// A user who has forgotten the term must learn that from `init`, from a sweep and from a gate.

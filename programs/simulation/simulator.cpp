@@ -12,6 +12,7 @@
 #include "programs/simulation/findings/setbacks.h"
 #include "programs/simulation/findings/violations.h"
 #include "programs/simulation/findings/wrong_reads.h"
+#include "programs/simulation/runs/figures.h"
 #include "traces/explain/wording.h"
 #include "traces/story/sequel.h"
 
@@ -31,12 +32,15 @@ bool is_due_for_a_look(std::uint64_t times, Harm harm) {
   return times == 1 || times == 8 || times == 64 || (harm == Harm::panic && times < 32);
 }
 
+// Most bugs show sooner, and their code needs no margins.
+constexpr std::uint64_t runs_before_figures = 100;
+
 class ProgramSimulator final : public Simulator {
  public:
   ProgramSimulator(node::CheckedProgram& program, const Check& check, SubjectMaker subject_of,
                    std::vector<Remark> remarks, LatestRemarks latest_remarks, Measure measure)
       : setup_(program, check.settings, check.simulation),
-        seed_(check.simulation.seed),
+        request_(check.simulation),
         measure_(measure),
         subject_of_(std::move(subject_of)),
         latest_remarks_(std::move(latest_remarks)) {
@@ -49,6 +53,8 @@ class ProgramSimulator final : public Simulator {
     rules_ = program.rules_of(here.rules->extent());
     for (const auto& one : here.rulebook->chosen(choice, here)) {
       const std::optional<WatchedProperty> watched = watched_form(one, rules_);
+      if (watched && one.name == node::without_terms)
+        setup_.overlap_property = setup_.watched.size();
       if (watched) setup_.watched.push_back(*watched);
       const node::PropertyRow* const row = node::property_row(one.name);
       setup_.has_users_property |= row == nullptr;
@@ -67,6 +73,13 @@ class ProgramSimulator final : public Simulator {
       add(warning("no term", std::string(node::warning_without_terms)));
     tally_.relies_on = program.program_for(check.settings)->caveats().relies_on;
     setup_.asks_recovery = choice.recovery() != nullptr;
+    tally_.awaits_figures = setup_.terms && (request_.seeks_margins || !request_.kept.empty());
+    for (const Fault one : {Fault::crash, Fault::failed_call, Fault::lost_message}) {
+      if (one == Fault::crash || (one == Fault::failed_call) == setup_.is_lease) expect(one);
+    }
+    for (const Fault one : faults_of_time) {
+      if (setup_.terms && setup_.longest[one] >= setup_.tick()) expect(one);
+    }
   }
 
   std::optional<Found> go_on(const Effort& effort) override {
@@ -85,6 +98,7 @@ class ProgramSimulator final : public Simulator {
         look_at(record, context);
         if (is_in_doubt_ && found_.empty()) look_with_new_processes(context);
         is_in_doubt_ = false;
+        if (tally_.runs >= std::min(runs_before_figures, effort.runs_max)) measure(workers, effort);
       }
     } catch (const WorkStopped& stopped) {
       setup_.needs_new_processes = is_in_doubt_ = false;
@@ -146,6 +160,12 @@ class ProgramSimulator final : public Simulator {
       if (baseline.is_refused && setup_.has_sockets) tally_.void_runs.add(baseline.obstacle);
       return;
     }
+    setup_.terms = baseline.terms;
+    if (setup_.terms && setup_.overlap_property && !setup_.terms->names_holder) {
+      tally_.remarks.push_back(notice(
+          "adapter", "the store cannot name the holder of the lease, so only overlaps are judged"));
+      tally_.remarks.back().kind = Remark::Kind::caveat;
+    }
     tally_.may_list_three = baseline.may_list_three;
     for (const Failover& one : baseline.failovers) count(one);
     for (const Time one : baseline.replacements) count(Failover{one});
@@ -187,7 +207,7 @@ class ProgramSimulator final : public Simulator {
     std::vector<RunRecord> records(std::min({first + size, next_update_, effort.runs_max}) - first);
     NumberedRuns batch(records.size());
     const std::size_t count = batch.take(workers, [&](std::size_t k) {
-      records[k] = take_run(setup_, *baseline_, shared_, seed_, first + k, effort.deadline);
+      records[k] = take_run(setup_, *baseline_, shared_, request_.seed, first + k, effort.deadline);
       return false;
     });
     // A later error comes again when its run is the first of a batch.
@@ -196,10 +216,35 @@ class ProgramSimulator final : public Simulator {
       records_.push_back(std::move(records[k]));
   }
 
+  void measure(Workers& workers, const Effort& effort) {
+    if (!tally_.awaits_figures || has_finding_) return;
+    Measurement all = measure_figures(setup_, *baseline_, request_, workers, effort.deadline);
+    tally_.figures.merge(all.figures);
+    tally_.overlaps_at = all.overlaps_at;
+    tally_.awaits_figures = false;
+    for (const Measurement::Overlap& one : all.overlaps) {
+      const Context context{*one.setup, *baseline_, rules_->words(), subject_of_,
+                            effort.of_finding};
+      const Steps steps = shrunk_violation(context, one.steps, one.violation, one.violation);
+      auto found = trace_violation(context, steps, one.violation.property, Use::confirmation).found;
+      if (!found) return note_unconfirmed("a run within a margin has had two leaders");
+      found->advice = "a margin that this gate keeps has shrunk";
+      // One change mostly shrinks all margins.
+      return add(*std::move(found));
+    }
+  }
+
   // ---- counting
+
+  void expect(Fault fault) {
+    const std::string_view name = kit::row_of(fault).plural;
+    if (setup_.faults_max[fault] > 0 && !tally_.faults.contains(name))
+      tally_.missing_faults.insert(name);
+  }
 
   void count(const Failover& times) {
     if (times.replacement) tally_.failover.add(setup_.seconds(*times.replacement));
+    if (times.replacement && setup_.terms) tally_.figures["failover"] = tally_.failover.worst();
     if (times.resignation) tally_.resignation.add(setup_.seconds(*times.resignation));
   }
 
@@ -213,6 +258,10 @@ class ProgramSimulator final : public Simulator {
       if (record.faults[row.fault] > 0 && !row.plural.empty())
         tally_.faults[row.plural] += at(record.faults[row.fault]);
     }
+    if (record.has_listener) expect(Fault::signal);
+    std::erase_if(tally_.missing_faults, [&](auto name) { return tally_.faults.contains(name); });
+    if (record.session_overlap > Time())
+      tally_.session_overlaps.add(setup_.seconds(record.session_overlap));
     blocks_.add(record.blocks);
     tally_.blocks = blocks_.size();
     count(record.failover);
@@ -271,6 +320,9 @@ class ProgramSimulator final : public Simulator {
     if (is_known(found.cause)) return;
     causes_.push_back(found.cause);
     tally_.events_at_last_cause = tally_.events;
+    if (request_.accepted.contains(found.cause.name()))
+      return (void)tally_.accepted.insert(found.cause.name());
+    has_finding_ = true;
     found_.push_back(std::move(found));
   }
 
@@ -294,8 +346,9 @@ class ProgramSimulator final : public Simulator {
       const Violation& first = all[0];
       const bool is_due =
           one->steps == first.steps
-              ? is_due_for_a_look(++sightings_[hash_of(one->property, one->signature)],
-                                  harm_of(*one))
+              ? is_due_for_a_look(
+                    ++sightings_[hash_of(one->property, one->signature, one->variety)],
+                    harm_of(*one))
               : ++sightings_[hash_of(first.property, harm_of(*one), 0)] == 1;
       if (is_due) examine(record.steps, first, *one, context);
     }
@@ -328,7 +381,8 @@ class ProgramSimulator final : public Simulator {
     auto sightings = std::exchange(sightings_, {});
     for (std::uint64_t k = 0; k < runs_max && causes_.size() == known; ++k) {
       const std::uint64_t number = tally_.runs - 1 + k;
-      look_at(take_run(setup_, *baseline_, shared_, seed_, number, context.deadline), context);
+      look_at(take_run(setup_, *baseline_, shared_, request_.seed, number, context.deadline),
+              context);
     }
     setup_.needs_new_processes = false;
     sightings_ = std::move(sightings);
@@ -348,6 +402,10 @@ class ProgramSimulator final : public Simulator {
     std::optional<Found> rough;
     if (std::ranges::count(causes_, setup_.watched[last.property].name, &Cause::property) > 0)
       rough = trace_violation(context, steps, last.property, Use::explanation).found;
+    // Most of a whole run's preemptions are harmless.
+    if (rough && rough->cause.symptom == after_race &&
+        steps[last.steps - 1].kind != Step::Kind::resume)
+      rough->cause.symptom.clear();
     if (rough && is_known(rough->cause)) return suspicion_.clear();
     TracedViolation traced =
         last.is_of_clients ? examine_wrong_read(context, known_, steps, last)
@@ -401,13 +459,13 @@ class ProgramSimulator final : public Simulator {
   }
 
   Setup setup_;
-  const std::uint64_t seed_;
+  const Request request_;
   const Measure measure_;
   const SubjectMaker subject_of_;
   const LatestRemarks latest_remarks_;
   std::ptrdiff_t renewed_remarks_ = 0;  // The tally begins with this many of them.
   std::shared_ptr<const node::Rules> rules_;
-  bool has_begun_ = false;
+  bool has_begun_ = false, has_finding_ = false;
   std::optional<Baseline> baseline_;
   Knowledge known_, shared_;  // The runs read the second, which lags behind.
   std::uint64_t next_update_ = 0;

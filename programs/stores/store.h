@@ -67,6 +67,14 @@ struct Effects {
   bool has_rejected = false;  // A call has got the error that `Call::is_rejected` asks for.
 };
 
+/// Who may lead, as far as the store can tell.
+struct Grant {
+  ServerId holder = no_server;    // This node's call has written the grant.
+  std::optional<Time> left = {};  // The grant's record states an end.
+  ServerSet sessions = {};        // A session of each of these nodes holds or awaits the grant.
+  bool is_ambiguous = false;      // Several keys or locks could be the lease.
+};
+
 struct Options {
   enum class Use : std::uint8_t {
     search,
@@ -90,8 +98,8 @@ class Store {
 
   /// Returns what properties see. Times are in ticks, rounded up.
   [[nodiscard]] virtual nlohmann::json view() = 0;
-  /// Returns the node whose call has written the grant that is live, or else `no_server`.
-  [[nodiscard]] virtual ServerId holder() = 0;
+  /// Only a simulation with sockets asks for it.
+  [[nodiscard]] virtual Grant grant() = 0;
 
   // ---- a search
 

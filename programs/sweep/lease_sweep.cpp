@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "programs/properties/property_list.h"
+
 namespace scrutineer::node {
 
 using sweep::Axis;
@@ -48,6 +50,17 @@ Finding LeaseSweep::finding_at(const Bounds& bounds, const Axis* raised) {
 }
 
 void LeaseSweep::report(const Finding& finding) {
+  if (finding.property().name == without_terms) {
+    const Cause cause = scheduler.searches.cause_of(finding.attempt).value();
+    const bool loses_sessions = tally() != nullptr && tally()->session_overlaps.count() > 0;
+    const bool is_late = cause.harm == Harm::lease_overlap && !has_users_bounds();
+    const bool has_orphan =
+        scheduler.searches.least_bounds_of(finding.attempt)[kit::Fault::orphan] > 0;
+    const bool is_orphan_late = has_orphan && tally() != nullptr &&
+                                !scheduler.searches.target.fixed.contains("max_orphans");
+    if (loses_sessions || is_late || is_orphan_late || cause.doubt == Cause::Doubt::about_harm)
+      return;
+  }
   has_finding_ = true;
   if (!scheduler.keeps_results() || std::exchange(kept_.has_reported_finding, true)) return;
   scheduler.add_finding(finding);

@@ -56,8 +56,13 @@ class LeaseSweep {
   /// `KnownViolation::finding`. REQUIRES: is_violated(bounds).
   [[nodiscard]] sweep::Finding finding_at(const sweep::Bounds& bounds,
                                           const sweep::Axis* raised = nullptr);
-  /// Makes the sweep's verdict *violated*. Only the first finding reaches the user.
+  /// Makes the sweep's verdict *violated*, unless the finding may be a limit of the lease. Only the
+  /// first finding reaches the user.
   void report(const sweep::Finding& finding);
+  /// Returns what the simulation has measured, or null.
+  [[nodiscard]] const simulation::Tally* tally() const {
+    return table.simulations.empty() ? nullptr : table.simulations[0].outcome.simulated.get();
+  }
   [[nodiscard]] bool has_finding() const { return has_finding_; }
 
   sweep::Scheduler& scheduler;

@@ -34,6 +34,7 @@ class MarginSearch {
   void run() {
     const Bounds asked = users_bounds();
     lease_.base = asked;
+    if (lease_.tally() != nullptr && !lease_.scheduler.options.wants_proof) return add_proofs();
     if (lease_.environment.has_connections && !lease_.has_users_bounds()) look_without_failures();
     if (searches_.search(asked, schedule::most) == Result::violated) {
       lease_.report(lease_.finding_at(asked));
@@ -56,12 +57,34 @@ class MarginSearch {
  private:
   using Result = LeaseSearches::Result;
 
-  // Returns the bounds on time that `check` would use; all are 0 if the user has set none.
+  // The simulation has given the verdict and the margins. A short lease also gets the proofs that
+  // fit into its time.
+  void add_proofs() {
+    constexpr double ticks_of_short_lease = 10;
+    const simulation::Tally& tally = *lease_.tally();
+    const bool has_overlap = tally.session_overlaps.count() > 0;
+    if (has_overlap || (tally.failover.count() > 0 &&
+                        tally.failover.median() > ticks_of_short_lease * lease_.environment.tick_seconds()))
+      return;
+    if (searches_.search(lease_.base, schedule::most) == Result::violated ||
+        !searches_.validate(lease_.base)) {
+      if (lease_.is_violated(lease_.base)) lease_.report(lease_.finding_at(lease_.base));
+      return;
+    }
+    if (!lease_.holds(lease_.base)) return;
+    lease_.scheduler.note_enough_proofs(lease_.table);
+    conditions_.prove_each();
+    lease_.section->margins.clear();
+    record_evidence(lease_.table.result_at(lease_.base).proof->attempt.outcome);
+  }
+
+  // Returns the user's bounds on time. The others are 0.
   [[nodiscard]] Bounds users_bounds() const {
     Bounds bounds = lease_.lowest;
     if (!lease_.has_users_bounds()) return bounds;
     const Check check = lease_.scheduler.searches.target.check_with(lease_.table.plan.varied);
     for (const Axis* axis : lease_.time_axes()) {
+      if (!lease_.scheduler.searches.target.fixed.contains(axis->key())) continue;
       const auto value = std::ranges::find(axis->values, check.settings[axis->key()]);
       bounds = bounds.with(*axis, static_cast<std::size_t>(value - axis->values.begin()));
     }
@@ -104,7 +127,11 @@ class MarginSearch {
   // The base has no proof, so larger bounds would not get one either.
   void only_estimate() {
     const auto is_violated = [&] { return lease_.is_violated(lease_.base); };
-    if (is_violated()) return lease_.report(lease_.finding_at(lease_.base));
+    if (is_violated()) {
+      lease_.table.reason =
+          "a search cannot prove single_leader, since this lease has an overlap by design";
+      return lease_.report(lease_.finding_at(lease_.base));
+    }
     if (!estimator_.is_available()) return;
     if (lease_.time_left() > Seconds()) estimator_.estimate(schedule::half);
     if (!is_violated()) conditions_.try_together(schedule::half);
@@ -251,17 +278,21 @@ class Margins final : public sweep::Strategy {
 
   // Recovery may end the phases with a finding before the margins have had their turn.
   void look_further(Scheduler& scheduler, ResultTable& table, const Deadline& /*end*/) override {
-    if (!has_sought_) run(scheduler, table, scheduler.within_share({}, schedule::some));
+    if (!has_sought_ && (table.simulations.empty() || scheduler.options.wants_proof))
+      run(scheduler, table, scheduler.within_share({}, schedule::some));
   }
 
  private:
   void run(Scheduler& scheduler, ResultTable& table, const Deadline& end) {
     KeptResults& kept = kept_[table.plan.varied];
+    const bool is_brief = !table.simulations.empty() && !scheduler.options.wants_proof;
     if (!kept.fits(table.plan)) {
       kept.violations.emplace(table.plan, scheduler.searches);
-      if (offer_ != nullptr) kept.estimates.emplace(*offer_, scheduler, *kept.violations);
+      if (offer_ != nullptr && !is_brief)
+        kept.estimates.emplace(*offer_, scheduler, *kept.violations);
     }
-    MarginSearch(scheduler, table, end, environment_, kept).run();
+    const Deadline last = is_brief ? scheduler.within_time_of_lease(1).not_after(end.end()) : end;
+    MarginSearch(scheduler, table, last, environment_, kept).run();
   }
 
   Environment environment_;

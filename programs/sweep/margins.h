@@ -6,9 +6,11 @@
 // Instead each bound on time rises alone: from the user's bounds if they hold, else from 0. Then
 // the other faults and a third server are tried, within bounds on time that are known to hold.
 //
-// The first violation within the user's bounds on time becomes the finding. If the user has set
-// none, any violation does. *Holds* needs a proof with two servers, unless the user fixes
-// `servers`.
+// The first violation that is no limit of the lease becomes the finding. *Holds* needs a proof with
+// two servers, unless the user fixes `servers`.
+//
+// A simulation measures the margins far more quickly. So if the program has one, and the user does
+// not ask for a proof, this strategy only proves the user's bounds.
 //
 // The parts of this strategy share a `LeaseSweep` (`lease_sweep.h`):
 //   margins.cpp          orders the work, and raises the bounds on time

@@ -60,11 +60,15 @@ class ProgramOffer : public sweep::Offer {
           one.liveness->sequel.setback->has_two_leaders ? Harm::two_leaders : Harm::no_leader;
       return cause;
     }
-    sweep::LeastBounds least = sweep::least_bounds_of(violation);
-    const bool has_time_fault = std::ranges::any_of(
-        least, [](const auto& of) { return row_of(of.first).counts_ticks() && of.second != 0; });
+    kit::ByFault<int> faults;
+    for (const auto& [fault, least] : sweep::least_bounds_of(violation))
+      faults[fault] = least != 0 ? 1 : 0;
     // A run can have the store's own error exactly if it has a failed call.
-    classify(cause, has_time_fault, least[Fault::store_error] != 0);
+    faults[Fault::failed_call] = faults[Fault::store_error];
+    classify(cause, faults);
+    if (one.name == without_terms && cause.harm != Harm::lease_overlap &&
+        may_be_limit(violation, faults))
+      cause.doubt = Cause::Doubt::about_harm;
     if (one.name == linearizable && cause.symptom.empty() &&
         program_->environment() == Environment{})
       cause.doubt = Cause::Doubt::about_harm;
@@ -161,6 +165,27 @@ class ProgramOffer : public sweep::Offer {
   }
 
  private:
+  // A lock goes with its connection. And a timer that is due at the end of a lease fires first,
+  // although a search takes the steps of one tick in any order.
+  [[nodiscard]] bool may_be_limit(const sweep::Attempt& violation,
+                                  const kit::ByFault<int>& faults) const {
+    if (!program_->environment().has_service() || !violation.check.protocol->has_simulator() ||
+        violation.violated()->simulated_model)
+      return false;
+    const served::Model model(violation.check.protocol->rulebook()->for_traces(
+        violation.check.settings, std::string(without_terms)));
+    const Run run = run_of(*program_, model.settings(),
+                           served::path_after(model, actions_of(*violation.violated()->trace)));
+    std::map<ServerId, const Answer*> latest;
+    for (const Exchange& one : run) latest[one.server] = one.answer;
+    latest.erase(run.back().server);
+    const auto words = program_->rules_of(model.settings().rules->extent());
+    return faults[Fault::broken_connection] > 0 ||
+           std::ranges::any_of(latest, [&](const auto& one) {
+             return words->words().leads(one.second->role) && !one.second->due.empty();
+           });
+  }
+
   [[nodiscard]] const Program& program_of(const Check& check) const {
     return *program_->program_for(check.settings);
   }
@@ -293,39 +318,17 @@ class LeaseOffer final : public ProgramOffer {
     BoundsPlan plan = builder.finish(usual);
     widen_recovery(plan, builder.target, usual.settings);
     plan.has_margins = true;
-    if (usual.protocol->has_simulator()) add_simulations(plan, builder.target);
+    if (!usual.protocol->has_simulator()) return plan;
+    Assignments& settings = plan.simulations.emplace_back().settings;
+    if (plan.servers().values.size() > 1) settings.emplace_back("servers", "3");
+    // With sockets, any number of calls may arrive late.
+    const std::string orphans(row_of(Fault::orphan).key);
+    if (!builder.target.fixed.contains(orphans) && !program().environment().has_sockets)
+      settings.emplace_back(orphans, "1");
     return plan;
   }
 
  private:
-  // Recovery is simulated with the wide times of its walks, and the invariants within the user's.
-  // Without such bounds nearly every lease has an overlap, which the margins describe better.
-  // But only a simulation has a whole client, and a search may give up late.
-  void add_simulations(BoundsPlan& plan, const sweep::Target& target) const {
-    Assignments wide = plan.settings_of(plan.recovery->bounds, target), servers;
-    bool has_users_bounds = false;
-    std::erase_if(wide, [&](const auto& one) {
-      const sweep::Axis* const axis = plan.axis_of(one.first);
-      if (axis == &plan.servers()) servers = {one};
-      const bool is_time = axis != nullptr && axis->counts_ticks();
-      has_users_bounds |= is_time && target.fixed.contains(one.first);
-      return axis == nullptr ||
-             !(is_time || axis == &plan.servers() || axis->fault == Fault::orphan);
-    });
-    plan.simulations = {{.settings = wide, .tests_invariants = false, .weight = 2},
-                        {.settings = servers,
-                         .weight = 2,
-                         .is_late = !has_users_bounds && !program().environment().has_sockets}};
-    // That overlap would hide two leaders that need no slow call.
-    if (has_users_bounds) return;
-    Assignments prompt = {{"max_delay", "0"}};
-    if (plan.servers().values.size() > 1) prompt.emplace_back("servers", "3");
-    plan.simulations.push_back(
-        {.settings = prompt, .weight = 2, .is_late = true, .is_extra = true});
-    if (const std::string key(row_of(Fault::failed_call).key); !target.fixed.contains(key))
-      plan.simulations.back().without_failed_calls = {{key, "0"}};
-  }
-
   // Allows delays, pauses and crashes in the walks of recovery. These walks test no invariant,
   // since a long pause breaks every lease, and the margins already report that.
   static void widen_recovery(BoundsPlan& plan, const sweep::Target& target, const Settings& usual) {

@@ -166,11 +166,13 @@ func (s *server) answerAsNode(r *request) []byte {
 }
 
 func (s *server) waits() []byte {
-	waits := []string{}
+	waits, threads := []string{}, 0
 	if s.isNode && node.Intrusion == "" {
 		if s.goBack(); !node.IsOver() {
 			waits = append(sched.Waits(), network.DeadEnds()...)
+			threads = len(sched.Goroutines())
 		}
 	}
-	return append(jsonbuf.Member([]byte("{"), "waits", waits), '}')
+	answer := jsonbuf.Member([]byte("{"), "waits", waits)
+	return append(jsonbuf.Positive(answer, "threads", threads), '}')
 }

@@ -23,6 +23,10 @@ VerdictLook look_of(Verdict verdict) {
             "No run within the bounds under “Proved” breaks these properties. A larger "
             "cluster, or more faults, could still show a bug."};
   }
+  if (verdict == Verdict::sampled) {
+    return {"holds",
+            "Many random runs with faults have met no bug. That is evidence, but no proof."};
+  }
   if (verdict == Verdict::violated)
     return {"violated", "The sweep has found a run that breaks a property, and has replayed it."};
   if (verdict == Verdict::expectation_not_met) {

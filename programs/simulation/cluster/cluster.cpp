@@ -54,6 +54,7 @@ Cluster::Cluster(const Setup& its_setup, const Deadline& deadline, Use use)
       watch_(its_setup.watched, its_setup.servers) {
   for (Party& one : parties_) one.pending.slots.resize(setup.calls.slots());
   if (setup.has_sockets) connections.emplace(setup, records_, now, faults, is_within_bounds_);
+  if (setup.terms && setup.overlap_property) overlaps.emplace(*setup.terms);
 }
 
 std::uint64_t Cluster::sent() const {
@@ -115,6 +116,13 @@ std::vector<std::string> Cluster::waits(ServerId i) {
   return lines_in(processes.ask(i, waits_request), R"("waits")");
 }
 
+std::int64_t Cluster::threads(ServerId i) {
+  if (!setup.program.reports_waits() || !(*this)[i].is_up || is_over()) return 0;
+  const std::string answer = processes.ask(i, waits_request);
+  return static_cast<std::int64_t>(
+      number_in(member_in(parts_of(answer), R"("threads")"), "threads"));
+}
+
 std::vector<std::string> Cluster::fire_long_timers(ServerId i) {
   if (!(*this)[i].is_up || is_over()) return {};
   leave_bounds();
@@ -156,6 +164,13 @@ bool Cluster::take(Step step) {
     return false;
   }
   steps.push_back(std::move(step));
+  if (overlaps && is_within_bounds_ && !is_over() && overlaps->see(*this)) {
+    violations.push_back(
+        {.property = *setup.overlap_property,
+         .steps = steps.size(),
+         .signature = kit::hash_of_text(overlaps->bug->symptom),
+         .variety = hash_of(faults[Fault::signal] > 0, faults[Fault::failed_call] > 0)});
+  }
   return true;
 }
 
@@ -203,6 +218,13 @@ void Cluster::take_tick(const Step& tick) {
     };
     slow_ticks += std::ranges::any_of(party.pending.slots, is_open) ? 1 : 0;
     paused_ticks += party.has_due() ? 1 : 0;
+    party.paused = party.has_due() ? party.paused + tick_time : Time();
+    party.longest[Fault::pause] = std::max(party.longest[Fault::pause], party.paused);
+    if (tick.late.contains(i)) party.longest[Fault::slow_clock] += tick_time;
+    for (const node::OpenCall& one : party.pending.slots) {
+      if (is_open(one) && setup.faults_max[Fault::failed_call] == 0)
+        note_slow_call(messages[one.body]);
+    }
     (void)tick_calls(i, tick, party.pending);
     if (!party.is_up || tick.late.contains(i)) continue;
     Step own = tick;
@@ -210,6 +232,11 @@ void Cluster::take_tick(const Step& tick) {
     own.seed += static_cast<std::uint32_t>(i);
     apply(own, i, Reply::of(ask(i, request_of(own))));
   }
+}
+
+void Cluster::note_slow_call(const Message& call) {
+  Time& slowest = parties_[at(call.from)].longest[Fault::slow_call];
+  slowest = std::max(slowest, now - call.sent);
 }
 
 // A driver lets each clock begin at another time, so a clock counts only once it has moved.
@@ -235,9 +262,11 @@ void Cluster::note_request(const Step& step, bool is_held) {
   if (step.kind == Kind::start && steps.size() >= setup.parties()) lose_messages_of(step.node);
   if (step.kind == Kind::start) party.is_stopped = false;
   if (step.kind == Kind::close) party.pending.endings = {};
+  party.has_failed_call |= step.kind == Kind::fail || step.kind == Kind::cut;
   if (!step.has_message()) return;
   Message& message = messages[step.message];
   if (message.to == no_server) {
+    if (step.kind == Kind::serve || step.kind == Kind::deliver) note_slow_call(message);
     const std::size_t slot = slot_of(step.message).value();
     if (step.kind == Kind::serve)
       return calls().serve(party.pending, slot,
@@ -379,7 +408,7 @@ void Cluster::post(const Step& step, std::string_view text) {
   message.kind = kind_of_body(message.body);
   message.key =
       static_cast<std::uint32_t>(hash_of(message.kind, message.from, message.to, thread) >> 33U);
-  message.cause = step.id;
+  std::tie(message.cause, message.sent) = std::pair(step.id, now);
   for (auto one = messages.rbegin(); one != messages.rend() && one->cause == step.id; ++one)
     message.nth += one->key == message.key ? 1U : 0U;
   message.call_id = number(R"("id")");
@@ -491,7 +520,7 @@ void Cluster::watch(const Step& step, const PropertyWatch::Change& change) try {
   for (const std::size_t p : watch_.see(change, is_whole)) {
     if (setup.watched[p].kind == PropertyKind::reachable) {
       witnessed.push_back(p);
-    } else {
+    } else if (!overlaps || p != setup.overlap_property) {
       violations.push_back({p, steps.size() + 1, signature, delivery_});
     }
   }

@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "programs/simulation/cluster/connections.h"
+#include "programs/simulation/cluster/overlap_watch.h"
 #include "programs/simulation/cluster/processes.h"
 #include "programs/simulation/cluster/property_watch.h"
 #include "programs/simulation/cluster/setup.h"
@@ -25,6 +26,7 @@ struct Message {
   std::uint64_t call_id = 0;                     // The sender's number for a call to a peer, or 0.
   std::optional<std::size_t> reply_to = {};      // The message answers this call.
   std::string call_name = {}, store_reply = {};  // Only a call to the store has these JSON texts.
+  Time sent{};
   int deliveries = 0;
   bool is_open = false;  // The sender waits for the reply to this call.
   bool is_answered = false;
@@ -51,6 +53,9 @@ struct Party {
   Time leads_since{};
   bool has_led = false;           // The node has led since its last start.
   std::uint64_t last_change = 0;  // The last step that changed the view had this signature.
+  Lengths longest;                // See `Cluster::longest`.
+  Time paused{};                  // In ticks, a due timer has waited this long.
+  bool has_failed_call = false;   // Only a run in ticks notes that.
 
   // ---- only a simulation with sockets has these members
 
@@ -84,6 +89,8 @@ struct Violation {
   std::uint64_t delivery = 0;   // If that step is a delivery, this is its `Cluster::delivery_kind`.
   bool is_of_clients = false;   // Such a violation has no signature.
   bool has_time_fault = false;  // Only such a violation notes `Cluster::has_time_fault`.
+  /// Hashes the faults so far that may tell two causes apart. Shrinking may drop them.
+  std::uint64_t variety = 0;
 };
 
 /// Counts the steps of peers at which time has gone wrong.
@@ -120,6 +127,8 @@ class Cluster {
   /// Both return texts with source lines. The second fires the timers that last over an hour.
   [[nodiscard]] std::vector<std::string> waits(ServerId i);
   std::vector<std::string> fire_long_timers(ServerId i);
+  /// Returns 0 if the node is down, or does not count its threads.
+  [[nodiscard]] std::int64_t threads(ServerId i);
 
   [[nodiscard]] const Party& operator[](ServerId i) const { return parties_[at(i)]; }
   [[nodiscard]] bool leads(ServerId i) const { return statuses[at(i)].leads(); }
@@ -129,7 +138,8 @@ class Cluster {
   /// Returns whether `events` and `steps` have all that has happened.
   [[nodiscard]] bool can_become_trace() const { return records_ && !has_stopped_node_; }
   [[nodiscard]] bool is_over() const { return has_panic || !void_reason.empty(); }
-  /// Once a rule about terms or logs is broken, a stuck cluster is only a consequence.
+  /// Once a rule about terms or logs is broken, a stuck cluster is only a consequence. But two
+  /// leaders for ever are worse, so they still count.
   [[nodiscard]] bool is_damaged() const {
     return first_broken_rule() != nullptr && !setup.is_lease && (*this)[1].view.has_term;
   }
@@ -141,6 +151,19 @@ class Cluster {
   }
   [[nodiscard]] int slow_calls() const {
     return connections ? connections->slow_calls : slow_ticks;
+  }
+  /// Returns the node's slowest call, its longest pause, or all that its clock has lost.
+  [[nodiscard]] Time longest(Fault fault, ServerId i) const {
+    return connections && fault == Fault::slow_call ? connections->slowest_call_of(i)
+                                                    : (*this)[i].longest[fault];
+  }
+  [[nodiscard]] bool has_had_trouble(ServerId i) const {
+    return connections ? connections->has_had_trouble(i) : (*this)[i].has_failed_call;
+  }
+  /// Returns whether the last step has brought a call to the store that may have changed it.
+  [[nodiscard]] bool has_written() const {
+    return connections ? steps.back().kind == Step::Kind::arrive && connections->has_written
+                       : steps.back().kind == Step::Kind::serve;
   }
   /// Counts the messages, calls and dials.
   [[nodiscard]] std::uint64_t sent() const;
@@ -162,6 +185,7 @@ class Cluster {
 
   Steps steps;
   std::optional<Connections> connections;  // Only a simulation with sockets has them.
+  std::optional<OverlapWatch> overlaps;    // It judges `single_leader` if the setup has terms.
   std::deque<Message> messages;
   std::vector<Event> events;  // A cluster for `Use::run` records none.
   recovery::NodeStatuses statuses;
@@ -208,6 +232,7 @@ class Cluster {
   [[nodiscard]] std::string ask(ServerId party, const std::string& request);
   bool take_at_party(Step& step);
   void take_tick(const Step& tick);
+  void note_slow_call(const Message& call);
   void note_clock(const Step& step);
   void note_request(const Step& step, bool is_held = false);
   void apply(Step& step, ServerId i, const Reply& reply);

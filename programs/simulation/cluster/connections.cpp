@@ -167,7 +167,9 @@ std::string Connections::receive(int id) {
     const Segment& one = connection.down[0];
     boost::algorithm::hex_lower(one.bytes, std::back_inserter(data));
     link.grant = std::max(link.grant, one.grant);
-    if (!one.is_greeting) connection.waits_since.reset();
+    note_delay(connection, one);
+    if (!one.is_greeting)
+      std::tie(connection.waits_since, connection.delay) = std::pair(std::nullopt, Time());
     if (explains_) traffic_.arrived.push_back(one.number);
     connection.down.pop_front();
   } while (kind == Segment::Kind::data && !connection.down.empty() &&
@@ -195,7 +197,7 @@ void Connections::send_up(Connection& connection, Segment segment, const std::st
   const Time delay =
       std::min(usual_latency * ((1 << doublings) - 1), delay_max(connection, segment));
   if (delay > setup_.tick() / 100) ++slow_calls;
-  segment.due = now_ + usual_latency + delay;
+  std::tie(segment.sent, segment.due) = std::pair(now_, now_ + usual_latency + delay);
   segment.number = ++last_packet_;
   if (explains_)
     traffic_.sent.push_back({segment.number, connection.node, label, 0, segment.is_greeting});
@@ -208,7 +210,7 @@ void Connections::send_down(Connection& connection, Segment segment, const std::
   const Link& link = links_[at(connection.node)];
   const Segment& request = connection.last_request;
   segment.is_greeting = request.is_greeting && segment.kind <= Segment::Kind::data;
-  segment.due = now_ + usual_latency;
+  std::tie(segment.sent, segment.due) = std::pair(now_, now_ + usual_latency);
   segment.number = ++last_packet_;
   if (explains_) {
     const std::string_view event = event_labels.at(static_cast<std::size_t>(segment.kind));
@@ -239,24 +241,46 @@ void Connections::decide(Connection& connection, Segment& segment, bool is_up,
   if (segment.is_troubled || segment.kind > Kind::end || !affects(form, is_up) ||
       (form == Form::dead && !connection.is_dead))
     return;
+  Link& link = links_[at(connection.node)];
   const bool is_call = segment.kind == Kind::data && !segment.is_greeting;
   if (form == Form::rejected) {
-    segment.is_rejected = is_call;
+    link.has_had_trouble |= segment.is_rejected = is_call;
     return;
   }
   const bool is_silent = is_silence(form);
   const Time wanted = form == Form::dead ? Time::max() : is_silent ? left : trouble.delay;
-  const Time delay = std::min(wanted, delay_max(connection, segment));
-  const bool fails =
-      is_silent ? delay < wanted : form == Form::refused || (form == Form::lost_reply && is_call);
+  Time delay = std::min(wanted, delay_max(connection, segment));
+  const Time allowed =
+      setup_.terms ? std::max(setup_.terms->slowest_call - connection.delay, Time()) : Time::max();
+  const bool fails = is_silent ? std::min(delay, allowed) < wanted
+                               : form == Form::refused || (form == Form::lost_reply && is_call);
   if (fails && segment.kind != Kind::end && spend(Fault::failed_call)) {
     segment.failure = segment.kind == Kind::open ? Kind::refused : Kind::reset;
     if (is_silent && setup_.call_bounds.max_delay == no_bound) segment.failure = Kind::timeout;
   }
+  if (!segment.failure && segment.kind != Kind::end) delay = std::min(delay, allowed);
+  if (setup_.faults_max[Fault::failed_call] == 0)
+    link.slowest_call = std::max(link.slowest_call, connection.delay + delay);
   segment.is_troubled = delay > Time() || segment.failure;
-  links_[at(connection.node)].has_failed_dial |= segment.is_troubled && segment.kind == Kind::open;
+  link.has_had_trouble |= segment.is_troubled;
+  link.has_failed_dial |= segment.is_troubled && segment.kind == Kind::open;
   segment.due = std::max(segment.due, now_ + usual_latency + delay);
   if (delay > Time()) ++slow_calls, ++faults_[Fault::slow_call];
+}
+
+void Connections::note_delay(Connection& connection, const Segment& segment) {
+  if (segment.kind > Segment::Kind::data || !segment.is_troubled) return;
+  connection.delay += std::max(now_ - segment.sent - usual_latency, Time());
+  Time& slowest = links_[at(connection.node)].slowest_call;
+  slowest = std::max(slowest, connection.delay);
+}
+
+bool Connections::is_held_up(ServerId i) const {
+  return std::ranges::any_of(all_, [&](const auto& one) {
+    return one.second.node == i && one.second.has_node &&
+           (std::ranges::any_of(one.second.up, &Segment::is_troubled) ||
+            std::ranges::any_of(one.second.down, &Segment::is_troubled));
+  });
 }
 
 void Connections::lose(std::deque<Segment>& segments) {
@@ -272,6 +296,7 @@ void Connections::fail(Connection& connection, Segment::Kind failure) {
   lose(connection.up);
   lose(connection.down);
   connection.is_dead = false;
+  links_[at(connection.node)].has_had_trouble = true;
   send_down(connection, {failure}, "");
   if (connection.has_node) connection.down[0].due = now_;
   if (!std::exchange(connection.has_store, false) || is_unknown) return;
@@ -303,7 +328,9 @@ void Connections::arrive(int id, bool may_stall) {
   Segment segment = std::move(connection.up[0]);
   connection.up.pop_front();
   if (explains_) traffic_.arrived.push_back(segment.number);
-  const std::string bytes = std::move(segment.bytes);
+  note_delay(connection, segment);
+  served_ = {id, std::move(segment.bytes)};
+  const std::string& bytes = served_.second;
   connection.last_request = segment;
   if (segment.kind == Segment::Kind::open) send_down(connection, {segment.kind}, "");
   if (segment.kind == Segment::Kind::end) store_->close(id);
@@ -311,13 +338,20 @@ void Connections::arrive(int id, bool may_stall) {
     const bool may_reject =
         !is_within_bounds_ || faults_[Fault::failed_call] < setup_.faults_max[Fault::failed_call];
     // A stall counts for `max_delay`. Calls of nearly the same moment can overlap in any case.
-    const Time stall_time =
-        std::max(std::min(delay_max(connection, segment), setup_.tick() / 2), 8 * usual_latency);
+    const Time most = setup_.terms
+                          ? std::min(setup_.terms->usual_call() / 2, setup_.terms->slowest_call)
+                          : delay_max(connection, segment);
+    const Time stall_time = std::max(std::min(most, setup_.tick() / 2), 8 * usual_latency);
     store_->serve({id, connection.node, connection.address, bytes, segment.grant,
                    segment.is_rejected && may_reject, may_stall, stall_time});
     if (!connection.has_node && segment.is_troubled) ++faults_[Fault::orphan];
   }
   collect_outputs();
+}
+
+std::string Connections::served_call() const {
+  return served_.second.empty() ? node::end_of_connection
+                                : store_->label_of(served_.first, served_.second);
 }
 
 void Connections::expire() {

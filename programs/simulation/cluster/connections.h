@@ -63,6 +63,14 @@ class Connections {
   [[nodiscard]] node::Traffic take_traffic() { return std::exchange(traffic_, {}); }
 
   [[nodiscard]] bool has_trouble(ServerId i) const { return now_ < links_[at(i)].until; }
+  /// Returns whether any call of the node has failed or has been held up, or is held up now.
+  [[nodiscard]] bool has_had_trouble(ServerId i) const { return links_[at(i)].has_had_trouble; }
+  [[nodiscard]] bool is_held_up(ServerId i) const;
+  /// Only a call that has taken effect or has got its answer counts, unless none may fail.
+  [[nodiscard]] Time slowest_call_of(ServerId i) const { return links_[at(i)].slowest_call; }
+  [[nodiscard]] stores::Grant grant() { return store_->grant(); }
+  /// Returns what the latest `arrive` has brought to the store.
+  [[nodiscard]] std::string served_call() const;
   /// Counts the node's dials and requests.
   [[nodiscard]] std::uint64_t calls_of(ServerId i) const { return links_[at(i)].calls; }
   /// REQUIRES: the node has made a call.
@@ -82,7 +90,7 @@ class Connections {
     bool gets_reply = true;
     int grant = 0;
     int number = 0;  // See `node::Traffic::Packet`.
-    Time due{};
+    Time due{}, sent{};
     bool is_troubled = false;
     bool is_rejected = false;
     /// When the segment is due, the connection ends with this event instead.
@@ -97,6 +105,7 @@ class Connections {
     std::string written = {};  // This is the beginning of a request.
     std::deque<Segment> up = {}, down = {};
     std::optional<Time> waits_since = {};
+    Time delay{};               // Trouble has held up its present call for this long.
     Segment last_request = {};  // The store has got this one last; it has no bytes.
     bool has_node = true;       // The node has not closed its end, or heard of the other end.
     bool has_store = true;
@@ -107,7 +116,8 @@ class Connections {
     Time until{};
     int grant = 0;
     int burst = 0;  // The node has sent this many segments since its last timer.
-    bool has_failed_dial = false;
+    bool has_failed_dial = false, has_had_trouble = false;
+    Time slowest_call{};
     std::uint64_t calls = 0;
     int last_connection = 0;
     std::string last_request;
@@ -121,6 +131,7 @@ class Connections {
   void decide(Connection& connection, Segment& segment, bool is_up, const Trouble& trouble,
               Time left);
   [[nodiscard]] Time delay_max(const Connection& connection, const Segment& segment) const;
+  void note_delay(Connection& connection, const Segment& segment);
   void fail(Connection& connection, Segment::Kind failure);
   void lose(std::deque<Segment>& segments);
   void collect_outputs();
@@ -138,6 +149,7 @@ class Connections {
   std::map<int, Connection> all_;
   std::array<Link, servers_max + 1> links_;
   int last_id_ = 0, last_packet_ = 0, newest_writer_ = 0;
+  std::pair<int, std::string> served_;  // This has the connection, and the bytes of a request.
   node::Traffic traffic_;
 };
 

@@ -59,13 +59,18 @@ Setup::Setup(node::CheckedProgram& its_program, const Settings& its_values, cons
       values(its_values),
       hello(program.hello_for(values)),
       bounds(kit::bounds_of(values)),
-      call_bounds(node::CallBounds::of(values, program.environment())),
-      calls(call_rules(call_bounds, program.environment())),
-      unbounded_calls(call_rules(
-          {no_bound, no_bound, call_bounds.max_drift, call_bounds.max_orphans, call_bounds.linger},
-          program.environment())),
+      calls(call_rules({}, program.environment())),
+      unbounded_calls(calls),
       depth_max(request.depth_max),
       real_tick_(std::llround(program.environment().tick_seconds() * 1e6)) {
+  longest.all.fill(Time::max());
+  if (request.allows_limits && is_lease && program.environment().has_time()) allow_limits(request);
+  take_call_bounds();
+  for (const auto& [fault, ticks] : {std::pair(Fault::slow_call, call_bounds.max_delay),
+                                     {Fault::pause, call_bounds.max_pause},
+                                     {Fault::slow_clock, call_bounds.max_drift}}) {
+    if (ticks != no_bound && !terms) longest[fault] = ticks * tick();
+  }
   if (has_sockets) {
     program.pool().give_back(program.pool().take(hello));
     greeting = program.pool().caveats(hello).greeting;
@@ -83,6 +88,50 @@ Setup::Setup(node::CheckedProgram& its_program, const Settings& its_values, cons
   for (const auto& [name, most] : bounds.max_inputs) {
     if (kit::own_budget_key(name).empty()) inputs_max[name] = most;
   }
+}
+
+// A failed call may hang for any time, so the drivers and the connections limit the slow ones.
+void Setup::allow_limits(const Request& request) {
+  terms.emplace();
+  for (const Fault one : faults_of_time) {
+    const std::string key(kit::row_of(one).key);
+    const bool is_given = request.given_keys.contains(key);
+    if (is_given && values[key] != no_bound) longest[one] = values[key] * tick();
+    if (request.given_times.contains(key))
+      longest[one] = time_of(std::chrono::duration<double>(request.given_times.at(key)).count());
+    if (is_given) terms->demanded[one] = longest[one];
+    const int any = one == Fault::slow_clock ? drift_max : no_bound;
+    const bool is_open = longest[one] == Time::max() || one == Fault::slow_call;
+    values.set(setting_named(values.table(), key),
+               is_open ? any
+                       : std::min(static_cast<int>((longest[one] + tick() - Time(1)) / tick()),
+                                  drift_max));
+  }
+  terms->slowest_call = longest[Fault::slow_call];
+}
+
+void Setup::take_call_bounds() {
+  call_bounds = node::CallBounds::of(values, program.environment());
+  calls = call_rules(call_bounds, program.environment());
+  unbounded_calls = call_rules(
+      {no_bound, no_bound, call_bounds.max_drift, call_bounds.max_orphans, call_bounds.linger},
+      program.environment());
+}
+
+Setup Setup::demanding(const Lengths& lengths) const {
+  Setup other = *this;
+  other.longest.all.fill(Time::max());
+  other.allow_limits({});
+  other.take_call_bounds();
+  other.terms = terms;
+  std::tie(other.terms.value().demanded, other.terms->slowest_call) =
+      std::pair(lengths, Time::max());
+  return other;
+}
+
+Time Setup::time_of(double seconds) const {
+  const double units = has_ticks() ? seconds / program.environment().tick_seconds() : seconds;
+  return Time(std::llround(units * 1e6));
 }
 
 double Setup::seconds(Time time) const {

@@ -3,6 +3,7 @@
 
 #include <climits>
 #include <map>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -15,6 +16,27 @@ namespace scrutineer::simulation {
 
 using kit::Fault;
 using FaultCounts = kit::ByFault<int>;
+/// Only the faults of time have a length.
+using Lengths = kit::ByFault<Time>;
+
+/// A simulation that allows the limits of a lease lets no clock lose more ticks than this.
+inline constexpr int drift_max = 255;
+
+/// What tells the limits of a lease from its bugs (`overlap_watch.h`).
+struct LeaseTerms {
+  Lengths demanded = {};  // The lease has to survive this much.
+  /// A call that would get its answer later than this fails instead, however long it hangs.
+  Time slowest_call = Time::max();
+
+  // ---- a run without faults shows these members
+
+  Time length{};
+  bool names_holder = false;  // The store knows who holds the grant.
+  bool goes_with_session = false;
+
+  /// A call that takes longer than this is slow.
+  [[nodiscard]] Time usual_call() const { return length / 20; }
+};
 
 /// Runs only read it, so any number of threads may share it.
 struct Setup {
@@ -42,14 +64,21 @@ struct Setup {
   int slowdown_max = 1;
   std::size_t puts_max = SIZE_MAX, gets_max = SIZE_MAX;
 
+  Lengths longest;                  // The user's bounds allow faults of time of these lengths.
+  std::optional<LeaseTerms> terms;  // Only a simulation that allows the limits of a lease has them.
+
   std::vector<WatchedProperty> watched;
-  bool has_users_property = false;  // It may read any view.
-  bool reads_store = false;         // A watched property reads the store's view.
+  std::optional<std::size_t> overlap_property;  // This is the index of `single_leader` there.
+  bool has_users_property = false;              // It may read any view.
+  bool reads_store = false;                     // A watched property reads the store's view.
   bool asks_recovery = false;
   bool asks_last_reads = false;
   /// Each cluster gets new processes, because used ones seem to remember earlier runs. This changes
   /// only while no run is under way.
   bool needs_new_processes = false;
+
+  /// Returns a setup with these demands, and without the user's bounds on time.
+  [[nodiscard]] Setup demanding(const Lengths& lengths) const;
 
   /// Counts the nodes and the store.
   [[nodiscard]] std::size_t parties() const { return at(servers) + (is_lease ? 1 : 0); }
@@ -61,10 +90,14 @@ struct Setup {
   }
   [[nodiscard]] bool has_ticks() const { return is_lease && !has_sockets; }
   [[nodiscard]] double seconds(Time time) const;
+  [[nodiscard]] Time time_of(double seconds) const;
   /// Returns a text such as "1.2 s".
   [[nodiscard]] std::string text_of(Time time) const;
 
  private:
+  void allow_limits(const Request& request);
+  void take_call_bounds();
+
   Time real_tick_;
 };
 

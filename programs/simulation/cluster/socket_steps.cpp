@@ -96,10 +96,12 @@ std::string Cluster::begin_trouble(const Step& step) {
     party.idle_until = now + trouble.length;
   } else if (trouble.form == Form::pause) {
     party.idle_until = now + (trouble.length = length_within_bounds(step));
+    party.longest[Fault::pause] = std::max(party.longest[Fault::pause], trouble.length);
     ++faults[Fault::pause], ++paused_ticks;
   } else if (trouble.form == Form::drift) {
     party.lag += trouble.length = length_within_bounds(step);
     party.frozen_until = now + trouble.length;
+    party.longest[Fault::slow_clock] = party.lag;
     ++faults[Fault::slow_clock], ++late_ticks;
   } else {
     connections->begin(trouble, step.node);

@@ -13,6 +13,7 @@ namespace {
 
 using Kind = Step::Kind;
 
+constexpr std::uint64_t time_max = std::uint64_t{1} << 52U;
 constexpr auto claim_names =
     std::to_array<std::string_view>({"violation", "no recovery", "short tenure"});
 constexpr auto kind_names = std::to_array<std::string_view>(
@@ -68,7 +69,6 @@ ServerSet servers_at(const JsonPlace& place, int servers) {
 }
 
 Step step_at(const JsonPlace& place, int servers) {
-  constexpr std::uint64_t time_max = std::uint64_t{1} << 52U;
   constexpr std::uint64_t number_max = std::uint64_t{1} << 31U;
   const auto flag = [&](const char* name) {
     return !place.member(name).is_missing() && place.member(name).boolean();
@@ -104,6 +104,34 @@ Step step_at(const JsonPlace& place, int servers) {
   return step;
 }
 
+// Calls visit(name, member) for each time of the terms. The file leaves out "any".
+void for_each_time(auto& terms, const auto& visit) {
+  visit("length", terms.length);
+  visit("slowest_call", terms.slowest_call);
+  for (const Fault one : faults_of_time)
+    visit(kit::row_of(one).key.data(), terms.demanded.all.at(static_cast<std::size_t>(one)));
+}
+
+nlohmann::json terms_json(const LeaseTerms& terms) {
+  nlohmann::json json = {{"names_holder", terms.names_holder},
+                         {"session", terms.goes_with_session}};
+  for_each_time(terms, [&](const char* name, Time time) {
+    if (time != Time::max()) json[name] = time.count();
+  });
+  return json;
+}
+
+LeaseTerms terms_at(const JsonPlace& place, bool has_sockets) {
+  LeaseTerms terms;
+  terms.names_holder = place.member("names_holder").boolean() && has_sockets;
+  terms.goes_with_session = place.member("session").boolean();
+  for_each_time(terms, [&](const char* name, Time& time) {
+    const bool is_any = place.member(name).is_missing() && &time != &terms.length;
+    time = is_any ? Time::max() : Time(number_at(place.member(name), time_max));
+  });
+  return terms;
+}
+
 // Returns whether the cluster has a message for the step.
 bool find_message(const Cluster& cluster, Step& step) {
   std::optional<std::size_t> newest;
@@ -124,6 +152,7 @@ bool find_message(const Cluster& cluster, Step& step) {
 void Script::note(const Setup& setup) {
   std::tie(has_sockets, has_users_property, reads_store) =
       std::tie(setup.has_sockets, setup.has_users_property, setup.reads_store);
+  terms = setup.terms;
   orphans_max = setup.faults_max[Fault::orphan];
   breaks_max = setup.faults_max[Fault::broken_connection];
 }
@@ -133,6 +162,7 @@ void Script::fit(Setup& setup) const {
   if (has_sockets && !setup.has_sockets)
     throw kit::Refusal("the trace is a run with sockets, and this program has none");
   setup.has_sockets = has_sockets;
+  setup.terms = terms;
   if (!has_sockets) return;
   setup.has_users_property |= has_users_property;
   setup.reads_store |= reads_store;
@@ -159,6 +189,7 @@ std::string Script::json() const {
                       {"orphans", orphans_max},
                       {"breaks", breaks_max}};
   }
+  if (terms) all["lease"] = terms_json(*terms);
   for (const Step& step : has_sockets ? scripted_steps(steps) : steps)
     all["steps"].push_back(step_json(step));
   return node::text_of_json(all);
@@ -180,6 +211,8 @@ Script Script::of_json(const std::string& text, int servers, bool is_lease) {
     script.orphans_max = sockets.member("orphans").integer(0, INT_MAX);
     script.breaks_max = sockets.member("breaks").integer(0, INT_MAX);
   }
+  if (const JsonPlace lease = place.member("lease"); !lease.is_missing())
+    script.terms = terms_at(lease, script.has_sockets);
   Conditions& conditions = script.conditions;
   conditions.down = servers_at(place.member("down"), servers);
   conditions.is_silent = place.member("silent").boolean();

@@ -24,6 +24,7 @@ struct Script {
   /// With sockets, the automatic steps also depend on these members of the setup.
   bool has_users_property = false, reads_store = false;
   int orphans_max = 0, breaks_max = 0;
+  std::optional<LeaseTerms> terms = {};
 
   /// Notes how the setup runs. `fit` makes a setup run like that, or throws kit::Refusal.
   void note(const Setup& setup);

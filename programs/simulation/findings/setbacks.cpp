@@ -30,7 +30,8 @@ Attempts attempt_recovery(const Context& context, const Script& script, int coun
     Patience own = patience;
     own.is_thorough &= seed == count;
     all.last = await_recovery(*driver, context.baseline.demand, own);
-    if (is_damaged) all.last.inconclusive_reason = "another property is violated first";
+    if (is_damaged && !all.last.has_two_leaders)
+      all.last.inconclusive_reason = "another property is violated first";
     all.cost += cluster.requests;
   }
   return all;

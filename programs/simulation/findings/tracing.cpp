@@ -65,9 +65,7 @@ std::optional<Found> Tracer::of_violation(const WatchedProperty& property,
   node::SimulatedRun about;
   about.conclusions = std::move(conclusions);
   std::optional<Found> found = traced({summary_of(property)}, {}, std::move(about));
-  const bool has_time_fault =
-      faults[Fault::slow_call] + faults[Fault::pause] + faults[Fault::slow_clock] > 0;
-  if (found) node::classify(found->cause, has_time_fault, faults[Fault::failed_call] > 0);
+  if (found) node::classify(found->cause, faults);
   return found;
 }
 

@@ -57,6 +57,21 @@ std::vector<std::string> length_of_overlap(const Context& context, const Cluster
                       setup.text_of(cluster.now - begin))};
 }
 
+// The same symptom after a signal has another cause than after failed calls.
+void describe_overlap(const OverlapWatch::Bug& bug, FaultCounts faults, Cause& cause) {
+  cause.harm = Harm::two_leaders;
+  cause.symptom = bug.symptom;
+  cause.ignores_line = true;
+  if (bug.is_under_any_fault) return;
+  faults[Fault::failed_call] += faults[Fault::store_restart] + faults[Fault::broken_connection];
+  for (const Fault one : {Fault::signal, Fault::pause, Fault::slow_clock, Fault::failed_call,
+                          Fault::slow_call, Fault::crash, Fault::preemption}) {
+    if (faults[one] == 0) continue;
+    cause.symptom += fmt::format(", after {}", kit::row_of(one).name);
+    return;
+  }
+}
+
 }  // namespace
 
 Steps shrunk_violation(const Context& context, const Steps& steps, const Violation& first,
@@ -64,15 +79,24 @@ Steps shrunk_violation(const Context& context, const Steps& steps, const Violati
   constexpr std::uint64_t budget = 40'000;
   constexpr std::uint64_t cost_of_hang = budget / 8;
   std::optional<FaultCounts> faults;
+  std::uint64_t signature = first.signature;
+  bool ends_in_race = false;
   const auto try_steps = [&](const Steps& fewer) {
     Cluster cluster(context.setup, faults ? context.deadline : Deadline());
-    bool fails = replay_until_violated(cluster, fewer, last.property) &&
-                 cluster.first_broken_rule()->signature == first.signature;
-    // A slow call or a pause breaks any lease, so the run must not gain one.
+    bool fails = replay_until_violated(cluster, fewer, last.property);
     const FaultCounts now = faults_in(cluster);
+    // Without a needless preemption, the last step may be of another kind.
+    fails = fails &&
+            (cluster.first_broken_rule()->signature == signature ||
+             (ends_in_race && faults && now[Fault::preemption] < (*faults)[Fault::preemption]));
+    // A slow call or a pause breaks any lease, so the run must not gain one.
     for (const Fault one : {Fault::slow_call, Fault::pause})
       fails &= !faults || now[one] == 0 || (*faults)[one] > 0;
     if (fails || !faults) faults = now;
+    if (fails) {
+      signature = cluster.first_broken_rule()->signature;
+      ends_in_race = cluster.steps.back().kind == Step::Kind::resume && !cluster.overlaps;
+    }
     const bool is_slow = cluster.processes.has_lost_one() || cluster.processes.are_new();
     return Trial{fails ? std::optional(std::move(cluster.steps)) : std::nullopt,
                  cluster.requests + (is_slow ? cost_of_hang : 0)};
@@ -91,8 +115,13 @@ TracedViolation trace_violation(const Context& context, const Steps& steps, std:
   const node::PropertyRow* const row = node::property_row(context.setup.watched[property].name);
   const bool ignores_time = row != nullptr && row->default_for == node::DefaultFor::peers;
   const Tracer tracer(context, cluster, {}, ignores_time ? TimeNeeds::none : TimeNeeds::pauses);
-  std::optional<Found> found = tracer.of_violation(context.setup.watched[property],
-                                                   length_of_overlap(context, cluster, property));
+  const bool is_judged = cluster.overlaps && property == context.setup.overlap_property;
+  std::vector<std::string> conclusions;
+  if (!is_judged || !cluster.overlaps->bug->is_under_any_fault)
+    conclusions = length_of_overlap(context, cluster, property);
+  if (is_judged) conclusions.push_back(cluster.overlaps->bug->sentence);
+  std::optional<Found> found = tracer.of_violation(context.setup.watched[property], conclusions);
+  if (found && is_judged) describe_overlap(*cluster.overlaps->bug, tracer.faults, found->cause);
   // If a node forgets something as it goes down, each of its writes could have saved it.
   const ServerId last = cluster.steps.back().node;
   if (found && last != no_server && !cluster[last].is_up && !cluster.has_panic)

@@ -72,7 +72,7 @@ std::vector<Steps> runs_with_right_time(const Context& context, const Knowledge&
                                         const Violation& violation, std::uint64_t seed) {
   constexpr std::uint64_t tries_for_first = 200, tries_for_more = 40;
   constexpr std::size_t runs_max = 3;
-  Avoided avoided{context.setup.faults_max};
+  Avoided avoided{context.setup.faults_max, context.setup.longest};
   for (const Fault one : {Fault::pause, Fault::clock_jump, Fault::slow_clock})
     avoided.faults_max[one] = 0;
   // Shrinking needs the other half of the time.

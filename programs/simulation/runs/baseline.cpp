@@ -63,15 +63,23 @@ ServerSet outsiders_of(const Cluster& cluster) {
   return all;
 }
 
-// Returns the node that leads alone, after a while; or else `no_server`.
-ServerId await_single_leader(Driver& driver) {
-  const Cluster& cluster = driver.cluster;
-  (void)time_until(
-      driver, [] { return false; },
-      cluster.now + driver.chance.between(driver.election / 2, 2 * driver.election));
-  const auto is_single = [&] { return cluster.leaders().size() == 1; };
-  return time_until(driver, is_single, cluster.now + 5 * driver.election) ? cluster.leaders()[0]
-                                                                          : no_server;
+// A lock without a ttl counts as a lease of a minute. If the store knows no length, the caller
+// takes the time of an election.
+LeaseTerms terms_of_first_leader(Cluster& cluster) {
+  constexpr Time resolution = std::chrono::milliseconds(100);
+  LeaseTerms terms = cluster.setup.terms.value();
+  if (!cluster.connections) {
+    terms.goes_with_session = cluster.setup.program.environment().has_connections;
+    return terms;
+  }
+  const stores::Grant grant = cluster.connections->grant();
+  const ServerId leader = cluster.leaders().at(0);
+  terms.names_holder =
+      grant.holder != no_server && !grant.is_ambiguous && cluster.leads(grant.holder);
+  terms.goes_with_session = grant.sessions.contains(leader);
+  if (terms.goes_with_session) terms.length = std::chrono::minutes(1);
+  if (grant.left) terms.length = (*grant.left + resolution - Time(1)) / resolution * resolution;
+  return terms;
 }
 
 Failover cut_off(Driver& driver, ServerId leader, Tenure& tenure) {
@@ -136,6 +144,8 @@ class Measurer {
 
   Baseline run(Measure measure) && {
     measure_election();
+    if (!result_.terms) result_.terms = setup_.terms;
+    if (result_.terms && result_.terms->length <= Time()) result_.terms->length = result_.election;
     if (!result_.obstacle.empty() || measure == Measure::election) return result_;
     result_.demand = {Goal::steady};
     for (int k = 0; k < watches; ++k) with_cluster([&](Driver& driver) { watch_one(driver); });
@@ -184,6 +194,7 @@ class Measurer {
           result_.election *= 8;  // The nodes may have started too close to each other.
           return;
         }
+        if (setup_.terms && !result_.terms) result_.terms = terms_of_first_leader(driver.cluster);
         const std::optional<Time> second = measure_failover(driver, false).replacement;
         result_.may_list_three &= ignores_further_nodes(cluster);
         if (second) result_.replacements.push_back(*second);
@@ -312,6 +323,16 @@ void await_members(Driver& driver) {
            std::max(watched_span * driver.election, longest_timers * cluster.longest_timer);
   };
   (void)time_until(driver, [&] { return cluster.is_formed() || is_late(); });
+}
+
+ServerId await_single_leader(Driver& driver) {
+  const Cluster& cluster = driver.cluster;
+  (void)time_until(
+      driver, [] { return false; },
+      cluster.now + driver.chance.between(driver.election / 2, 2 * driver.election));
+  const auto is_single = [&] { return cluster.leaders().size() == 1; };
+  return time_until(driver, is_single, cluster.now + 5 * driver.election) ? cluster.leaders()[0]
+                                                                          : no_server;
 }
 
 Failover measure_failover(Driver& driver, bool cuts_off) {

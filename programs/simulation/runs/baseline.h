@@ -45,6 +45,7 @@ struct Baseline {
   /// If a leader that is cut off does not resign, it was watched for this long.
   std::optional<Time> lone_tenure = {};
   std::vector<Failover> failovers = {};
+  std::optional<LeaseTerms> terms = {};  // These complete the terms of the setup, if it has any.
 
   [[nodiscard]] bool resigns() const;
   /// Returns the warning about leaders that keep losing their office, or "".
@@ -63,6 +64,9 @@ enum class Measure : std::uint8_t { all, election };
 
 /// Waits until all nodes have joined the cluster, or until it is clear that some never will.
 void await_members(Driver& driver);
+
+/// Returns the node that leads alone, after a while; or else `no_server`.
+[[nodiscard]] ServerId await_single_leader(Driver& driver);
 
 /// Waits for a leader, and then takes it down or cuts it off.
 [[nodiscard]] Failover measure_failover(Driver& driver, bool cuts_off);

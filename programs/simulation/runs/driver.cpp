@@ -97,6 +97,18 @@ void Driver::send_signal(ServerId i) {
   (void)take({.kind = Kind::input, .node = i, .input = chance.one_of(cluster[i].signals)});
 }
 
+bool Driver::terminate(ServerId i) {
+  const auto signal = std::ranges::find_if(cluster[i].signals, node::is_stop_signal);
+  return signal != cluster[i].signals.end() &&
+         take({.kind = Kind::input, .node = i, .input = *signal});
+}
+
+// A long lease needs many steps for one handover, so its runs get more.
+bool Driver::may_go_on() const {
+  const auto ticks = static_cast<int>(election / setup.tick());
+  return cluster.steps.size() < setup.depth_max * at(1 + ticks / 16) && cluster.is_within_bounds();
+}
+
 void Driver::crash(ServerId i) {
   if (!may(Fault::crash)) return;
   (void)take({.kind = Kind::crash, .node = i, .twist = {.has_crash_point = chance.percent(50)}});
@@ -128,6 +140,11 @@ FaultCounts faults_in(const Cluster& cluster) {
     if (cluster.connections) counts[one] = cluster.faults[one];
   }
   counts[Fault::slow_call] = cluster.slow_calls();
+  // A call that has hung without an answer has failed.
+  bool has_slow_answer = !cluster.setup.terms;
+  for (ServerId i = 1; i <= cluster.setup.servers; ++i)
+    has_slow_answer |= cluster.longest(Fault::slow_call, i) > Time();
+  if (!has_slow_answer) counts[Fault::failed_call] += std::exchange(counts[Fault::slow_call], 0);
   counts[Fault::pause] = cluster.paused_ticks;
   for (const Step& step : cluster.steps) {
     count_faults(step, counts);

@@ -33,6 +33,14 @@ class Driver {
   [[nodiscard]] bool has_stopping_node() const { return !stopping_.is_empty(); }
   /// Takes at most one step before `end`. Returns false if the time or the run is over.
   virtual bool advance(Time end) = 0;
+  /// Only a lease has these two. The first returns whether the bounds allow the trouble. The second
+  /// returns whether a timer of the node is about to fire before `end`, and goes to that moment.
+  virtual bool cause(ServerId /*i*/, Trouble /*trouble*/) { return false; }
+  virtual bool comes_to_timer(ServerId /*i*/, Time /*end*/) { return false; }
+  /// Returns whether a lease's run may have more steps.
+  [[nodiscard]] bool may_go_on() const;
+  /// Sends the node a signal to stop, if it listens for one.
+  bool terminate(ServerId i);
   /// Gives a client's write to this node, if it takes one.
   bool write(ServerId i) { return take({.kind = Step::Kind::input, .node = i, .input = "write"}); }
   /// Lets a client read at this node, if it takes one. See `last_reads.h` for `is_last`.
@@ -72,7 +80,7 @@ class Driver {
   ServerSet stopping_;  // `end_faults` finds these nodes.
 };
 
-/// Returns a driver that causes no fault. The cluster may have taken steps already.
+/// Returns a driver that causes no fault by itself. The cluster may have taken steps already.
 [[nodiscard]] std::unique_ptr<Driver> fault_free_driver(Cluster& cluster, Time election,
                                                         std::uint64_t seed);
 

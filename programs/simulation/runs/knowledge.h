@@ -28,6 +28,7 @@ struct Knowledge {
 /// What one run leaves out.
 struct Avoided {
   FaultCounts faults_max;
+  Lengths longest;  // No fault of time in a lease's run is longer.
   std::set<std::uint64_t> deliveries = {};
 };
 

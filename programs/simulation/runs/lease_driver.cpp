@@ -7,6 +7,7 @@
 namespace scrutineer::simulation {
 
 using Kind = Step::Kind;
+using Form = Trouble::Form;
 using Phase = node::OpenCall::Phase;
 
 namespace {
@@ -99,8 +100,42 @@ bool LeaseDriver::is_spinning(ServerId i) const {
 }
 
 LeaseDriver::Fate LeaseDriver::fate_of_call(ServerId i) {
+  const Client& client = clients_[at(i)];
+  const Form form = cluster.now < client.troubled_until ? client.trouble.form : Form::none;
+  const Time end =
+      cluster.now + std::max(client.trouble.delay, is_spinning(i) ? tick_time : Time());
+  if (form == Form::slow_request || form == Form::slow_reply)
+    return {form == Form::slow_request ? end : cluster.now, end};
+  if (form != Form::none && spend(Fault::failed_call))
+    return {cluster.now, is_silence(form) ? client.troubled_until : end, true, true};
   const bool is_cut = conditions().cut.contains(i, no_server);
   return {cluster.now, cluster.now + (is_spinning(i) ? tick_time : Time()), is_cut, is_cut};
+}
+
+bool LeaseDriver::cause(ServerId i, Trouble trouble) {
+  Client& client = clients_[at(i)];
+  const Time end = cluster.now + trouble.length;
+  if (trouble.form == Form::waits) {
+    client.next_input = end;
+  } else if (trouble.form == Form::pause || trouble.form == Form::drift) {
+    (trouble.form == Form::pause ? client.paused_until : client.late_until) = end;
+  } else if (trouble.length > Time()) {
+    std::tie(client.trouble, client.troubled_until) = std::pair(trouble, end);
+  } else {
+    for (const node::OpenCall& call : cluster[i].pending.slots) {
+      if (call.phase != Phase::none)
+        fates_[call.body].ended = cluster.messages[call.body].sent + trouble.delay;
+    }
+  }
+  return true;
+}
+
+bool LeaseDriver::tick() {
+  Step step{Kind::tick};
+  for (ServerId i = 1; i <= setup.servers; ++i) {
+    if (cluster.now < clients_[at(i)].late_until) step.late.insert(i);
+  }
+  return take(step);
 }
 
 void LeaseDriver::break_calls(ServerId i) {
@@ -113,17 +148,12 @@ void LeaseDriver::break_calls(ServerId i) {
 
 namespace {
 
-// A long lease needs many steps for one handover, so its runs get more.
-bool may_go_on(const Driver& driver) {
-  const auto ticks = static_cast<int>(driver.election / tick_time);
-  return driver.cluster.steps.size() < driver.setup.depth_max * at(1 + ticks / 16) &&
-         driver.cluster.is_within_bounds();
-}
-
 class LeaseFaults final : LeaseDriver {
  public:
   LeaseFaults(Cluster& its_cluster, Time its_election, std::uint64_t seed, const Avoided& avoided)
-      : LeaseDriver(its_cluster, its_election, seed), workload_(its_cluster, seed) {
+      : LeaseDriver(its_cluster, its_election, seed),
+        workload_(its_cluster, seed),
+        longest_(avoided.longest) {
     faults_max_ = avoided.faults_max;
     for (const Fault one : {Fault::failed_call, Fault::slow_call, Fault::pause, Fault::slow_clock,
                             Fault::crash, Fault::signal}) {
@@ -138,7 +168,7 @@ class LeaseFaults final : LeaseDriver {
     for (Client& one : clients_)
       one.next_input = chance.percent(50) ? Time() : chance.up_to(election);
     const Time end = election * chance.one_of({2, 4, 8, 12});
-    while (may_go_on(*this) && advance(end)) {
+    while (may_go_on() && advance(end)) {
     }
   }
 
@@ -148,9 +178,10 @@ class LeaseFaults final : LeaseDriver {
   }
 
   // Most violations need the longest time that the bound allows.
-  [[nodiscard]] Time time_within(int bound) {
-    const int most = bound == no_bound ? 2 * election_ticks_ : bound;
-    return tick_time * (bound != no_bound && chance.percent(50) ? most : chance.below(most + 1));
+  [[nodiscard]] Time time_within(Time bound) {
+    const int most =
+        bound == Time::max() ? 2 * election_ticks_ : static_cast<int>(bound / tick_time);
+    return tick_time * (bound != Time::max() && chance.percent(50) ? most : chance.below(most + 1));
   }
 
   [[nodiscard]] bool lasts(Fault fault, ServerId i) { return cluster.now < until_[{fault, i}]; }
@@ -158,7 +189,7 @@ class LeaseFaults final : LeaseDriver {
   Fate fate_of_call(ServerId i) override {
     Fate fate{cluster.now, cluster.now};
     if (lasts(Fault::slow_call, i) || chance.percent(slow_call_) || is_spinning(i)) {
-      const Time delay = time_within(setup.call_bounds.max_delay);
+      const Time delay = time_within(longest_[Fault::slow_call]);
       if (delay > Time() && spend(Fault::slow_call)) fate.ended += delay;
       if (chance.percent(50)) fate.served = fate.ended;
     }
@@ -166,6 +197,9 @@ class LeaseFaults final : LeaseDriver {
                  !is_spinning(i) && spend(Fault::failed_call);
     fate.is_lost = fate.fails && chance.percent(lost_call_);
     if (fate.fails && chance.percent(30)) fate.ended = cluster.now;
+    // With terms, no bound shortens a call that fails.
+    if (fate.fails && setup.terms && chance.percent(hanging_call_))
+      fate.ended = cluster.now + time_within(Time::max());
     return fate;
   }
 
@@ -199,7 +233,9 @@ class LeaseFaults final : LeaseDriver {
   bool tick() override {
     Step step{Kind::tick};
     for (ServerId i = 1; i <= setup.servers; ++i) {
-      if (!lasts(Fault::slow_clock, i)) continue;
+      if (!lasts(Fault::slow_clock, i) ||
+          cluster.longest(Fault::slow_clock, i) + tick_time > longest_[Fault::slow_clock])
+        continue;
       step.late.insert(i);
       if (!cluster.allows(step) || !spend(Fault::slow_clock)) step.late.erase(i);
     }
@@ -230,12 +266,12 @@ class LeaseFaults final : LeaseDriver {
       client.down_until = cluster.now + (chance.percent(30) ? Time() : chance.up_to(2 * election));
     }
     if (fault != Fault::pause || client.paused_until >= cluster.now) return;
-    if (const Time length = time_within(setup.call_bounds.max_pause);
-        length > Time() && spend(fault))
+    if (const Time length = time_within(longest_[Fault::pause]); length > Time() && spend(fault))
       client.paused_until = cluster.now + length;
   }
 
   Workload workload_;
+  const Lengths longest_;
   const int election_ticks_ = static_cast<int>(election / tick_time);
   // These members are the fault profile of this run. All chances are in percent.
   const int slow_call_ = maybe({3, 20}), failed_call_ = maybe({3, 20});
@@ -245,6 +281,7 @@ class LeaseFaults final : LeaseDriver {
   const int at_leader_ = maybe({30, 80}), at_store_ = chance.one_of({0, 30, 80});
   const int strike_gap_ = chance.one_of({1, 2, 6});
   const int stall_ = setup.program.environment().has_connections ? chance.one_of({0, 30, 80}) : 0;
+  const int hanging_call_ = setup.terms ? maybe({20, 100}) : 0;
   std::vector<Fault> strikes_;
   std::map<std::pair<Fault, ServerId>, Time> until_;
 };
@@ -280,7 +317,7 @@ class LeaseOutage final : LeaseDriver {
  private:
   void run_for(Time span, FunctionRef<bool()> is_enough) {
     const Time end = cluster.now + span;
-    while (!is_enough() && may_go_on(*this) && advance(end)) {
+    while (!is_enough() && may_go_on() && advance(end)) {
     }
   }
 

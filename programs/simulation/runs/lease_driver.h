@@ -16,6 +16,10 @@ class LeaseDriver : public Driver {
   using Driver::Driver;
 
   bool advance(Time end) override;
+  bool cause(ServerId i, Trouble trouble) override;
+  bool comes_to_timer(ServerId i, Time /*end*/) override {
+    return cluster[i].has_due() && clients_[at(i)].paused_until < cluster.now;
+  }
 
  protected:
   /// The fate of one call.
@@ -28,13 +32,15 @@ class LeaseDriver : public Driver {
     Time paused_until{}, down_until{};
     Time next_input{};  // An input that is not due, such as `begin`, waits until this time.
     int calls_in_tick = 0;
+    Trouble trouble = {};  // `cause` sets this and the next members.
+    Time troubled_until{}, late_until{};
   };
 
   bool take(Step step) override;
   void break_calls(ServerId i) override;
   [[nodiscard]] virtual Fate fate_of_call(ServerId i);
   /// Returns false if the bounds forbid the tick.
-  virtual bool tick() { return take({Step::Kind::tick}); }
+  virtual bool tick();
   /// Returns whether the node retries without a pause, so that no time would ever pass.
   [[nodiscard]] bool is_spinning(ServerId i) const;
 

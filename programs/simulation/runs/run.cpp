@@ -7,6 +7,7 @@
 #include "programs/simulation/runs/lease_driver.h"
 #include "programs/simulation/runs/peer_faults.h"
 #include "programs/simulation/runs/socket_faults.h"
+#include "programs/simulation/runs/worst_case.h"
 #include "traces/explain/wording.h"
 
 namespace scrutineer::simulation {
@@ -55,6 +56,7 @@ class Runner {
 
   RunRecord run(std::uint64_t number) && {
     const Conditions conditions = cause_trouble(number);
+    if (cluster_.overlaps && setup_.has_sockets) await_end_of_overlap();
     if (result_.steps_with_faults == 0) result_.steps_with_faults = cluster_.steps.size();
     if (may_recover()) recover(conditions);
     return std::move(*this).finish();
@@ -71,8 +73,10 @@ class Runner {
       result_.failover = measure_failover(*driver, baseline_.resigns() && chance_.percent(50));
       return {{driver->conditions().down}};
     }
-    if (setup_.has_sockets && !setup_.watched.empty() && number % worst_case_cycle == 2) {
-      cause_worst_case(cluster_, baseline_.election, chance_.seed());
+    if ((setup_.has_sockets || setup_.terms) && !setup_.watched.empty() &&
+        number % worst_case_cycle == 2) {
+      const Lengths lengths = draw_worst_case();
+      cause_worst_case(cluster_, baseline_.election, chance_.seed(), lengths);
       return {};
     }
     if (has_only_lasting_faults(number) && (has_outages || setup_.asks_recovery))
@@ -84,6 +88,36 @@ class Runner {
     result_.steps_with_faults = cluster_.steps.size();
     result_.last_reads = take_last_reads(*new_driver(), Wait::usual).result;
     return {};
+  }
+
+  // An overlap that a fault of time excuses would hide a bug. So most runs with terms have only the
+  // faults of time that the lease has to survive.
+  [[nodiscard]] Lengths draw_longest() {
+    if (!setup_.terms || !cluster_.overlaps || chance_.percent(40)) return setup_.longest;
+    Lengths lengths = setup_.terms->demanded;
+    const Time usual = chance_.percent(50) ? setup_.terms->usual_call() : Time();
+    lengths[Fault::slow_call] =
+        std::min(std::max(lengths[Fault::slow_call], usual), setup_.longest[Fault::slow_call]);
+    return lengths;
+  }
+
+  [[nodiscard]] Lengths draw_worst_case() {
+    Lengths lengths = draw_longest();
+    for (const Fault one : faults_of_time) {
+      if (lengths[one] == Time::max()) lengths[one] = chance_.up_to(2 * baseline_.election);
+      if (setup_.has_ticks()) lengths[one] -= lengths[one] % tick_time;
+      if (chance_.percent(30)) lengths[one] = {};
+    }
+    return lengths;
+  }
+
+  // The faults that have begun go on meanwhile.
+  void await_end_of_overlap() {
+    const auto driver = new_driver();
+    const Time end = cluster_.now + leases_to_stop * setup_.terms->length + baseline_.election;
+    while (cluster_.is_within_bounds() && cluster_.leaders().size() > 1 &&
+           cluster_.violations.empty() && driver->advance(end)) {
+    }
   }
 
   Conditions await_lasting_fault() {
@@ -105,7 +139,7 @@ class Runner {
   // Some runs keep each known cause, since it may lead to worse harm, or share its fault with
   // another.
   [[nodiscard]] Avoided draw_avoided() {
-    Avoided avoided{setup_.faults_max};
+    Avoided avoided{setup_.faults_max, draw_longest()};
     for (const Knowledge::KnownCause& one : known_.causes) {
       if (chance_.below(1 + static_cast<int>(known_.causes.size())) != 0) continue;
       if (!one.needed.empty()) avoided.faults_max[chance_.one_of(one.needed)] = 0;
@@ -143,7 +177,8 @@ class Runner {
 
   // A panic that no property reports leaves the recovery undecided.
   [[nodiscard]] bool may_recover() const {
-    return setup_.asks_recovery && cluster_.void_reason.empty() && !cluster_.is_damaged() &&
+    return setup_.asks_recovery && cluster_.void_reason.empty() &&
+           (!cluster_.is_damaged() || cluster_.leaders().size() > 1) &&
            (!cluster_.has_panic || cluster_.violations.empty());
   }
 
@@ -223,6 +258,7 @@ class Runner {
     if (conditions.is_harsh())
       ++cluster_.faults[conditions.cut_node == no_server ? Fault::slow_clock : Fault::lasting_cut];
     result_.conditions = conditions;
+    const bool is_damaged = cluster_.is_damaged();
     const auto driver = new_driver();
     driver->end_faults(conditions);
     // Watching a steady leader takes more events than the faults did, so most runs are brief.
@@ -232,6 +268,8 @@ class Runner {
     if (is_brief) patience.steady_span = 0;
     const Recovery& recovery =
         result_.recovery.emplace(await_recovery(*driver, baseline_.demand, patience));
+    if (is_damaged && !(recovery.has_failed() && recovery.has_two_leaders))
+      return result_.recovery.reset();
     if (recovery.has_lasting_overlap) {
       result_.remarks.push_back(
           warning("lasting overlap",
@@ -275,6 +313,9 @@ class Runner {
       const ServerId i = cluster_.steps.back().node;
       result_.void_reason = fmt::format("n{} panics at its first start: {}", i, cluster_[i].panic);
     }
+    if (cluster_.overlaps) result_.session_overlap = cluster_.overlaps->session_overlap;
+    for (ServerId i = 1; i <= setup_.servers; ++i)
+      result_.has_listener |= !cluster_[i].signals.empty();
     result_.violations = cluster_.violations;
     result_.witnessed = cluster_.witnessed;
     result_.is_refused = cluster_.is_refused;

@@ -22,6 +22,8 @@ struct RunRecord {
   std::vector<std::size_t> witnessed;
   std::vector<Remark> remarks;
   Failover failover;
+  Time session_overlap{};          // See `OverlapWatch`.
+  bool has_listener = false;       // A node listens for a signal.
   std::set<std::uint64_t> shapes;  // See `Knowledge::shapes`.
 
   std::uint64_t writes = 0, reads = 0;  // These operations of clients have succeeded.

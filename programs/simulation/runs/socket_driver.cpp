@@ -3,6 +3,7 @@
 namespace scrutineer::simulation {
 
 using Kind = Step::Kind;
+using Form = Trouble::Form;
 
 namespace {
 
@@ -48,6 +49,24 @@ void SocketDriver::impose(const Conditions& conditions) {
   (void)take({.kind = Kind::trouble,
               .node = conditions.cut_node,
               .trouble = {Trouble::Form::silent, std::chrono::hours(24)}});
+}
+
+// The user may check code that survives only the store's own errors.
+bool SocketDriver::cause(ServerId i, Trouble trouble) {
+  const Form form = trouble.form;
+  const Setting* const errors = find_setting(setup.values.table(), "connection_errors");
+  if (errors != nullptr && setup.values.get(*errors) == 0) {
+    if (form == Form::refused || is_silence(form)) trouble.form = Form::rejected;
+    if (form == Form::lost_reply || form == Form::reset || form == Form::restart) return false;
+  }
+  return take({.kind = Kind::trouble, .node = i, .trouble = trouble});
+}
+
+bool SocketDriver::comes_to_timer(ServerId i, Time end) {
+  const Step next = cluster.next_automatic();
+  if (next.kind != Kind::timer || next.node != i || next.time > end) return false;
+  cluster.now = next.time;
+  return true;
 }
 
 // Within one instant, a step comes after as many others as it did before.

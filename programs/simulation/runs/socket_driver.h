@@ -12,6 +12,8 @@ class SocketDriver : public Driver {
 
   bool advance(Time end) override;
   void impose(const Conditions& conditions) override;
+  bool cause(ServerId i, Trouble trouble) override;
+  bool comes_to_timer(ServerId i, Time end) override;
 
   /// Takes the steps of a script, at their times. It runs on until the time of the last one.
   void replay(const Steps& steps, FunctionRef<bool()> is_enough);

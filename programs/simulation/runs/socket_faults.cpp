@@ -39,35 +39,14 @@ class TroubleMaker : public SocketDriver {
       (void)cause(i, {Form::waits, chance.up_to(is_late ? spread : usual_latency)});
     }
   }
-
-  bool cause(ServerId i, Trouble trouble) {
-    const Form form = trouble.form;
-    if (!has_connection_errors_ && (form == Form::refused || is_silence(form)))
-      trouble.form = Form::rejected;
-    if (!has_connection_errors_ &&
-        (form == Form::lost_reply || form == Form::reset || form == Form::restart))
-      return false;
-    return take({.kind = Kind::trouble, .node = i, .trouble = trouble});
-  }
-
-  // A long lease needs many steps for one handover, so its runs get more.
-  [[nodiscard]] bool may_go_on() const {
-    const auto ticks = static_cast<int>(election / setup.tick());
-    return cluster.steps.size() < setup.depth_max * at(1 + ticks / 16) &&
-           cluster.is_within_bounds();
-  }
-
- private:
-  // The user may check code that survives only the store's own errors.
-  const bool has_connection_errors_ =
-      find_setting(setup.values.table(), "connection_errors") == nullptr ||
-      setup.values["connection_errors"] != 0;
 };
 
 class SocketFaults final : TroubleMaker {
  public:
   SocketFaults(Cluster& its_cluster, Time its_election, std::uint64_t seed, const Avoided& avoided)
-      : TroubleMaker(its_cluster, its_election, seed), workload_(its_cluster, seed) {
+      : TroubleMaker(its_cluster, its_election, seed),
+        workload_(its_cluster, seed),
+        longest_(avoided.longest) {
     faults_max_ = avoided.faults_max;
     for (const Fault one : {Fault::failed_call, Fault::slow_call, Fault::pause, Fault::slow_clock,
                             Fault::crash, Fault::signal}) {
@@ -100,9 +79,14 @@ class SocketFaults final : TroubleMaker {
   }
 
   // Most violations need the longest time that the bound allows.
-  [[nodiscard]] Time time_within(int bound) {
-    if (bound == no_bound) return chance.up_to(2 * election);
-    return chance.percent(50) ? bound * setup.tick() : chance.up_to(bound * setup.tick());
+  [[nodiscard]] Time time_within(Fault fault) {
+    const Time most = longest_[fault];
+    if (most == Time::max()) return chance.up_to(2 * election);
+    return chance.percent(50) ? most : chance.up_to(most);
+  }
+  // With terms, no bound shortens a call that fails.
+  [[nodiscard]] Time time_to_fail() {
+    return setup.terms ? chance.up_to(2 * election) : time_within(Fault::slow_call);
   }
 
   void add_twist(Step& step) override {
@@ -132,12 +116,12 @@ class SocketFaults final : TroubleMaker {
 
   // Many leases break if their last renewal is slow, and the next ones fail.
   void disturb_call(ServerId i, bool is_reply) {
-    const Time delay = time_within(setup.call_bounds.max_delay);
+    const Time delay = time_within(Fault::slow_call);
     if (may(Fault::failed_call) && chance.percent(failed_call_)) {
       const bool is_rejected = may(Fault::store_error) && chance.percent(25);
       const Form form = is_reply ? Form::lost_reply : is_rejected ? Form::rejected : Form::refused;
       const bool is_slow = slow_call_ > 0 && may(Fault::slow_call) && chance.percent(50);
-      (void)cause(i, {form, {}, is_slow ? delay : Time()});
+      (void)cause(i, {form, {}, is_slow ? (setup.terms ? time_to_fail() : delay) : Time()});
     } else if (delay > Time() && may(Fault::slow_call) && chance.percent(slow_call_)) {
       (void)cause(i, {is_reply ? Form::slow_reply : Form::slow_request, {}, delay});
       if (cluster.leads(i) && chance.percent(at_leader_ / 2)) strike(i);
@@ -157,18 +141,21 @@ class SocketFaults final : TroubleMaker {
       return;
     }
     Trouble trouble{chance.one_of(forms_of(fault)), chance.between(election / 4, 3 * election)};
-    if (fault == Fault::pause) trouble.length = time_within(setup.call_bounds.max_pause);
+    if (fault == Fault::pause) trouble.length = time_within(fault);
+    if (fault == Fault::slow_clock && setup.terms)
+      trouble.length = std::min(trouble.length, longest_[fault] - cluster[i].lag);
     if (fault == Fault::slow_call || (may(Fault::slow_call) && chance.percent(30)))
-      trouble.delay = time_within(setup.call_bounds.max_delay);
+      trouble.delay = fault == Fault::failed_call ? time_to_fail() : time_within(Fault::slow_call);
     // A short outage of the store leaves the leases alive.
     if (fault == Fault::store_restart && chance.percent(50)) trouble.length /= 16;
     if (is_silence(trouble.form) && !may(Fault::failed_call) &&
-        setup.call_bounds.max_delay != no_bound)
+        (setup.terms || setup.call_bounds.max_delay != no_bound))
       trouble.form = Form::slow_request;
     (void)cause(i, trouble);
   }
 
   Workload workload_;
+  const Lengths longest_;
   // These members are the fault profile of this run. All chances are in percent.
   const int slow_call_ = maybe({2, 10}), failed_call_ = maybe({2, 10});
   const int preemption_ = maybe({5, 30}), failed_write_ = maybe({0, 5}),
@@ -187,7 +174,11 @@ class SocketOutage final : TroubleMaker {
     const ServerId leader = await_leader();
     const ServerId i =
         outage.scope == Outage::Scope::follower ? leader % setup.servers + 1 : leader;
-    const Time length = outage.fault == Fault::store_restart ? election / 8 : 2 * election;
+    Time length = outage.fault == Fault::store_restart ? election / 8 : 2 * election;
+    // A leader whose session has ended must have the time to show that it does not stop.
+    if (setup.terms && setup.terms->goes_with_session && outage.fault != Fault::pause &&
+        outage.fault != Fault::store_restart)
+      length += (leases_to_stop + 1) * setup.terms->length;
     for (ServerId j = 1; j <= setup.servers; ++j) {
       if (j == i || outage.scope == Outage::Scope::all)
         (void)cause(j, {forms_of(outage.fault)[0], length});
@@ -196,38 +187,7 @@ class SocketOutage final : TroubleMaker {
     return i;
   }
 
-  // A violation just beyond a lease's margin needs several extremes at once. The reply to the last
-  // renewal is as slow as it may be, the clock stands still, and then the leader hears nothing.
-  void run_worst_case() {
-    const ServerId leader = await_leader();
-    const std::size_t known = cluster.steps.size();
-    run_for(election, [&] {
-      const Step& last = cluster.steps.back();
-      return cluster.steps.size() > known && last.kind == Kind::arrive && last.node == leader &&
-             cluster.connections->has_written;
-    });
-    const int bound = setup.call_bounds.max_delay;
-    const Time delay = bound == no_bound ? chance.up_to(election) : bound * setup.tick();
-    if (chance.percent(70)) (void)cause(leader, {Form::slow_reply, {}, delay});
-    if (chance.percent(70)) (void)cause(leader, {Form::drift, 2 * election});
-    (void)cause(leader, {chance.percent(70) ? Form::silent : Form::refused, 2 * election});
-    if (setup.call_bounds.max_pause != 0 && chance.percent(70)) pause_at_next_timer(leader);
-    await_successor(leader);
-  }
-
  private:
-  // A pause does the most harm if it begins just as a timer is due.
-  void pause_at_next_timer(ServerId i) {
-    Step next;
-    run_for(2 * election, [&] {
-      next = cluster.next_automatic();
-      return next.kind == Kind::timer && next.node == i;
-    });
-    if (next.kind != Kind::timer || next.node != i) return;
-    cluster.now = next.time;
-    (void)cause(i, {Form::pause, 2 * election});
-  }
-
   ServerId await_leader() {
     start_apart(election);  // Otherwise the first leader would always poll just before its rivals.
     run_for(2 * election, [&] { return !cluster.leaders().empty(); });
@@ -257,10 +217,6 @@ class SocketOutage final : TroubleMaker {
 void cause_socket_faults(Cluster& cluster, Time election, std::uint64_t seed,
                          const Avoided& avoided) {
   SocketFaults(cluster, election, seed, avoided).run();
-}
-
-void cause_worst_case(Cluster& cluster, Time election, std::uint64_t seed) {
-  SocketOutage(cluster, election, seed).run_worst_case();
 }
 
 ServerId cause_socket_outage(Cluster& cluster, Time election, std::uint64_t seed, Outage outage) {

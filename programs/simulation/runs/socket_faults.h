@@ -11,7 +11,5 @@ namespace scrutineer::simulation {
 void cause_socket_faults(Cluster& cluster, Time election, std::uint64_t seed,
                          const Avoided& avoided);
 ServerId cause_socket_outage(Cluster& cluster, Time election, std::uint64_t seed, Outage outage);
-/// Starts a new cluster, and strikes its leader with all that the bounds on time allow at once.
-void cause_worst_case(Cluster& cluster, Time election, std::uint64_t seed);
 
 }  // namespace scrutineer::simulation

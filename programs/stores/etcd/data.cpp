@@ -1,6 +1,7 @@
 #include "programs/stores/etcd/data.h"
 
 #include <cmath>
+#include <set>
 
 #include "programs/stores/etcd/search_calls.h"
 
@@ -89,11 +90,22 @@ Data::Holding Data::oldest_key_with_ttl() const {
   return found;
 }
 
-ServerId Data::holder() const {
-  for (const Fence::Grant& one : keys.fence.grants) {
-    if (!one.key.empty()) return one.node;
+// The keys of one election share a folder.
+Grant Data::grant() const {
+  const auto [node, end] = oldest_key_with_ttl();
+  Grant grant{node};
+  if (node != no_server) grant.left = end - keys.now;
+  std::set<std::string> elections;
+  for (const auto& [key, one] : tree.nodes) {
+    if (one.end && key.starts_with(keys.fence.lease)) elections.insert(key);
   }
-  return keys.fence.is_on() ? no_server : oldest_key_with_ttl().node;
+  for (const auto& [key, one] : keys.live) {
+    if (!keys.leases.contains(one.lease) || !key.starts_with(keys.fence.lease)) continue;
+    elections.insert(key.substr(0, key.rfind('/')));
+    grant.sessions.insert(keys.leases.at(one.lease).node);
+  }
+  grant.is_ambiguous = elections.size() > 1;
+  return grant;
 }
 
 // The term grows with each counter that would otherwise grow for ever. So max_term bounds them all,

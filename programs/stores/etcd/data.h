@@ -19,7 +19,7 @@ class Data {
   [[nodiscard]] std::optional<Time> next_timer() const;
 
   [[nodiscard]] json view() const;
-  [[nodiscard]] ServerId holder() const;
+  [[nodiscard]] Grant grant() const;
 
   Keys keys;
   Tree tree;

@@ -56,7 +56,7 @@ class EtcdStore final : public Store {
   explicit EtcdStore(const Options& options) : data_(options), explains_(options.explains) {}
 
   json view() override { return data_.view(); }
-  ServerId holder() override { return data_.holder(); }
+  Grant grant() override { return data_.grant(); }
   json take(const json& request) override { return data_.take(request); }
   [[nodiscard]] std::unique_ptr<Store> copy() const override {
     return std::make_unique<EtcdStore>(*this);

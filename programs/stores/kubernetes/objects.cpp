@@ -185,12 +185,12 @@ json Objects::write(const Target& target, json object, const std::optional<Manag
        without_metadata(object, resource.has_status) != without_metadata(old, resource.has_status)))
     metadata["generation"] = metadata.value("generation", 0) + 1;
   validate(target, object, old);
-  Stored next{object, "", stored.writer, applied.value_or(stored.managers)};
+  Stored next{object, "", stored.writer, applied.value_or(stored.managers), stored.renewed};
   if (!applied) next.managers.note_write(old, object);
   if (object == old && (!applied || next.managers == stored.managers)) return object;
   std::string old_holder;
   if (record_of(object, next.holder) != record_of(old, old_holder) || next.holder != stored.holder)
-    next.writer = caller;
+    std::tie(next.writer, next.renewed) = std::pair(caller, now);
   const bool ends = metadata.contains("deletionTimestamp") && !metadata.contains("finalizers");
   return commit(target, std::move(next), ends);
 }

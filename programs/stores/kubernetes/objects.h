@@ -15,6 +15,7 @@ struct Stored {
   std::string holder = {};      // The object is a lock, and names this holder.
   ServerId writer = no_server;  // This node has last taken or renewed that lock.
   Managers managers = {};
+  Time renewed{};  // The writer has taken or renewed the lock at this time.
 };
 using Version = std::shared_ptr<const Stored>;
 

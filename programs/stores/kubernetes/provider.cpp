@@ -22,10 +22,7 @@ class ApiServer final : public Store {
     const Stored* const lock = server_.held_lock();
     return {{"holder", lock == nullptr ? json() : json(lock->holder)}};
   }
-  ServerId holder() override {
-    const Stored* const lock = server_.held_lock();
-    return lock == nullptr ? no_server : lock->writer;
-  }
+  Grant grant() override { return server_.grant(); }
 
   json take(const json& request) override { return calls_.take(request); }
   [[nodiscard]] std::unique_ptr<Store> copy() const override {

@@ -82,6 +82,19 @@ const Stored* Server::held_lock() const {
   return first;
 }
 
+Grant Server::grant() const {
+  const Stored* const lock = held_lock();
+  if (lock == nullptr) return {};
+  Grant grant{lock->writer};
+  if (const json& seconds = member_at(lock->object, {"spec", "leaseDurationSeconds"});
+      seconds.is_number())
+    grant.left = lock->renewed + std::chrono::seconds(seconds.get<int>()) - objects_.now;
+  grant.is_ambiguous = std::ranges::count_if(objects_.all(), [](const auto& one) {
+                         return !one.second->holder.empty() && one.first.starts_with("leases.");
+                       }) > 1;
+  return grant;
+}
+
 std::string Server::label_of(std::string_view bytes) const {
   const http::Request request = http::request_in(bytes).value_or(http::Request());
   const std::optional<Target> target = resources_.target_of(request.path);

@@ -13,6 +13,7 @@ class Server {
 
   /// Returns the first lock that has a holder, or null.
   [[nodiscard]] const Stored* held_lock() const;
+  [[nodiscard]] Grant grant() const;
   [[nodiscard]] std::string label_of(std::string_view bytes) const;
   void serve(const Call& call, Effects& effects);
   void close(ConnectionId connection) { history_.close(connection); }

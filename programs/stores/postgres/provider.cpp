@@ -62,7 +62,7 @@ class PostgresStore final : public stores::Store {
   }
 
   json view() override { return simulation_->view(); }
-  ServerId holder() override { return simulation_->holder(); }
+  stores::Grant grant() override { return simulation_->grant(); }
   [[nodiscard]] std::optional<stores::Frame> frame_of(std::string_view written) const override {
     return first_request(written);
   }

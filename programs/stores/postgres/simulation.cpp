@@ -255,6 +255,7 @@ void Simulation::note(const Relay::Finished& finished, Client& client) {
       finished.tag.starts_with("SELECT") && tables.empty() && !statement.mentions("create");
   const bool is_empty =
       finished.tag.ends_with(" 0") && !finished.tag.starts_with("SELECT") && tables.size() == 1;
+  may_have_locks_ |= has_own_sql_ || statement.mentions("advisory");
   client.has_changed |= has_own_sql_ || statement.mentions("advisory") ||
                         !(is_query || is_empty || finished.tag == "BEGIN");
 }
@@ -323,25 +324,35 @@ void Simulation::end_stall(Client& client) {
 // Reading costs more than most statements, and most runs never ask for the view.
 void Simulation::note_change(ServerId writer) {
   is_stale_ = true;
+  are_locks_stale_ = may_have_locks_;
   if (explains_ || may_have_new_schema_ || view_.contains("holder")) read_changes(writer);
 }
 
-void Simulation::read_changes(ServerId writer) {
-  Database& database = server_->database;
-  Contents after{.latest = {.tables = contents_.latest.tables}};
-  is_stale_ = is_table_locked_ = false;
-  locker_ = no_server;
-  const Result locks = database.restorer().run(held_locks_sql).back();
+Simulation::Locks Simulation::read_locks() {
+  Locks all;
+  is_table_locked_ = are_locks_stale_ = false;
+  locks_ = {};
+  const Result locks = server_->database.restorer().run(held_locks_sql).back();
   for (const std::vector<Text>& row : locks.rows) {
     const auto owner = std::ranges::find(clients_, std::stoi(row[0].value()), [](const auto& one) {
       return one.second.relay.backend->pid();
     });
     is_table_locked_ |= row[2] == "relation";
     if (owner == clients_.end() || row[2] == "relation") continue;
-    after.advisory_locks.emplace_back(row[1].value(), owner->second.name);
-    if (locker_ == no_server && row[3] == "ExclusiveLock") locker_ = owner->second.node;
+    all.emplace_back(row[1].value(), owner->second.name);
+    if (row[3] != "ExclusiveLock") continue;
+    locks_.is_ambiguous |= locks_.holder != no_server;
+    locks_.sessions.insert(locks_.holder = owner->second.node);
   }
-  std::ranges::sort(after.advisory_locks);
+  std::ranges::sort(all);
+  return all;
+}
+
+void Simulation::read_changes(ServerId writer) {
+  Database& database = server_->database;
+  Contents after{.latest = {.tables = contents_.latest.tables}};
+  is_stale_ = false;
+  after.advisory_locks = read_locks();
   if (!is_table_locked_) {
     const Schema& schema = database.latest_schema();
     has_own_sql_ = schema.has_own_sql;
@@ -392,11 +403,17 @@ const json& Simulation::view() {
   return view_;
 }
 
-ServerId Simulation::holder() {
-  if (!view().contains("holder")) return locker_;
-  const json& holder = view_["holder"];
+// An open transaction may hold a lock on a row or a table, which also goes with its connection.
+stores::Grant Simulation::grant() {
+  if (are_locks_stale_) (void)read_locks();
+  stores::Grant grant = locks_;
+  for (const auto& [id, client] : clients_) {
+    if (!client.relay.is_idle() && !client.relay.is_busy()) grant.sessions.insert(client.node);
+  }
+  if (!view_.contains("holder")) return grant;
+  const json& holder = view().at("holder");
   const bool is_free = holder.is_null() || holder == json("") || holder == false;
-  return is_free || !writers_.contains(holder) ? no_server : writers_[holder];
+  return {is_free || !writers_.contains(holder) ? no_server : writers_[holder], {}, grant.sessions};
 }
 
 }  // namespace scrutineer::postgres

@@ -45,7 +45,7 @@ class Simulation {
   ~Simulation();
 
   [[nodiscard]] const nlohmann::json& view();
-  [[nodiscard]] ServerId holder();
+  [[nodiscard]] stores::Grant grant();
   [[nodiscard]] std::string label_of(stores::ConnectionId id, std::string_view request) const;
   void serve(const stores::Call& call);
   void close(stores::ConnectionId id);
@@ -80,6 +80,8 @@ class Simulation {
   void end_stall(Client& client);
 
   void note_change(ServerId writer);
+  using Locks = decltype(Contents::advisory_locks);
+  Locks read_locks();
   void read_changes(ServerId writer);
   void read_view(ServerId writer);
 
@@ -102,7 +104,8 @@ class Simulation {
   nlohmann::json view_;
   bool view_ages_ = false;
   stores::Time viewed_at_{};
-  ServerId locker_ = no_server;
+  stores::Grant locks_;  // The advisory locks say this.
+  bool may_have_locks_ = false, are_locks_stale_ = false;
   std::map<nlohmann::json, ServerId> writers_;  // The keys are values of the view's `holder`.
 };
 

@@ -51,6 +51,14 @@ const Key* Keyspace::lease() const {
 
 ServerId Keyspace::holder() const { return lease() == nullptr ? no_server : lease()->writer; }
 
+stores::Grant Keyspace::grant() const {
+  stores::Grant grant{holder()};
+  if (lease() != nullptr && lease()->left) grant.left = std::chrono::milliseconds(*lease()->left);
+  grant.is_ambiguous =
+      std::ranges::count_if(keys, [&](auto& one) { return may_be_lease(one); }) > 1;
+  return grant;
+}
+
 Keyspace::Outcome Keyspace::apply(const Call& call, const Keys& written) {
   Outcome outcome;
   const Counters before = setup.protects && !written.empty() ? counters() : Counters();

@@ -12,6 +12,7 @@
 
 #include "model/servers.h"
 #include "programs/stores/redis/resp.h"
+#include "programs/stores/store.h"
 
 namespace scrutineer::redis {
 
@@ -59,6 +60,7 @@ class Keyspace {
   Keys pass(Milliseconds time, Milliseconds least);
 
   [[nodiscard]] ServerId holder() const;
+  [[nodiscard]] stores::Grant grant() const;
   [[nodiscard]] nlohmann::json view() const;
   [[nodiscard]] nlohmann::json state() const;
 

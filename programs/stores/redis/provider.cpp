@@ -40,7 +40,7 @@ class RedisStore final : public stores::Store {
   }
 
   json view() override { return calls_.keyspace.view(); }
-  ServerId holder() override { return calls_.keyspace.holder(); }
+  stores::Grant grant() override { return calls_.keyspace.grant(); }
   json take(const json& request) override { return calls_.take(request); }
   [[nodiscard]] std::unique_ptr<Store> copy() const override {
     return std::make_unique<RedisStore>(*this);

@@ -33,6 +33,11 @@ def all_waits() -> list[str]:
     return list(dict.fromkeys(text for _, text in sorted(found)))[:TEXTS_MAX]
 
 
+def thread_count() -> int:
+    """Counts the tasks and timers of event loops too."""
+    return sum(1 for strand in Scheduler.strands.values() for _ in waits_in(strand))
+
+
 def spins() -> list[Json]:
     """Returns the member `spins` of a simulation's answer."""
     return [{"file": os.path.abspath(one.frame.f_code.co_filename), "line": one.line,

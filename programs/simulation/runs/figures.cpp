@@ -1,0 +1,206 @@
+#include "programs/simulation/runs/figures.h"
+
+#include <algorithm>
+#include <cmath>
+
+#include "explorer/walks/numbered_runs.h"
+#include "programs/simulation/runs/worst_case.h"
+
+namespace scrutineer::simulation {
+namespace {
+
+// Margins are multiples of a round time, which is at most a tenth of the lease.
+Time step_of_margins(const Setup& setup, Time election) {
+  if (setup.has_ticks()) return tick_time;
+  const Time most = std::min(setup.terms->length, election * 3 / 2) / 10;
+  for (Time power = std::chrono::seconds(100);; power /= 10) {
+    for (const int factor : {5, 2, 1}) {
+      if (power * factor <= most || power * factor <= std::chrono::milliseconds(10))
+        return power * factor;
+    }
+  }
+}
+
+class MarginMeasurer {
+ public:
+  MarginMeasurer(const Setup& setup, Time election, const Request& request, std::size_t k,
+                 const Deadline& deadline)
+      : setup_(setup),
+        election_(election),
+        request_(request),
+        fault_(faults_of_time.at(k)),
+        name_(figure_rows.at(k).name),
+        deadline_(deadline) {}
+
+  Measurement run() && {
+    if (request_.kept.contains(name_))
+      (void)first_overlap(setup_.time_of(request_.kept.at(name_)), 0);
+    if (request_.seeks_margins) seek();
+    return std::move(result_);
+  }
+
+ private:
+  // A bisection with few runs gives an upper bound. Many runs then confirm it, or lower it.
+  void seek() {
+    const Time longest = std::min(2 * election_, drift_max * setup_.tick());
+    const auto top = longest / step_;
+    auto low = Time::rep{0}, high = top + 1;
+    while (high - low > 1) {
+      const auto middle = (low + high) / 2;
+      (has_overlap(middle * step_, 0) || has_overlap(middle * step_, 1) ? high : low) = middle;
+    }
+    // A gate takes fewer runs, so that it seldom finds what the sweep has missed.
+    constexpr int spare_runs = 8;
+    while (high > 1) {
+      const auto failing = first_overlap((high - 1) * step_, high > top ? 0 : spare_runs);
+      if (!failing) break;
+      high = *failing / step_;
+    }
+    result_.figures[name_] = setup_.seconds((high - 1) * step_);
+    if (high <= top) result_.overlaps_at[name_] = setup_.seconds(high * step_);
+    result_.overlaps.clear();
+  }
+
+  // Returns a length up to `margin` that breaks the lease. A call that is slower than its timeout
+  // merely fails, so a shorter one may do more harm.
+  std::optional<Time> first_overlap(Time margin, int spare_runs) {
+    constexpr int runs_at_margin = 16, runs_below = 3;
+    for (Time less = step_; less < margin && fault_ == Fault::slow_call;
+         less += std::max(less / step_ / 2, Time::rep{1}) * step_) {
+      for (int k = 0; k < runs_below; ++k) {
+        if (has_overlap(less, k)) return less;
+      }
+    }
+    for (int k = 0; k < runs_at_margin + spare_runs && margin > Time(); ++k) {
+      if (has_overlap(margin, k)) return margin;
+    }
+    return std::nullopt;
+  }
+
+  // Other bugs are left to the usual runs, and may have been accepted.
+  bool has_overlap(Time length, int number) {
+    Lengths lengths;
+    lengths[fault_] = length;
+    const auto setup = std::make_shared<const Setup>(setup_.demanding(lengths));
+    Cluster cluster(*setup, deadline_);
+    cause_worst_case(cluster, election_, hash_of(request_.seed, fault_, length.count(), number),
+                     lengths);
+    const auto found = std::ranges::find(cluster.violations, setup->overlap_property.value(),
+                                         &Violation::property);
+    if (found == cluster.violations.end() ||
+        cluster.overlaps->bug->symptom != OverlapWatch::outlasts_lease)
+      return false;
+    result_.overlaps = {{setup, std::move(cluster.steps), *found}};
+    return true;
+  }
+
+  const Setup& setup_;
+  const Time election_;
+  const Request& request_;
+  const Fault fault_;
+  const std::string_view name_;
+  const Deadline& deadline_;
+  const Time step_ = step_of_margins(setup_, election_);
+  Measurement result_;
+};
+
+// Returns whether the condition was met in time.
+bool run_until(Driver& driver, int elections, FunctionRef<bool()> is_met) {
+  const Time end = driver.cluster.now + elections * driver.election;
+  while (!is_met() && driver.may_go_on() && driver.advance(end)) {
+  }
+  return is_met();
+}
+
+// A stopped node stays down, as in a deployment that replaces it later.
+std::optional<Time> failover_after_stop(Driver& driver) {
+  Cluster& cluster = driver.cluster;
+  driver.start_all();
+  const ServerId leader = await_single_leader(driver);
+  if (leader == no_server || !driver.terminate(leader)) return std::nullopt;
+  const Time begin = cluster.now;
+  const bool is_replaced = run_until(driver, 4, [&] {
+    const bool has_ended =
+        !cluster[leader].is_up || cluster.statuses[at(leader)].role == recovery::Role::exited;
+    if (has_ended && driver.conditions().down.is_empty())
+      driver.impose({{ServerSet::only(leader)}});
+    return cluster.leader_changes > 0;
+  });
+  return is_replaced ? std::optional(cluster.now - begin) : std::nullopt;
+}
+
+double calls_a_minute(Driver& driver) {
+  const Cluster& cluster = driver.cluster;
+  driver.start_all();
+  (void)await_single_leader(driver);
+  const auto [calls, begin] = std::pair(cluster.sent(), cluster.now);
+  (void)run_until(driver, 4, [] { return false; });
+  const double minutes = cluster.setup.seconds(std::max(cluster.now - begin, Time(1))) / 60;
+  return std::ceil(static_cast<double>(cluster.sent() - calls) / minutes);
+}
+
+// One node loses and regains the lease. Its first terms may start threads that later ones share.
+double leaked_threads(Driver& driver) {
+  constexpr int first_terms = 2, counted_terms = 4;
+  Cluster& cluster = driver.cluster;
+  driver.start_all();
+  for (ServerId i = 2; i <= cluster.setup.servers; ++i) driver.impose({{ServerSet::only(i)}});
+  std::int64_t first = 0;
+  for (int term = 0; term < first_terms + counted_terms; ++term) {
+    (void)driver.cause(1, {Trouble::Form::refused, 2 * driver.election});
+    (void)run_until(driver, 3, [] { return false; });
+    (void)run_until(driver, 3, [&] { return cluster.leads(1); });
+    if (term + 1 == first_terms) first = cluster.threads(1);
+  }
+  const std::int64_t each = std::max<std::int64_t>(cluster.threads(1) - first, 0) / counted_terms;
+  return static_cast<double>(each);
+}
+
+Figures costs_of(const Setup& setup, Time election, const Deadline& deadline) {
+  constexpr int stops = 8;
+  const Setup unbounded = setup.demanding({});
+  Figures all;
+  std::uint64_t seed = 0;
+  const auto with_cluster = [&](FunctionRef<void(Driver&)> work) {
+    Cluster cluster(unbounded, deadline);
+    cluster.leave_bounds();
+    work(*fault_free_driver(cluster, election, ++seed));
+  };
+  with_cluster([&](Driver& driver) { all["calls_a_minute"] = calls_a_minute(driver); });
+  with_cluster([&](Driver& driver) { all["leaked_threads"] = leaked_threads(driver); });
+  Durations times;
+  for (std::uint64_t k = 0; k < stops && times.count() == k && setup.servers > 1; ++k) {
+    with_cluster([&](Driver& driver) {
+      if (const auto time = failover_after_stop(driver)) times.add(setup.seconds(*time));
+    });
+  }
+  if (times.count() > 0) all["failover_after_stop"] = times.worst();
+  return all;
+}
+
+}  // namespace
+
+Measurement measure_figures(const Setup& setup, const Baseline& baseline, const Request& request,
+                            Workers& workers, const Deadline& deadline) {
+  SCRUTINEER_REQUIRES(setup.terms.has_value());
+  std::array<Measurement, faults_of_time.size() + 1> parts;
+  NumberedRuns batch(parts.size());
+  (void)batch.take(workers, [&](std::size_t k) {
+    if (k == faults_of_time.size()) {
+      parts.at(k).figures = costs_of(setup, baseline.election, deadline);
+    } else if (setup.overlap_property && setup.servers > 1) {
+      parts.at(k) = MarginMeasurer(setup, baseline.election, request, k, deadline).run();
+    }
+    return false;
+  });
+  Measurement all;
+  for (std::size_t k = 0; k < parts.size(); ++k) {
+    batch.rethrow(k);
+    all.figures.merge(parts.at(k).figures);
+    all.overlaps_at.merge(parts.at(k).overlaps_at);
+    std::ranges::move(parts.at(k).overlaps, std::back_inserter(all.overlaps));
+  }
+  return all;
+}
+
+}  // namespace scrutineer::simulation

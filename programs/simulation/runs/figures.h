@@ -1,0 +1,30 @@
+// Measures the figures of a lease (`checks/subject/simulator.h`), each in runs of its own.
+#pragma once
+
+#include <memory>
+#include <vector>
+
+#include "explorer/base/workers.h"
+#include "programs/simulation/runs/baseline.h"
+
+namespace scrutineer::simulation {
+
+struct Measurement {
+  /// This run has two leaders within a margin that the request keeps. Only its own setup says so.
+  struct Overlap {
+    std::shared_ptr<const Setup> setup;
+    Steps steps;
+    Violation violation;
+  };
+
+  Figures figures, overlaps_at;  // See `Tally`.
+  std::vector<Overlap> overlaps;
+};
+
+/// The arguments decide the result, for any number of threads. Throws what a cluster throws.
+/// REQUIRES: the setup has terms.
+[[nodiscard]] Measurement measure_figures(const Setup& setup, const Baseline& baseline,
+                                          const Request& request, Workers& workers,
+                                          const Deadline& deadline);
+
+}  // namespace scrutineer::simulation
