@@ -20,9 +20,9 @@ target_sources(scrutineer_nodes PRIVATE
   wire/replies.cpp wire/request.cpp wire/sites.cpp wire/sorted_text.cpp
   wire/spawn.cpp wire/wire.cpp)
 
-target_sources(scrutineer_stores PRIVATE stores/http.cpp stores/party.cpp stores/private_server.cpp stores/store_list.cpp)
-target_sources(scrutineer_stores PRIVATE stores/protobuf.cpp)
-target_sources(scrutineer_stores PRIVATE stores/first_bytes.cpp)
+target_sources(scrutineer_stores PRIVATE
+  stores/first_bytes.cpp stores/http.cpp stores/party.cpp stores/private_server.cpp
+  stores/protobuf.cpp stores/store_list.cpp)
 
 target_sources(scrutineer_kubernetes PRIVATE
   stores/kubernetes/calls.cpp stores/kubernetes/encoding.cpp stores/kubernetes/history.cpp

@@ -3,11 +3,13 @@
 #include <charconv>
 
 #include <fmt/format.h>
+#include <boost/algorithm/string/case_conv.hpp>
 #include <boost/beast/http/parser.hpp>
 #include <boost/beast/http/string_body.hpp>
 
 #include "model/kit/condition.h"
 #include "model/user_text.h"
+#include "programs/wire/wire.h"
 
 namespace scrutineer::stores::http {
 
@@ -91,11 +93,8 @@ std::optional<Request> request_in(std::string_view written) {
   request.method = std::string(message.method_string());
   request.path = unescaped(take_until(target, '?'), '+');
   request.query = parameters_of(target);
-  for (const auto& field : message) {
-    std::string name(field.name_string());
-    for (char& letter : name) letter = static_cast<char>(std::tolower(letter));
-    request.headers.emplace(name, std::string(field.value()));
-  }
+  for (const auto& field : message)
+    request.headers.emplace(boost::to_lower_copy(std::string(field.name_string())), field.value());
   request.keeps_alive = message.keep_alive();
   request.body = std::move(message.body());
   return request;
@@ -111,6 +110,8 @@ std::string response(int status, std::string_view content_type, std::string_view
   return fmt::format("{}Content-Length: {}\r\n\r\n{}", head(status, content_type, headers),
                      body.size(), body);
 }
+
+std::string line_of(const nlohmann::json& body) { return node::text_of_json(body) + '\n'; }
 
 std::string stream_head(int status, std::string_view content_type, std::string_view headers) {
   return head(status, content_type, headers) + "Transfer-Encoding: chunked\r\n\r\n";

@@ -34,6 +34,8 @@ struct Request {
 /// Each line of `headers` ends with "\r\n".
 [[nodiscard]] std::string response(int status, std::string_view content_type, std::string_view body,
                                    std::string_view headers = {});
+/// Returns the text of a body, or of one message of a stream.
+[[nodiscard]] std::string line_of(const nlohmann::json& body);
 /// Begins a response whose body follows in chunks.
 [[nodiscard]] std::string stream_head(int status, std::string_view content_type,
                                       std::string_view headers = {});

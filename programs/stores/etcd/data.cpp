@@ -35,16 +35,16 @@ json Data::take(const json& request) {
   if (request.at("type") == "start") answer["renews"] = false;
   if (request.at("type") == "tick") advance(keys.now + tick_);
   if (request.at("type") == "deliver") {
-    const auto node = static_cast<ServerId>(request.at("src").get<std::string>().back() - '0');
+    const ServerId caller = node::server_named(request.at("src").get<std::string>());
     const auto run = [&](std::string_view method, const json& message, int grant) {
       const auto lease = keys.leases.find(number_in(message, "ID"));
       if (method == "LeaseKeepAlive" && lease != keys.leases.end() &&
           lease->second.end < keys.now + std::chrono::seconds(lease->second.ttl) &&
           !keys.keys_of(lease->first).empty())
         answer["renews"] = true;
-      return serve(method, message, node, grant);
+      return serve(method, message, caller, grant);
     };
-    json reply = reply_in_search(request.at("body"), node, keys, run);
+    json reply = reply_in_search(request.at("body"), caller, keys, run);
     answer["send"].push_back({{"dest", request.at("src")}, {"body", std::move(reply)}});
   }
   answer["state"] = state_in_search(keys, tick_);
@@ -131,14 +131,13 @@ json Data::view() const {
                {"keys", json::object()}};
   if (keys.fence.is_on()) view["write_term"] = keys.fence.write_term;
   for (const auto& [key, one] : keys.live) {
-    const std::string name =
-        json::parse(json(key).dump(-1, ' ', false, json::error_handler_t::replace));
+    const std::string name = json::parse(node::text_of_json(key));
     view["keys"][name] = text_on_wire(one.value);
   }
   for (const std::string& name : nodes_) {
     Time end{};
     for (const auto& [id, one] : keys.leases) {
-      if (one.node == name.back() - '0') end = std::max(end, one.end);
+      if (one.node == node::server_named(name)) end = std::max(end, one.end);
     }
     view[name + "_ttl"] = ticks_until(end);
   }

@@ -25,7 +25,7 @@ json operation_of(std::string_view method, const json& request) {
 }
 
 const json& branch_of(const json& operation, const char* name) {
-  return list_in(list_in(operation, "request_txn"), name);
+  return member_of(member_of(operation, "request_txn"), name);
 }
 
 void require_key(const json& request) {
@@ -41,8 +41,8 @@ void validate(const json& operation, std::ptrdiff_t room) {
     throw Error(Error::invalid_argument, "value is provided");
   if (request.value("ignore_lease", false) && number_in(request, "lease") != 0)
     throw Error(Error::invalid_argument, "lease is provided");
-  const json &tests = list_in(request, "compare"), &success = list_in(request, "success"),
-             &failure = list_in(request, "failure");
+  const json &tests = member_of(request, "compare"), &success = member_of(request, "success"),
+             &failure = member_of(request, "failure");
   room -= std::max({std::ssize(tests), std::ssize(success), std::ssize(failure)});
   if (room < 0) throw Error(Error::invalid_argument, "too many operations in txn request");
   std::ranges::for_each(tests, require_key);
@@ -104,12 +104,6 @@ std::strong_ordering compare(const Entry& a, const Entry& b, std::string_view ta
 }  // namespace
 
 Number number_in(const json& message, const char* name) { return message.value(name, Number{0}); }
-
-const json& list_in(const json& message, const char* name) {
-  static const json none = json::array();
-  const auto found = message.find(name);
-  return found == message.end() ? none : *found;
-}
 
 Span Span::of(const json& request) {
   return {request.value("key", ""), request.value("range_end", "")};
@@ -186,7 +180,7 @@ json Keys::events(const json& watch, Number from) const {
   json all = json::array();
   for (auto one = std::ranges::lower_bound(history, from, {}, &Entry::modified);
        one != history.end(); ++one) {
-    const json& filters = list_in(watch, "filters");
+    const json& filters = member_of(watch, "filters");
     if (!span.has(one->key) ||
         std::count(filters.begin(), filters.end(), one->exists() ? "NOPUT" : "NODELETE") > 0)
       continue;
@@ -261,7 +255,7 @@ void Keys::choose_branches(json& operation, std::vector<const json*>& chosen) co
   if (!operation.contains("request_txn")) return chosen.push_back(&operation);
   json& txn = operation.front();
   const bool succeeds =
-      std::ranges::all_of(list_in(txn, "compare"), [&](const json& one) { return holds(one); });
+      std::ranges::all_of(member_of(txn, "compare"), [&](const json& one) { return holds(one); });
   txn["succeeded"] = succeeds;
   for (json& one : txn[succeeds ? "success" : "failure"]) choose_branches(one, chosen);
 }

@@ -7,19 +7,18 @@
 #include <map>
 #include <stdexcept>
 
-#include <nlohmann/json.hpp>
-
 #include "programs/stores/etcd/fencing.h"
 #include "programs/stores/store.h"
+#include "programs/wire/reading.h"
 
 namespace scrutineer::stores::etcd {
 
 using nlohmann::json;
+using node::member_of;
 using Number = std::int64_t;
 
-/// These return the default of a member that the message lacks.
+/// Returns 0 if the message lacks the member.
 [[nodiscard]] Number number_in(const json& message, const char* name);
-[[nodiscard]] const json& list_in(const json& message, const char* name);
 
 /// One of the server's errors. Its text lacks the prefix "etcdserver: ".
 struct Error : std::runtime_error {

@@ -207,7 +207,7 @@ json gateway_form_of(const json& response) {
 std::string request_label(std::string_view method, const json& request) {
   std::string label(method);
   const auto add = [&](const char* word, const char* member, auto label_of) {
-    if (const json& list = list_in(request, member); !list.empty())
+    if (const json& list = member_of(request, member); !list.empty())
       label += word + joined(list, label_of);
   };
   add(" if ", "compare", comparison_label);

@@ -11,13 +11,11 @@
 namespace scrutineer::stores::etcd {
 namespace {
 
+using http::line_of;
+
 // Clients compare this with their own. The behaviour is that of 3.4, with which tests compare it.
 constexpr const char* server_version = "3.7.0";
 constexpr std::string_view json_type = "application/json";
-
-std::string line_of(const json& body) {
-  return body.dump(-1, ' ', false, json::error_handler_t::replace) + "\n";
-}
 
 // Returns null for a method whose response depends on the data. Any password is right.
 json fixed_response(std::string_view method, std::string_view address) {

@@ -67,14 +67,14 @@ json reply_of(const json& call, const json& response) {
                 {"more", response.value("more", false)},
                 {"ttl", type == "TimeToLive" ? number_in(response, "grantedTTL") : ttl}};
   for (const char* name : {"kvs", "prev_kvs"}) {
-    for (const json& one : list_in(response, name)) reply["keys"].push_back(entry_on_wire(one));
+    for (const json& one : member_of(response, name)) reply["keys"].push_back(entry_on_wire(one));
   }
   if (response.contains("prev_kv")) reply["keys"].push_back(entry_on_wire(response["prev_kv"]));
-  for (const json& one : list_in(response, "keys"))
+  for (const json& one : member_of(response, "keys"))
     reply["keys"].push_back({{"key", text_on_wire(one)}});
-  for (const json& one : list_in(response, "leases")) reply["leases"].push_back(one.at("ID"));
+  for (const json& one : member_of(response, "leases")) reply["leases"].push_back(one.at("ID"));
   const bool is_yes = response.value("succeeded", type != "KeepAlive" || ttl > 0);
-  for (const json& one : list_in(response, "responses")) {
+  for (const json& one : member_of(response, "responses")) {
     const json& part = call.at(is_yes ? "then" : "else").at(reply["replies"].size());
     reply["replies"].emplace_back(reply_of(part, one.front()))["to"] = part.at("type");
   }

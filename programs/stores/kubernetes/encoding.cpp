@@ -134,10 +134,6 @@ std::string in_envelope(std::string_view api, std::string_view kind, const std::
 
 }  // namespace
 
-std::string text_of_body(const json& value) {
-  return value.dump(-1, ' ', false, json::error_handler_t::replace) + '\n';
-}
-
 std::string format_of(const http::Request& request) {
   const std::string type = request.header("content-type");
   return type.substr(0, type.find(';'));
@@ -193,7 +189,7 @@ json Encoder::prepared(json object) const {
 
 std::string Encoder::object(const json& object) const {
   const json ready = prepared(object);
-  if (!is_protobuf_) return text_of_body(ready);
+  if (!is_protobuf_) return http::line_of(ready);
   const std::string kind = text_at(ready, {"kind"});
   return in_envelope(text_at(ready, {"apiVersion"}), kind,
                      schema().encode(kind == "Status" ? kind : message_of(resource_), ready));
@@ -209,7 +205,7 @@ std::string Encoder::list(const std::vector<const json*>& items, json metadata) 
     all["items"].push_back(is_protobuf_ ? json(schema().encode(message_of(resource_), ready))
                                         : ready);
   }
-  if (!is_protobuf_) return text_of_body(all);
+  if (!is_protobuf_) return http::line_of(all);
   return in_envelope(resource_.api, resource_.kind + "List", schema().encode("List", all));
 }
 

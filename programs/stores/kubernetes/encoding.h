@@ -38,6 +38,4 @@ class Encoder {
   bool has_only_metadata_ = false;
 };
 
-[[nodiscard]] std::string text_of_body(const json& value);
-
 }  // namespace scrutineer::stores::kubernetes

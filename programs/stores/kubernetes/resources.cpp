@@ -4,6 +4,7 @@
 
 #include <fmt/format.h>
 #include <re2/re2.h>
+#include <boost/algorithm/string/case_conv.hpp>
 
 namespace scrutineer::stores::kubernetes {
 namespace {
@@ -24,11 +25,6 @@ constexpr const char* built_in_kinds = R"(
   rbac.authorization.k8s.io/v1 ClusterRole^ ClusterRoleBinding^ Role RoleBinding
   storage.k8s.io/v1 StorageClass^)";
 
-std::string lower_case(std::string text) {
-  for (char& letter : text) letter = static_cast<char>(std::tolower(letter));
-  return text;
-}
-
 const std::vector<Resource>& built_in_resources() {
   static const std::vector<Resource> all = [] {
     std::vector<Resource> found;
@@ -39,7 +35,7 @@ const std::vector<Resource>& built_in_resources() {
         continue;
       }
       const std::string kind = word.substr(0, word.find_first_of("*^"));
-      std::string plural = lower_case(kind);
+      std::string plural = boost::to_lower_copy(kind);
       if (plural.ends_with('y')) plural.replace(plural.size() - 1, 1, "ie");
       plural += plural.ends_with("ss") ? "es" : plural.ends_with('s') ? "" : "s";
       found.push_back({api, plural, kind, !word.ends_with('^'), word.find('*') != word.npos});
@@ -55,7 +51,7 @@ json resource_list(const std::vector<Resource>& all, std::string_view api) {
     if (one.api != api) continue;
     json entry = {
         {"name", one.plural},
-        {"singularName", lower_case(one.kind)},
+        {"singularName", boost::to_lower_copy(one.kind)},
         {"namespaced", one.is_namespaced},
         {"kind", one.kind},
         {"verbs",

@@ -11,7 +11,7 @@ namespace scrutineer::stores::kubernetes {
 namespace {
 
 Output output_of(const Rejection& rejection) {
-  return {0, http::response(rejection.code, "application/json", text_of_body(rejection.status())),
+  return {0, http::response(rejection.code, "application/json", http::line_of(rejection.status())),
           fmt::format("{} {}", rejection.code, rejection.reason)};
 }
 
@@ -28,7 +28,7 @@ Output answer_without_objects(const Resources& resources, const std::string& pat
   if (path == "/healthz" || path == "/livez" || path == "/readyz")
     return {0, http::response(200, "text/plain; charset=utf-8", "ok"), "200"};
   if (const json found = resources.discovery(path); !found.is_null())
-    return {0, http::response(200, "application/json", text_of_body(found)), "200"};
+    return {0, http::response(200, "application/json", http::line_of(found)), "200"};
   if (path.starts_with("/apis/"))
     throw Rejection(404, "NotFound", "the server could not find the requested resource");
   throw kit::Refusal(fmt::format(

@@ -2,7 +2,7 @@
 
 #include <ctime>
 
-#include <fmt/format.h>
+#include <fmt/chrono.h>
 #include <re2/re2.h>
 
 #include "programs/stores/protobuf.h"
@@ -53,11 +53,7 @@ void normalise_lease(json& spec) {
 
 std::string text_of_time(Time time, bool has_decimals) {
   const auto seconds = std::chrono::floor<std::chrono::seconds>(time);
-  const std::time_t whole = seconds.count();
-  std::tm date{};
-  gmtime_r(&whole, &date);
-  return fmt::format("{:04}-{:02}-{:02}T{:02}:{:02}:{:02}{}Z", date.tm_year + 1900, date.tm_mon + 1,
-                     date.tm_mday, date.tm_hour, date.tm_min, date.tm_sec,
+  return fmt::format("{:%FT%T}{}Z", fmt::gmtime(seconds.count()),
                      has_decimals ? fmt::format(".{:06}", (time - seconds).count()) : "");
 }
 

@@ -10,8 +10,8 @@ namespace scrutineer::redis {
 
 class Calls {
  public:
-  /// The pool and the setup must outlive this object. Without `is_search`, the calls come from a
-  /// stored simulation, which may read the date.
+  /// The pool must outlive this object. Without `is_search`, the calls come from a stored
+  /// simulation, which may read the date.
   Calls(Pool& pool, const Setup& setup, bool is_search)
       : keyspace(setup), pool_(pool), is_search_(is_search) {}
 

@@ -51,8 +51,7 @@ class Keyspace {
     std::optional<bool> write = {};  // If the call names the protected key: has it written it?
   };
 
-  /// The setup must outlive this object.
-  explicit Keyspace(const Setup& options) : setup(options) {}
+  explicit Keyspace(Setup options) : setup(std::move(options)) {}
 
   /// Takes the keys that a call has written.
   Outcome apply(const Call& call, const Keys& written);
@@ -64,7 +63,7 @@ class Keyspace {
   [[nodiscard]] nlohmann::json view() const;
   [[nodiscard]] nlohmann::json state() const;
 
-  const Setup& setup;
+  const Setup setup;
   Keys keys;
 
  private:

@@ -33,8 +33,8 @@ Setup setup_of(const Options& options) try {
 
 class RedisStore final : public stores::Store {
  public:
-  RedisStore(Pool& pool, const Setup& setup, const Options& options)
-      : calls_(pool, setup, options.use == Options::Use::search) {
+  RedisStore(Pool& pool, const Options& options)
+      : calls_(pool, setup_of(options), options.use == Options::Use::search) {
     if (options.use == Options::Use::sockets)
       sessions_ = std::make_shared<Sessions>(pool, calls_.keyspace, effects, options.explains);
   }
@@ -78,7 +78,7 @@ class RedisStore final : public stores::Store {
 class RedisProvider final : public stores::Provider {
  public:
   std::unique_ptr<stores::Store> start(const Options& options) override {
-    return std::make_unique<RedisStore>(pool_, setup_for(options), options);
+    return std::make_unique<RedisStore>(pool_, options);
   }
 
   std::vector<std::string> assumptions(const Options& /*options*/) override {
@@ -87,16 +87,7 @@ class RedisProvider final : public stores::Provider {
   }
 
  private:
-  const Setup& setup_for(const Options& options) {
-    const std::lock_guard lock(mutex_);
-    const auto known = setups_.find(options.hello);
-    if (known != setups_.end()) return known->second;
-    return setups_[options.hello] = setup_of(options);
-  }
-
   Pool pool_;
-  std::mutex mutex_;
-  std::map<std::string, Setup> setups_;  // The key is a hello.
 };
 
 }  // namespace
