@@ -37,12 +37,6 @@ func (absentStore) Tick()                            {}
 func (absentStore) State() any                       { return nil }
 func (absentStore) View() jsonbuf.Object             { return nil }
 
-// Unsupported is the reply to a call that a Backend cannot simulate. The caller then refuses the
-// code, so that the message has the user's line.
-type Unsupported struct {
-	Why string `json:"unplayable"`
-}
-
 var notInNames = regexp.MustCompile(`^[^A-Za-z]+|[^A-Za-z0-9]+`)
 
 // ShowKey adds a key to a Backend's view, under a name that an expression can use: /locks/leader

@@ -90,7 +90,7 @@ func Ask(ctx context.Context, verb string, call, reply any) error {
 	if err != nil {
 		return err
 	}
-	return decodeReply(body, reply)
+	return json.Unmarshal(body, reply)
 }
 
 // AskOn is like Ask for a call with this name, which is that of its connection, if it has one. With
@@ -210,14 +210,6 @@ func NoteServed(name string, wasServed bool) {
 	if c := live.calls[name]; c != nil {
 		c.wasServed = wasServed
 	}
-}
-
-func decodeReply(body []byte, reply any) error {
-	var refusal Unsupported
-	if bytes.HasPrefix(body, []byte(`{"unplayable":`)) && json.Unmarshal(body, &refusal) == nil {
-		sched.Refuse(refusal.Why)
-	}
-	return json.Unmarshal(body, reply)
 }
 
 // Deliver hands the store's reply to the named call, unless the node has abandoned that call. The

@@ -45,7 +45,6 @@ func (o Options) Protects(key string) bool {
 type Client struct {
 	Name       string         // An adapter selects the client with sim.UseNAME.
 	NewBackend func() Backend // NewBackend is nil if Scrutineer itself plays the store.
-	Sockets    bool           // A simulation runs the whole client, in a build of its own.
 	Tick       time.Duration  // Tick is the default of Options.Tick; 0 means a second.
 	Prepare    func(Options)  // Prepare, if set, may refuse the options and declare settings.
 	Assumes    []string
@@ -58,8 +57,8 @@ type Client struct {
 
 	// LacksClient, if set, may report that the code links no client that could run whole.
 	LacksClient func() bool
-	// Announce, if set, adds members to the answer to hello.
-	Announce func(hello jsonbuf.Object)
+	// Describe, if set, returns the options of the store that Scrutineer plays; see docs/wire.md.
+	Describe func(Options) jsonbuf.Object
 
 	// CallLetters gives the background calls of some types a letter in their names. Otherwise states
 	// would differ in whether a background call or another call has begun first.
@@ -98,9 +97,6 @@ func Use(name string, chosen Options) {
 		}
 	}
 	sched.RefuseIf(chosen.check(client))
-	if client.LacksClient != nil && client.LacksClient() && !program.Build.HasWholeClients {
-		client.Sockets = false
-	}
 	active, options, grid = client, chosen, clock.Grid{Tick: chosen.Tick, ChosenBy: "sim.Use" + name}
 	clock.UseTicks(clock.TickOptions{Grid: grid, Memory: usualMemory()})
 	state.LeaveOut(client.LeaveOut...)
@@ -109,7 +105,7 @@ func Use(name string, chosen Options) {
 		errorTexts = append(errorTexts, node.SocketErrors...)
 		random.SampleJitter()
 	} else {
-		node.HasSecondBuild = client.Sockets
+		node.HasSecondBuild = !client.isBuiltIn && (client.LacksClient == nil || !client.LacksClient())
 		random.ExploreJitter(grid)
 	}
 	node.SetStoreErrors(append(errorTexts, client.ErrorTexts...))
@@ -151,7 +147,9 @@ func IsInUse() bool { return active.Name != "" }
 func Name() string { return active.Name }
 
 // HasSockets reports whether a simulation runs the store's client whole.
-func HasSockets() bool { return active.Sockets }
+func HasSockets() bool {
+	return node.HasSecondBuild || program.Build.HasWholeClients && IsInUse() && !active.isBuiltIn
+}
 
 // Require refuses the call of a client unless the adapter has chosen the named store.
 func Require(name string) {
@@ -185,18 +183,24 @@ func Announce(hello jsonbuf.Object) {
 		return
 	}
 	usual := jsonbuf.Object{"servers": 2}
-	if options.HasFencing() {
+	if options.HasFencing() || strings.Contains(options.View, "write_term") {
 		usual["max_term"] = 3 // A late release harms only the third holder.
 	}
 	if hello["service"], hello["usual"] = network.StoreName, usual; active.Reads != nil {
 		hello["reads"] = active.Reads
 	}
-	if active.Sockets {
+	if HasSockets() {
 		hello["sockets"] = true
 	}
-	if active.Announce != nil {
-		active.Announce(hello)
+	if active.isBuiltIn {
+		return
 	}
+	own := jsonbuf.Object{}
+	if active.Describe != nil {
+		own = active.Describe(options)
+	}
+	own["epoch"] = clock.Now().Add(-clock.SinceEpoch()).Unix()
+	hello[strings.ToLower(active.Name)] = own
 }
 
 // Assumptions returns what a report says about the store.

@@ -80,10 +80,8 @@ func ConnectToStore(ctx context.Context, address string, keepAlive time.Duration
 	s.tell("dial", jsonbuf.Positive(jsonbuf.Member([]byte(","), "address", address), "keepalive",
 		keepAlive.Microseconds()))
 	g := sched.Me()
-	for g.Calls = awaitsStore; s.isDialling && ctx.Err() == nil; {
-		g.WakeAt(ctx.Done())
-		sched.Park(&s.mark)
-	}
+	g.Calls = awaitsStore
+	sched.Await(ctx, &s.mark, func() bool { return !s.isDialling })
 	if g.Calls = nil; !s.isDialling && s.isOpen {
 		return s, nil
 	}

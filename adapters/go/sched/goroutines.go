@@ -7,6 +7,7 @@
 package sched
 
 import (
+	"context"
 	"runtime"
 	"sort"
 	"unsafe"
@@ -288,6 +289,15 @@ func Park(on *state.WaitPoint) {
 func ParkUntil(done <-chan struct{}) {
 	me.WakeAt(done)
 	Park(nil)
+}
+
+// Await parks on the wait point until the condition holds. It returns false if the context ends.
+func Await(ctx context.Context, on *state.WaitPoint, holds func() bool) bool {
+	for ctx.Err() == nil && !holds() {
+		me.WakeAt(ctx.Done())
+		Park(on)
+	}
+	return ctx.Err() == nil
 }
 
 // WakeAt lets the goroutine's wait also end when the channel is closed.

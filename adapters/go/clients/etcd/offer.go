@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"time"
 
-	"scrutineer/clock"
 	"scrutineer/datastore"
 	"scrutineer/jsonbuf"
 	"scrutineer/sched"
@@ -16,10 +15,7 @@ import (
 // The client checks this often whether it has to send a keep-alive.
 const usualTick = 500 * time.Millisecond
 
-var (
-	options       datastore.Options
-	watchInterval func() int
-)
+var watchInterval func() int
 
 func init() {
 	leftOut := []string{"google.golang.org/protobuf/internal/impl.MessageState.atomicMessageInfo"}
@@ -30,11 +26,10 @@ func init() {
 	}
 	datastore.Offer(datastore.Client{
 		Name:        "Etcd",
-		Sockets:     true,
 		Tick:        usualTick,
 		CallLetters: map[string]string{"KeepAlive": "k"},
 		Prepare:     prepare,
-		Announce:    announce,
+		Describe:    describe,
 		ErrorTexts:  []string{"code = Unavailable", leaderChanged, timedOut, "etcdserver: no leader"},
 		ServerErrors: "in a search, the only errors of etcd itself are `leader changed` for a read, " +
 			"and `request timed out` for a write, which may still have taken effect",
@@ -51,8 +46,8 @@ func init() {
 	})
 }
 
-func prepare(chosen datastore.Options) {
-	if options = chosen; time.Second%options.Tick != 0 {
+func prepare(options datastore.Options) {
+	if time.Second%options.Tick != 0 {
 		sched.Refuse(fmt.Sprintf("the Tick is %v, but etcd's leases count in seconds; accepted: a "+
 			"Tick that divides a second, and with keep-alives one that divides %v", options.Tick,
 			usualTick))
@@ -63,7 +58,6 @@ func prepare(chosen datastore.Options) {
 		"a watch asks etcd for events after at most so many ticks; 0: after any time", 0, 1000)
 }
 
-func announce(hello jsonbuf.Object) {
-	hello["etcd"] = jsonbuf.Object{"lease": options.Lease, "protects": options.Protected,
-		"sessions": true, "epoch": clock.Now().Add(-clock.SinceEpoch()).Unix()}
+func describe(options datastore.Options) jsonbuf.Object {
+	return jsonbuf.Object{"lease": options.Lease, "protects": options.Protected, "sessions": true}
 }

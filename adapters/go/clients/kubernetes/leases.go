@@ -17,9 +17,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/util/validation"
 
-	"scrutineer/clock"
 	"scrutineer/datastore"
-	"scrutineer/jsonbuf"
 	"scrutineer/node"
 	"scrutineer/program"
 	"scrutineer/random"
@@ -37,8 +35,6 @@ func init() {
 	datastore.Offer(datastore.Client{
 		Name:       "Kubernetes",
 		NewBackend: func() datastore.Backend { return trialStore{} },
-		Sockets:    true,
-		Announce:   announce,
 		Prepare:    prepare,
 		Remembers:  true,
 		CallsLead:  true,
@@ -58,10 +54,6 @@ func init() {
 			"where the view has sim.Leads, only OnStartedLeading and its goroutines do the leader's work",
 			"events go nowhere"},
 	})
-}
-
-func announce(hello jsonbuf.Object) {
-	hello["kubernetes"] = jsonbuf.Object{"epoch": clock.Now().Add(-clock.SinceEpoch()).Unix()}
 }
 
 func prepare(options datastore.Options) {

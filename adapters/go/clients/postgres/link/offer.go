@@ -6,7 +6,6 @@ import (
 	"strings"
 	"time"
 
-	"scrutineer/clock"
 	"scrutineer/datastore"
 	"scrutineer/jsonbuf"
 	"scrutineer/node"
@@ -25,12 +24,9 @@ const lifetimeTicksMax = 30
 var HasDriver bool
 
 func init() {
-	var options datastore.Options
 	program.PoolPaths = []string{"rewritten/database/sql", "github.com/jackc/"}
-	datastore.Offer(datastore.Client{Name: Name, TakesSQL: true, Sockets: true,
+	datastore.Offer(datastore.Client{Name: Name, TakesSQL: true, Describe: describe,
 		LacksClient: func() bool { return !HasDriver },
-		Prepare:     func(chosen datastore.Options) { options = chosen },
-		Announce:    func(hello jsonbuf.Object) { announce(options, hello) },
 		Hides: strings.Fields(
 			"connection session options types columns parameters earlier form position hint detail"),
 		Assumes: []string{
@@ -43,12 +39,8 @@ func init() {
 		ErrorTexts:   []string{"bad connection", "unexpected EOF", "conn closed", "connection reset"}})
 }
 
-func announce(options datastore.Options, hello jsonbuf.Object) {
-	hello["postgres"] = jsonbuf.Object{"schema": options.Schema, "migrations": options.Migrations,
-		"view": options.View, "epoch": clock.Now().Add(-clock.SinceEpoch()).Unix()}
-	if strings.Contains(options.View, "write_term") {
-		hello["usual"].(jsonbuf.Object)["max_term"] = 3
-	}
+func describe(o datastore.Options) jsonbuf.Object {
+	return jsonbuf.Object{"schema": o.Schema, "migrations": o.Migrations, "view": o.View}
 }
 
 // Lifetime returns the limit that a pool is to apply to the age of its connections; 0 means none.

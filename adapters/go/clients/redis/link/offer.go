@@ -3,17 +3,12 @@ package link
 import (
 	"time"
 
-	"scrutineer/clock"
 	"scrutineer/datastore"
-	"scrutineer/jsonbuf"
 	"scrutineer/sched"
 )
 
 func init() {
-	datastore.Offer(datastore.Client{Name: "Redis", Sockets: true, Prepare: refuseFencing,
-		Announce: func(hello jsonbuf.Object) {
-			hello["redis"] = jsonbuf.Object{"epoch": clock.Now().Add(-clock.SinceEpoch()).Unix()}
-		},
+	datastore.Offer(datastore.Client{Name: "Redis", Prepare: refuseFencing,
 		Hides: []string{"script", "server", "db", "protocol", "rounds", "watch", "extends", "resp"},
 		LeaveOut: []string{
 			// The hash already identifies the script.

@@ -158,11 +158,7 @@ func (to route) connect(ctx context.Context) (*connection, error) {
 		}
 		c.wake("with its connection")
 	})
-	for c.reader == nil && c.err == nil && ctx.Err() == nil {
-		sched.Me().WakeAt(ctx.Done())
-		sched.Park(&c.changes)
-	}
-	if ctx.Err() == nil {
+	if sched.Await(ctx, &c.changes, func() bool { return c.reader != nil || c.err != nil }) {
 		return c, c.err
 	} else if c.reader != nil && !c.isReused {
 		c.becomeIdle()
