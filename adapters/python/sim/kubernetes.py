@@ -25,15 +25,15 @@ class Store(apiserver.Store):
                          **calls.ERROR_SETTINGS}
 
     def assumes(self, settings: Json) -> list[str]:
+        errors = "the status 429 or 500, or a reset"
         return ["clients compare versions, and dates in texts, only for equality",
                 "a write that changes an object changes all dates in texts that others read",
                 "to connect takes no time",
-                calls.assumption_on_errors(settings, "the status 429 or 500, or a reset"),
+                f"a failed call may get {errors}, even if it has taken effect"
+                if settings["store_errors"] else
+                f"a failed call never gets {errors} (store_errors)",
                 *([] if settings["connection_errors"] else
                   ["a failed call is an HTTP error, never a connection error (connection_errors)"])]
-
-    def is_election(self, request: Json) -> bool:
-        return True
 
 
 def patch_client() -> None:

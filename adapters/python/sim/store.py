@@ -43,10 +43,6 @@ class Store:
     def assumes(self, settings: Json) -> list[str]:
         return []
 
-    def is_election(self, request: Json) -> bool:
-        """The refusal of such a request does not offer to replace its function."""
-        return False
-
     def start(self) -> None:
         """Sets `data` to its first value."""
         raise NotImplementedError

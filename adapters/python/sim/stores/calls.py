@@ -1,7 +1,7 @@
 """Sends a node's calls to the store, and hands each reply to the thread or task that waits."""
 import asyncio
 from collections.abc import Sequence
-from typing import Any, NoReturn
+from typing import Any
 
 from wire import Json, WireStep
 
@@ -52,12 +52,6 @@ def pick_before_call(*names: str) -> str:
     """A store has no choices of its own, so its client picks for it and sends the pick along."""
     need_thread()
     return pick(*names)
-
-
-def assumption_on_errors(settings: Json, errors: str) -> str:
-    if settings["store_errors"]:
-        return f"a failed call may get {errors}, even if it has taken effect"
-    return f"a failed call never gets {errors} (store_errors)"
 
 
 def pick_failure(usual: Sequence[str], errors: Sequence[str]) -> str:
@@ -135,15 +129,8 @@ def checked(reply: Json | None) -> Json:
     if reply is None or reply is SERVED:
         raise (ReplyLost if reply else CallFailed)("the call to the store has failed")
     if REFUSED in reply:
-        refuse_reply(reply)
+        refuse_call(*reply[REFUSED])
     return reply
-
-
-def refuse_reply(reply: Json, request: Json | None = None) -> NoReturn:
-    """An adapter must not replace the election itself, so such a refusal offers nothing."""
-    if need_store(Store).is_election(request or {}):
-        refuse(*reply[REFUSED])
-    refuse_call(*reply[REFUSED])
 
 
 fatal_errors.calling_modules.add(__name__)
