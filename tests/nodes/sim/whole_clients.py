@@ -1,6 +1,7 @@
 """Has the nodes of whole_clients_test.py. The setting `case` names the function that runs."""
 import asyncio
 import errno
+import json
 import os
 import random
 import select
@@ -85,6 +86,10 @@ def in_start():
     """The adapter's `start` calls the store."""
 
 
+def slip_in_start():
+    """The adapter's `start` makes a mistake inside a library."""
+
+
 def redis_threads():
     seen.append(shared.incr("count"))
     with shared.pubsub() as news:
@@ -132,6 +137,8 @@ async def with_aiohttp():
 def start(host):
     if host.settings["case"] == "in_start":
         shared.get("key")
+    elif host.settings["case"] == "slip_in_start":
+        json.loads("{")
     # With a handler of messages, the node outlives `run`.
     return sim.Node(run=globals()[host.settings["case"]], on_message=print,
                     view=lambda: {"seen": seen})

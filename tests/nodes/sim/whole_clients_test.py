@@ -136,6 +136,9 @@ class Sockets(WithNode):
                 node.event("refused", number=dials[0]["socket"]) if dials else node.fire()
             self.assertIn("ConnectionError", node.last[ending])
 
+    def test_a_mistake_inside_a_library_is_not_an_error_of_the_store(self):
+        self.assertIn("JSONDecodeError", self.node.begin("slip_in_start").get("panic", ""))
+
     def test_a_trace_names_the_line_that_writes(self):
         self.node.begin("fatal", explain=True)
         [place] = [one for one in self.node.event("open")["note"] if "changes" in one]

@@ -7,6 +7,7 @@ NameError, is still a bug.
 import dis
 import traceback
 
+from ..base.failures import SLIPS
 from ..base.patching import RUNS_WHOLE_CLIENTS
 from ..base.places import PACKAGE, is_service, owner_of, package_of
 from ..sched import exits
@@ -35,7 +36,8 @@ def is_raised_on_purpose(error: BaseException) -> bool:
 def is_error_of_whole_client(error: BaseException) -> bool:
     """A client turns a reply or the end of its connection into an error that has no cause."""
     frames = [frame for frame, _ in traceback.walk_tb(error.__traceback__)]
-    is_slip = type(error).__module__ == "builtins" and not isinstance(error, OSError)
+    is_slip = not isinstance(error, OSError) and (
+        isinstance(error, SLIPS) or type(error).__module__ == "builtins")
     return bool(frames) and not is_slip and isinstance(error, Exception) and (
         owner_of(frames[-1].f_code.co_filename) != "user")
 
