@@ -48,13 +48,13 @@ class RedisStore final : public stores::Store {
 
   [[nodiscard]] std::optional<stores::Frame> frame_of(std::string_view written) const override {
     static const RE2 greeting("HELLO|AUTH|SELECT|CLIENT|READONLY|CLUSTER");
-    const std::optional<Value> request = value_in(written);
+    const std::optional<Command> request = command_in(written);
     if (!request) return std::nullopt;
-    return stores::Frame{request->bytes.size(), RE2::FullMatch(words_of(*request)[0], greeting)};
+    return stores::Frame{request->size, RE2::FullMatch(request->words[0], greeting)};
   }
   [[nodiscard]] std::string label_of(stores::ConnectionId /*connection*/,
                                      std::string_view request) const override {
-    return label_of_command(words_of(value_in(request).value_or(Value())));
+    return label_of_command(command_in(request).value().words);
   }
   void serve(const stores::Call& call) override {
     refusing([&] { sessions_->serve(call); });

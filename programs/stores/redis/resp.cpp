@@ -55,6 +55,22 @@ std::optional<json> cut_value(std::string_view& rest, int depth) {
   return list;
 }
 
+// A client that is written by hand may send a plain line. We read no escapes inside its quotes.
+std::optional<Command> inline_command_in(std::string_view bytes) {
+  static const RE2 start(R"([A-Za-z][ -~]*\r?)"), of_http(R"( HTTP/\d)"),
+      word(R"re((?:"([^"\\]*)"|'([^'\\]*)'|([^\s"']+))(?:\s+|$))re");
+  const std::string line(bytes.substr(0, bytes.find('\n')));
+  if (!RE2::FullMatch(line, start) || RE2::PartialMatch(line, of_http)) refuse_bytes(bytes);
+  if (line.size() == bytes.size()) return std::nullopt;
+  Words words;
+  for (re2::StringPiece rest(line); !rest.empty();) {
+    std::string in_double, in_single, bare;
+    if (!RE2::Consume(&rest, word, &in_double, &in_single, &bare)) refuse_bytes(bytes);
+    words.push_back(words.empty() ? in_capitals(bare) : in_double.append(in_single).append(bare));
+  }
+  return Command{line.size() + 1, std::move(words)};
+}
+
 }  // namespace
 
 std::optional<Value> value_in(std::string_view bytes) {
@@ -64,13 +80,15 @@ std::optional<Value> value_in(std::string_view bytes) {
   return Value{std::string(bytes.substr(0, bytes.size() - rest.size())), *std::move(plain)};
 }
 
-Words words_of(const Value& request) {
-  const json& plain = request.plain;
-  if (!plain.is_array() || plain.empty() || !std::ranges::all_of(plain, &json::is_string))
-    refuse_bytes(request.bytes);
-  auto words = plain.get<Words>();
+std::optional<Command> command_in(std::string_view bytes) {
+  if (!bytes.empty() && bytes[0] != '*') return inline_command_in(bytes);
+  const std::optional<Value> value = value_in(bytes);
+  if (!value) return std::nullopt;
+  if (value->plain.empty() || !std::ranges::all_of(value->plain, &json::is_string))
+    refuse_bytes(value->bytes);
+  auto words = value->plain.get<Words>();
   words[0] = in_capitals(words[0]);
-  return words;
+  return Command{value->bytes.size(), std::move(words)};
 }
 
 std::string bytes_of(const Words& command) {

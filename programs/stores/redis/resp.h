@@ -19,10 +19,15 @@ struct Value {
   nlohmann::json plain;
 };
 
+struct Command {
+  std::size_t size = 0;  // The command has taken this many bytes.
+  Words words = {};
+};
+
 /// Returns the first value, or nothing until it is complete. Throws kit::Refusal if it is not RESP.
 [[nodiscard]] std::optional<Value> value_in(std::string_view bytes);
-/// Throws kit::Refusal if the value is not a command.
-[[nodiscard]] Words words_of(const Value& request);
+/// Does the same for a client's first command, which may also be a plain line.
+[[nodiscard]] std::optional<Command> command_in(std::string_view bytes);
 [[nodiscard]] std::string bytes_of(const Words& command);
 [[nodiscard]] std::string in_capitals(std::string word);
 /// Says whether the word at this place is the one in `capitals`, in any case.

@@ -76,7 +76,7 @@ void Sessions::serve(const stores::Call& call) {
     session.connection->send(bytes_of({"CLIENT", "ID"}));
     session.real_id = session.connection->next().plain.dump();
   }
-  const Words command = words_of(value_in(call.bytes).value_or(Value()));
+  const Words command = command_in(call.bytes).value().words;
   session.waiting.push_back({command, call.node, call.grant, call.is_rejected});
   serve_waiting();
 }

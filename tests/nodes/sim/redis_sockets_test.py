@@ -5,7 +5,9 @@ import re
 import socket
 import subprocess
 import tempfile
+import time
 import unittest
+from pathlib import Path
 
 from driver import STORE_PROGRAM
 from redis_cases import (ENDS, FIRST, ROUNDS, SCRIPTS, commands_around, commands_for, essence,
@@ -50,7 +52,7 @@ class Client:
 
 
 class Store:
-    def __init__(self, case: unittest.TestCase, **options: str) -> None:
+    def __init__(self, case: unittest.TestCase, **options: object) -> None:
         self.case, self.log = case, case.enterContext(tempfile.TemporaryFile("a+"))
         self.process = case.enterContext(subprocess.Popen(
             [STORE_PROGRAM, json.dumps({"redis": options})], stdin=subprocess.PIPE,
@@ -69,8 +71,16 @@ class Store:
 
     def refusal(self, *words: object) -> str:
         self.case.assertEqual(self.client()(*words), ENDED, words)
+        return self.last_refusal()
+
+    def last_refusal(self) -> str:
         self.log.seek(0)
         return re.findall("refused: (.*)", self.log.read())[-1]
+
+
+def descendants_of(pid: int) -> list[int]:
+    children = map(int, Path(f"/proc/{pid}/task/{pid}/children").read_text().split())
+    return [one for child in children for one in (child, *descendants_of(child))]
 
 
 class BesideRealServer(unittest.TestCase):
@@ -87,6 +97,13 @@ class BesideRealServer(unittest.TestCase):
         scripts = [*SCRIPTS, "return cjson.encode({a = cjson.decode('[null]')})"]
         for commands in [*map(commands_for, range(ROUNDS)), *map(commands_around, scripts)]:
             self.compare(FIRST + commands + ENDS)
+
+    def test_a_command_may_be_a_plain_line(self):
+        for line in (b"ping\r\n", b"SET a  'b c' NX PX 4000 \n", b"GET a\r\n", b'ECHO ""\r\n',
+                     b"""EVAL "return redis.call('get', KEYS[1])" 1 a\r\n"""):
+            for one in self.ours, self.real:
+                one.socket.sendall(line)
+            self.assertEqual(self.ours.read(), self.real.read(), line)
 
     def test_a_rejected_write_is_that_of_a_replica(self):
         self.compare(FIRST + [["MULTI"], ["SET", "a", 1]])
@@ -203,6 +220,28 @@ class Alone(unittest.TestCase):
         for _ in range(12):
             client("CLUSTER SLOTS")
         self.assertIn("a cluster of Redis", store.refusal("CLUSTER SLOTS"))
+
+    def test_other_protocols_are_refused(self):
+        for opening in b"GET /health HTTP/1.1\r\n", b"\0\0\0\x08", b"Q\0\0", b'SET a "b\r\n':
+            store = Store(self)
+            (client := store.client()).socket.sendall(opening)
+            self.assertEqual(client.read(), ENDED)
+            self.assertIn("not a command of Redis", store.last_refusal())
+
+    def test_an_idle_server_takes_no_processor(self):
+        def busy_ticks():
+            return sum(map(int, stat.read_text().rpartition(")")[2].split()[11:13]))
+
+        store = Store(self, epoch=1_000_000_000)  # A thread with real deadlines would spin.
+        client = store.client()
+        for key in "abc":
+            client("SETRANGE", key, 2_000_000, "x")
+        client("DEL a b c")  # So much free memory wakes the allocator's thread.
+        [stat] = [Path(f"/proc/{pid}/stat") for pid in descendants_of(store.process.pid)
+                  if "redis" in Path(f"/proc/{pid}/comm").read_text()]
+        before = busy_ticks()
+        time.sleep(1)
+        self.assertLess(busy_ticks() - before, 5)
 
     def test_what_the_server_lacks_names_its_version(self):
         store = Store(self)
