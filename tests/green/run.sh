@@ -9,7 +9,9 @@ here=$(CDPATH='' cd -- "$(dirname -- "$0")" && pwd)
 . "$here/../skipping.sh"
 need_tools go
 case $3 in
-  estimates | gates | redis | simulation | stops | stores) need_tools redis-server && need_python redis ;;
+  estimates | gates | redis | simulation | stops | stores | work)
+    need_tools redis-server && need_python redis
+    ;;
   python_option) need_tools redis-server && need_python redis loguru structlog ;;
   python_drafts) need_tools redis-server && need_python redis kubernetes flask requests ;;
   debug) need_python && need_package delve && need_package golang-go ;;

@@ -37,6 +37,15 @@ func ChangedRole() {
 	}
 }
 
+// NoteChange tells the trail of something other than an assignment that may have changed the view.
+func NoteChange(fact string) {
+	meaning, changes := changesOfView()
+	trail.Did(fact + " (" + program.Caller() + ")")
+	if trail.AddEventHere(fact, append(changes, trail.ChangesState)...); meaning != "" {
+		trail.Comment(meaning + " at " + program.UsersLines().String())
+	}
+}
+
 func changesOfView() (meaning string, changes []string) {
 	sched.Outside(func() {
 		defer func() { _ = recover() }() // The node may be half built.

@@ -48,11 +48,13 @@ func (c *Changes) Follow(source func() jsonbuf.Object) {
 	network.WatchSends(c.noteSend)
 }
 
-// peek returns no text if the adapter cannot read the node in the middle of its change.
-func (c *Changes) peek() View {
+// Peek is like Read, but returns no text if the node cannot be read in the middle of its change.
+func Peek(source func() jsonbuf.Object) View {
 	defer func(before *node.Refusal) { node.Current.Refusal = before }(node.Current.Refusal)
-	return Read(c.source)
+	return Read(source)
 }
+
+func (c *Changes) peek() View { return Peek(c.source) }
 
 func (c *Changes) BeginTurn(g *sched.Goroutine) {
 	if c.running = (change{}); c.unfinished.left == "" && !sched.MayHoldUp() {

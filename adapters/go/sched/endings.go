@@ -70,8 +70,8 @@ func exit(text string, isSuccess bool) {
 	stop(text, func(text string) { node.Current.Exit, live.hasSucceeded = text, isSuccess })
 }
 
-// abort imitates a fatal error of Go's runtime, from which no code can recover.
-func abort(why string) { stop(why, func(why string) { fail(why, false) }) }
+// Abort reports a bug from which no code can recover, such as a fatal error of Go's runtime.
+func Abort(why string) { stop(why, func(why string) { fail(why, false) }) }
 
 // notePanic ends the incarnation. Call it from the deferred function that has recovered the panic.
 //
@@ -133,7 +133,7 @@ func Recovered(cause any) any {
 		panic(cause)
 	case *gap.Error, *runtime.TypeAssertionError, string:
 		if message := fmt.Sprint(cause); gapBehind(message) != "" {
-			abort(message)
+			Abort(message)
 		}
 	}
 	return cause

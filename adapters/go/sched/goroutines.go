@@ -56,6 +56,7 @@ type Goroutine struct {
 	Serves *Call   // The goroutine answers this call, if any.
 	Client *Client // The goroutine works for this client, if any.
 	Leads  bool    // The goroutine, or one of its ancestors, runs a leader's callback.
+	Works  int     // The goroutine is inside this many functions of the leader's work.
 	// Hurries forbids most preemptions. A client's patch sets it around a critical section.
 	Hurries bool
 	// A client's patch may set the name by which traces know the goroutine.

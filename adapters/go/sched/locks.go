@@ -76,7 +76,7 @@ func (m *RWMutex) Release(reads bool) {
 		return
 	}
 	if len(m.owners) == 0 || m.isWritten == reads {
-		abort("fatal error: sync: unlock of unlocked mutex")
+		Abort("fatal error: sync: unlock of unlocked mutex")
 	}
 	me.observe()
 	me.hasJustLocked = false

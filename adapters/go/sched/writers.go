@@ -152,8 +152,8 @@ func (g goroutineTask) Site() *program.Site { return g.origin }
 func (g goroutineTask) SetDead(isDead bool) { g.isDead = isDead }
 
 func (g goroutineTask) MayRun() bool {
-	if g.Leads || g.Serves != nil || g.Calls != nil || g.lock != nil || g.waitsForTimer() ||
-		g.isOperation() {
+	if g.Leads || g.Works > 0 || g.Serves != nil || g.Calls != nil || g.lock != nil ||
+		g.waitsForTimer() || g.isOperation() {
 		return true
 	} else if g.on != nil {
 		return g.on.IsReached() || g.on == &inputs

@@ -31,6 +31,9 @@ type incarnation struct {
 	changes  nodeview.Changes
 	isTrial  bool           // The method stepWithTrial explains trials.
 	due      []*clock.Timer // These timers were due when the step began.
+
+	hasEntered bool // The node leads until its next request; see work.go.
+	wasStandby bool // When the step began, the node did not lead, and nothing was preempted.
 }
 
 var live = &incarnation{}
@@ -41,7 +44,7 @@ func LoadDisk(into any) bool { return live.Load(into) }
 // view returns what the properties see. It may lack an unfinished change, which liveView has.
 func (l *incarnation) view() nodeview.View { return l.changes.Shown(l.liveView()) }
 
-func (l *incarnation) liveView() nodeview.View { return nodeview.Read(l.View) }
+func (l *incarnation) liveView() nodeview.View { return nodeview.Read(l.source()) }
 
 // ViewAndDisk must not end the incarnation, because the node may be in the middle of a change.
 func (l *incarnation) ViewAndDisk() string {
@@ -90,6 +93,7 @@ func beginStep(options step.Options, takenTokens []int) {
 	random.BeginStep(takenTokens)
 	network.BeginStep()
 	live.changes.BeginStep()
+	live.beginWorkStep()
 	live.ForgetPoints()
 }
 
@@ -141,7 +145,7 @@ func (s *server) apply(r *request, level detail) (handler *sched.Goroutine) {
 
 func beginTrail(showsLogs, isWatched bool) {
 	if console.SetVerbose(showsLogs); isWatched {
-		trail.Watch(nodeview.Watcher(live.View))
+		trail.Watch(nodeview.Watcher(live.source()))
 	}
 }
 

@@ -37,6 +37,7 @@ type Node struct {
 	Write func(value string)
 	Put   func(value string) error
 	Get   func() (string, error)
+	Work  []any
 }
 
 type server struct {

@@ -8,6 +8,7 @@ import (
 	"scrutineer/clock"
 	"scrutineer/crash"
 	"scrutineer/datastore"
+	"scrutineer/jsonbuf"
 	"scrutineer/network"
 	"scrutineer/node"
 	"scrutineer/program"
@@ -36,11 +37,13 @@ func (s *server) begin(allowPreemptions func()) {
 		program.Initialise()
 		isInitialised = true
 		random.ShowTokensOfGlobals()
-		l.Node = s.adapter.Start()
+		if l.Node = s.adapter.Start(); l.View == nil && l.Work != nil {
+			l.View = func() jsonbuf.Object { return jsonbuf.Object{"role": false} }
+		}
 		l.Source, l.starter = l.Disk, nil
 		// The view of a lease changes with time, and raft's goroutines share all that it shows.
 		if l.View != nil && !datastore.IsInUse() && program.Library.Path == "" {
-			l.changes.Follow(l.View)
+			l.changes.Follow(l.source())
 		}
 		if datastore.EndStart(); s.options.PreemptsStart {
 			allowPreemptions()

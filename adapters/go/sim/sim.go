@@ -37,7 +37,7 @@ type Host struct {
 	Peers []int // Peers lists all nodes but this one.
 }
 
-// Node is what an adapter returns. Only View is required.
+// Node is what an adapter returns. It needs View or Work.
 type Node struct {
 	// View returns "role" and "term", and perhaps "voted_for", "log", "commit" and others. It may
 	// take the node's locks, but must not wait otherwise, nor change anything.
@@ -51,6 +51,9 @@ type Node struct {
 	Put func(value string) error
 	// Get reads the register in the same way. The empty register reads as "".
 	Get func() (string, error)
+	// Work names the functions that only a leader may run, as in []any{work, (*Service).send}.
+	// docs/view.md says how they are judged.
+	Work []any
 }
 
 // Main answers Scrutineer's requests. `start` makes one node, and runs again after each crash.

@@ -19,9 +19,10 @@ type Analysis struct {
 	IsSource   map[*types.Package]bool
 	mayWait    map[types.Object]bool
 	Bodies     map[types.Object]*ast.BlockStmt
-	Changes    map[types.Object]bool // These variables are written after their declaration.
-	IsShadowed map[token.Pos]bool    // An inner name hides the locals that are declared here.
-	IsReplaced map[types.Object]bool // The adapter passes these functions to sim.Replace.
+	Changes    map[types.Object]bool     // These variables are written after their declaration.
+	IsShadowed map[token.Pos]bool        // An inner name hides the locals that are declared here.
+	IsReplaced map[types.Object]bool     // The adapter passes these functions to sim.Replace.
+	Work       map[*ast.BlockStmt]string // Each body of the leader's work maps to its function's name.
 	UsesStore  bool
 	Adapter    *ast.FuncDecl
 	races
@@ -31,7 +32,7 @@ type Analysis struct {
 func Project(p *load.Project) *Analysis {
 	a := &Analysis{p, map[*types.Package]bool{}, map[types.Object]bool{},
 		map[types.Object]*ast.BlockStmt{}, map[types.Object]bool{}, map[token.Pos]bool{},
-		map[types.Object]bool{}, p.Client.HasStore(), nil, races{}}
+		map[types.Object]bool{}, map[*ast.BlockStmt]string{}, p.Client.HasStore(), nil, races{}}
 	for _, one := range p.Packages {
 		a.IsSource[one.Types] = true
 		for _, file := range one.Files {
@@ -44,6 +45,7 @@ func Project(p *load.Project) *Analysis {
 	for _, o := range p.Info.Implicits {
 		a.noteShadow(o)
 	}
+	a.findWork()
 	a.spread(a.mayWait)
 	a.findRaces()
 	return a

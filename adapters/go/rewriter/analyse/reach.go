@@ -68,16 +68,15 @@ func (a *Analysis) MayRunUnmentioned(code ast.Node) bool {
 // Unwrapped returns the replaced functions that never run, since the adapter does not call them.
 func (a *Analysis) Unwrapped() map[types.Object]bool {
 	all, mentions := map[types.Object]bool{}, map[types.Object]int{}
-	for _, parsed := range a.Root.Files {
-		isAdapter := query.ImportsSim(parsed)
-		ast.Inspect(parsed, func(n ast.Node) bool {
-			if name, ok := n.(*ast.Ident); ok {
-				mentions[a.Info.Uses[name]]++
-			}
-			return isAdapter
-		})
-	}
+	a.inAdapter(func(n ast.Node) {
+		if name, ok := n.(*ast.Ident); ok {
+			mentions[a.Info.Uses[name]]++
+		}
+	})
 	for f := range a.IsReplaced {
+		if a.Work[a.Bodies[f]] != "" {
+			mentions[f]--
+		}
 		all[f] = mentions[f] <= 1 // The call of sim.Replace is one mention.
 	}
 	return all

@@ -179,10 +179,18 @@ func (r *rewriter) closure(text string, n ast.Node) string {
 //
 //	func drain(m map[int]chan int) { for _, c := range m { <-c } }
 //	=> { __s.Admit(); var __range0 __s.Range; __f := __s.Enter(); defer __f.Leave(); ... }
+//
+//	var _ = sim.Node{Work: []any{bill}}
+//	func bill(v int) { work(v) }
+//	=> __f.At(&__sites[0], &v); defer __hook.LeaveWork(); __hook.EnterWork("bill"); work(v)
 func (r *rewriter) body(kind *ast.FuncType, block *ast.BlockStmt, prologue string) string {
 	defer func(outer *function) { r.function = outer }(r.function)
 	r.function = &function{kind: kind, body: block}
 	text := strings.TrimPrefix(r.text(block), "{")
+	if name := r.Work[block]; name != "" {
+		text = fmt.Sprintf("%s; defer __hook.LeaveWork(); __hook.EnterWork(%q); %s",
+			r.frameUpdate(block.Lbrace, nil), name, text)
+	}
 	for k := 0; k < r.function.ranges; k++ {
 		prologue += fmt.Sprintf("var __range%d __s.Range; ", k)
 	}

@@ -84,10 +84,10 @@ def is_slip_of_adapter(error: BaseException) -> bool:
     return is_in_adapter(frames[-1]) if frames else "argument" in str(error)
 
 
-def panic_here(what: str, frame: FrameType, line: int) -> NoReturn:
+def panic_here(what: str, frame: FrameType, line: int, event: str = "the loop spins") -> NoReturn:
     """Ends the step for a bug that raises no exception."""
     if not Failure.answer:
-        Failure.event = "the loop spins"
+        Failure.event = event
         Failure.stack = [(frame, line), *traceback.walk_stack(frame.f_back)]
         Failure.answer = {"panic": f"{what} at {place_in(Failure.stack)}"}
     elif scheduler := greenlet.getcurrent().parent:

@@ -1,15 +1,13 @@
 """Lets a view see what the code keeps in no field: its objects, results and running functions."""
 import functools
 import inspect
-import sys
 from collections.abc import Callable
 from types import FrameType
 from typing import Any, TypeVar
 
 from ..base.failures import refuse
-from ..base.places import outward, stack_of_coroutine
 from ..base.replacing import replace
-from ..sched.scheduler import Scheduler
+from ..sched.scheduler import Scheduler, all_frames
 
 Made = TypeVar("Made")
 # This gets the arguments and the result of a call. The result is None if there is none yet.
@@ -105,11 +103,7 @@ def frame_of(function: Callable[..., object]) -> FrameType | None:
     if code is None:
         refuse(f"the adapter looks for a running {type(function).__name__}",
                "pass a function, and do not call it")
-    stacks = [list(outward(sys._getframe()))]
-    for strand in Scheduler.strands.values():
-        stacks.append(list(outward(getattr(strand.green, "gr_frame", None))))
-        stacks += [stack_of_coroutine(one.get_coro()) for one in getattr(strand.loop, "tasks", ())]
-    return next((one for stack in stacks for one in stack if one.f_code is code), None)
+    return next((one for one in all_frames() if one.f_code is code), None)
 
 
 def is_running(function: Callable[..., object]) -> bool:

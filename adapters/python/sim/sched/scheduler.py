@@ -11,6 +11,7 @@ import contextlib
 import contextvars
 import sys
 from collections.abc import Callable, Iterable, Iterator, Sequence
+from types import FrameType
 from typing import Any
 
 import greenlet
@@ -20,7 +21,7 @@ import wire
 from .. import choice
 from ..base.code_keys import name_of
 from ..base.failures import Failure, Stop, refuse
-from ..base.places import line_of, line_of_function, place_of
+from ..base.places import line_of, line_of_function, outward, place_of, stack_of_coroutine
 from ..choice import Kind
 from ..clock.interface import Alarm, LongWait, Time
 from .exits import Incarnation, describe_or_panic
@@ -242,6 +243,15 @@ def resume(strand: Strand) -> None:
 def running_loop() -> Any:
     loops = (one.loop for one in Scheduler.strands.values() if one.loop)
     return next((one for one in loops if one.is_running()), None)
+
+
+def all_frames() -> Iterator[FrameType]:
+    """Yields the frames of all threads and tasks of the node."""
+    yield from outward(sys._getframe())
+    for strand in Scheduler.strands.values():
+        yield from outward(getattr(strand.green, "gr_frame", None))
+        for task in getattr(strand.loop, "tasks", ()):
+            yield from stack_of_coroutine(task.get_coro())
 
 
 def races() -> bool:

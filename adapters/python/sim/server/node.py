@@ -1,7 +1,7 @@
 """Defines what the adapter's `start` gets and returns."""
 import contextlib
 import dataclasses
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 from typing import Any
 
 import wire
@@ -28,6 +28,7 @@ class Node:
     # A client writes or reads the register of docs/clients.md. Both fail by raising an exception.
     put: Callable[[str], Any] | None = None
     get: Callable[[], Any] | None = None  # This returns None for the empty register.
+    work: Sequence[Callable[..., Any]] = ()  # Only a leader may run these functions.
 
 
 class Host(disk.Host):
@@ -67,10 +68,12 @@ class Host(disk.Host):
 
 
 def checked_node(node: object) -> Node:
-    if not isinstance(node, Node) or node.leads is None and node.view is None:
+    if not isinstance(node, Node) or node.leads is node.view is None and not node.work:
         refuse(f"start returns {type(node).__name__}", "return a sim.Node with leads or view")
+    if not isinstance(node.work, (list, tuple)):
+        refuse("the work of sim.Node is not a list", "write work=[FUNCTION, ...]")
     for name, one in vars(node).items():
-        if one is not None and not callable(one):
+        if one is not None and not callable(one) and name != "work":
             refuse(f"sim.Node has {name}={one!r}", "pass the function, and do not call it")
     if (node.put is None) != (node.get is None):
         refuse("sim.Node has only one of put and get",

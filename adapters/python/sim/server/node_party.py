@@ -30,6 +30,7 @@ from . import clients, main_thread
 from .imports import Import, Imports
 from .node import Host, Node, checked_node
 from .serving_lines import ServingLines
+from .work import Work
 
 
 class NodeParty:
@@ -37,6 +38,7 @@ class NodeParty:
         self.host, self.imports = host, imports
         self.imported: Import | None = None  # This is None until the node begins.
         self.node: Node | None = None
+        self.work: Work | None = None
         # The node led before this step. We track that only while `run` may return.
         self.has_led = False
         self.shown: Json | None = None  # A simulation's last answer had this view.
@@ -56,6 +58,7 @@ class NodeParty:
         self.imported.start_threads()
         Incarnation.is_constructing = True
         node = self.node = checked_node(self.imported.start(Host(self.host)))
+        self.work = Work(node.work, self.own_view) if node.work else None
         Incarnation.is_constructing = Incarnation.start_has_failure = False
         Workers.may_be_held = True
         Scheduler.takes_messages = self.takes_messages()
@@ -182,6 +185,9 @@ class NodeParty:
         return has_leader(self.view())
 
     def view(self) -> Json:
+        return self.work.shown(self.own_view()) if self.work else self.own_view()
+
+    def own_view(self) -> Json:
         if self.node is None:
             return {"role": "follower"}
         current, Scheduler.current = Scheduler.current, Scheduler.outside
@@ -211,7 +217,8 @@ class NodeParty:
                  **Incarnation.state(), "calls": Calls.open, "grant": Calls.heard,
                  "client": Calls.kept, "signals": Signals.handlers, "shown": Ballots.shown,
                  "overtakers": Scheduler.overtakers, "unread": Unread.remaining(),
-                 "ids": lazy_ids.state(), "files": crashes.state()}
+                 "ids": lazy_ids.state(), "files": crashes.state(),
+                 "has_entered": self.work and self.work.has_entered}
         dumper.seen[object.__hash__(self)] = -1, self
         state = dumper.members({name: one for name, one in parts.items() if one})
         for number, strand in sorted(Scheduler.strands.items()):

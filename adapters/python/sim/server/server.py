@@ -351,6 +351,8 @@ class Server(wire.WireServer):
                 Calls.store and "postgres" in Calls.store.hosted):
             remarks.omit_runs(f"a call that takes more than {self.memory_text()} counts as that "
                               "long for its time stamps; raise `memory` to go further")
+        if isinstance(self.party, NodeParty) and self.party.work:
+            self.party.work.begin_step()
         if self.narrator:
             self.narrator.begin_step()
         try:

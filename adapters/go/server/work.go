@@ -1,0 +1,99 @@
+// Only a leader may run the functions that sim.Node names in Work.
+//
+// Without a term, a node leads while a goroutine is inside one of them. A call may begin and end
+// within one step, so the node then leads until its next request. With ticks, that request may come
+// only after a release has let a rival win. So there the step ends inside the function instead,
+// unless the flag shows the leader anyway.
+//
+// With a term, a deposed leader may rightly still be inside, so only an entry is judged.
+
+package server
+
+import (
+	"context"
+
+	"scrutineer/datastore"
+	"scrutineer/hook"
+	"scrutineer/jsonbuf"
+	"scrutineer/nodeview"
+	"scrutineer/program"
+	"scrutineer/sched"
+	"scrutineer/state"
+	"scrutineer/trail"
+)
+
+const enteredRoot = "(has entered the work)"
+
+func init() { hook.OnWork = func(name string) { live.enterWork(name) } }
+
+// source returns the adapter's View, with the role that the work implies.
+func (l *incarnation) source() func() jsonbuf.Object {
+	if l.View == nil || l.Work == nil && !l.hasEntered {
+		return l.View
+	}
+	return l.viewWithWork
+}
+
+func (l *incarnation) viewWithWork() jsonbuf.Object {
+	own := l.View()
+	if _, hasTerm := own["term"]; hasTerm && !datastore.IsInUse() {
+		return own
+	}
+	all, leads := jsonbuf.Object{"role": false}, l.hasEntered
+	for name, value := range own {
+		all[name] = value
+	}
+	for _, g := range sched.Goroutines() {
+		leads = leads || g.Works > 0
+	}
+	if leads {
+		all["role"] = true
+	}
+	return all
+}
+
+// beginWorkStep is called before each event.
+func (l *incarnation) beginWorkStep() {
+	if l.hasEntered {
+		l.hasEntered = false
+		state.DropRoot(enteredRoot)
+	}
+	l.wasStandby = l.Work != nil && !datastore.IsInUse() && len(sched.Preempted()) == 0 &&
+		!nodeview.Peek(l.View).Leads()
+}
+
+func (l *incarnation) leadUntilNextRequest() {
+	if !l.hasEntered {
+		l.hasEntered = true
+		state.AddRoot(enteredRoot, &l.hasEntered)
+	}
+}
+
+// peekInStep returns no text if the adapter's View cannot run now. A dependency that has called the
+// user's code may hold a real lock that the view needs.
+func (l *incarnation) peekInStep() nodeview.View {
+	if l.View == nil || program.IsCalledBack() {
+		return nodeview.View{}
+	}
+	return nodeview.Peek(l.View)
+}
+
+func (l *incarnation) enterWork(name string) {
+	fact := "enters " + name + "()"
+	if trail.Watching {
+		hook.NoteChange(fact)
+	}
+	if program.Build.HasWholeClients {
+		l.leadUntilNextRequest()
+		return
+	}
+	switch own := l.peekInStep(); {
+	case own.Leads() || own.Text == "":
+	case datastore.IsInUse():
+		datastore.AwaitInput(context.Background(), true, []string{"work"})
+	case own.Term == "":
+		l.leadUntilNextRequest()
+	case l.wasStandby:
+		sched.Abort("a node that does not lead " + fact)
+	}
+}

@@ -1,0 +1,81 @@
+"""A node that does the leader's work counts as a leader, whatever its flag says."""
+import shutil
+import unittest
+
+from running import HERE, ROOT, expect, folder_of, run, sets
+
+WORK = HERE / "work"
+TWO_LEADERS = "VIOLATED: single_leader"
+
+
+def check(*target, **settings):
+    return run("check", *target, "--threads", 1, *sets(servers=2, max_delay=0, **settings))
+
+
+def simulate(*target, **settings):
+    return run("simulate", *target, "--threads", 1, "--seed", 1, "--walks", 5,
+               "--property", "single_leader", *sets(max_delay=0, **settings))
+
+
+def change(path, old, new):
+    text = path.read_text()
+    assert old in text, f"no '{old}' in {path}"
+    path.write_text(text.replace(old, new))
+
+
+class Jobs:
+    """Each language has the same program, which takes a lock for each job."""
+
+    def test_a_job_that_takes_no_time_overlaps_with_none(self):
+        expect(check(*self.target), 0, "HOLDS", "handover")
+
+    def test_a_job_without_the_lock_is_a_second_leader(self):
+        expect(check(*self.target, mistake="ignores"), 1, TWO_LEADERS, "enters", ".bill()")
+
+    def test_a_job_that_outlasts_its_lock_is_a_second_leader(self):
+        expect(check(*self.target, mistake="long"), 1, TWO_LEADERS)
+        expect(simulate(*self.target, mistake="long"), 1, TWO_LEADERS)
+
+
+class Python(Jobs, unittest.TestCase):
+    target = ["--python", WORK / "jobs.py"]
+
+    def test_a_name_that_is_no_function_of_the_code_is_refused(self):
+        expect(check(*self.target, mistake="name"), 65, "sim.Node has len in work")
+
+    def test_with_a_term_only_an_entry_is_judged(self):
+        words = "check", "--python", WORK / "terms.py", "--property", "no_panic"
+        expect(run(*words), 0, "HOLDS")
+        expect(run(*words, *sets(unguarded="true")), 1, "a node that does not lead enters job()")
+
+    def test_a_draft_runs_the_work_and_sees_a_standby_do_it(self):
+        folder = shutil.copytree(WORK / "python", folder_of(self) / "billing")
+        expect(run("init", "python", folder), 0, "leads")
+        adapter = folder / "scrutineer_adapter.py"
+        self.assertIn("work=[invoices.send]", adapter.read_text())
+        expect(simulate("--python", adapter), 2, "no violation")
+        change(folder / "billing.py", "elector.is_leader:  # The guard.", "elector:")
+        expect(simulate("--python", adapter), 1, TWO_LEADERS, "enters send()")
+
+
+class Go(Jobs, unittest.TestCase):
+    target = ["--go", WORK / "go"]
+
+    def test_a_name_that_is_no_function_of_the_code_is_refused(self):
+        folder = shutil.copytree(WORK / "go", folder_of(self) / "billing")
+        change(folder / "scrutineer.go", "{(*worker).bill}", "{w.length}")
+        expect(check("--go", folder), 65, "Work has w.length; accepted:")
+
+    def test_a_draft_names_the_work_and_sees_a_standby_do_it(self):
+        folder = shutil.copytree(WORK / "service", folder_of(self) / "billing")
+        shutil.copytree(ROOT / "tests/go/unknown_client/resp", folder / "resp")
+        change(folder / "resp/go.mod", "/resp", "/radix")  # The drafter knows clients by name.
+        expect(run("init", "go", folder), 0, "leads")
+        self.assertIn("Work: []any{send}", (folder / "scrutineer.go").read_text())
+        expect(simulate("--go", folder), 2, "no violation")
+        change(folder / "main.go", "e.IsLeader() { // The guard.", "e != nil {")
+        expect(simulate("--go", folder), 1, TWO_LEADERS, "enters send()")
+
+
+if __name__ == "__main__":
+    unittest.main()
