@@ -261,7 +261,7 @@ func (d *drafter) start() string {
 		}
 		return raftMembers
 	}
-	return d.viewAndWrite() + d.diskMember()
+	return d.viewAndWrite() + d.workMember() + d.diskMember()
 }
 
 func (d *drafter) text() string {

@@ -4,7 +4,7 @@ import dataclasses
 import re
 from collections.abc import Callable, Sequence
 
-from . import beside, clients, command_line, inputs, names, programs, standins, stores
+from . import beside, clients, command_line, inputs, names, programs, standins, stores, work
 from .arguments import Arguments
 from .candidates import Candidate
 from .cluster import Cluster
@@ -250,6 +250,7 @@ class Draft:
             if may_exit or near.calls("_?exit"):
                 sheet.main += [sheet.guess("start", "the service is restarted if it exits"),
                                "may_exit=True"]
+        work.propose(sheet, candidate, reach)
         at_import = Reach(sheet.modules(), depth=2, is_direct=True)
         sheet.imports_late = candidate.store != "sql" and bool(
             clients.listens(at_import) or at_import.calls("ping|script_load"))
@@ -318,6 +319,9 @@ def plans(candidate: Candidate, factory: Scope | None) -> list[Plan]:
     first = [one for one in services if not is_example(programs.home_of(one).path) and (
         not candidate.store or not starters or programs.home_of(one) is candidate.scope)
         and not (candidate.store and (len(found) > 1 or isinstance(one, Variable)))]
+    # A draft that leaves out the leader's work cannot see a standby do it.
+    first += [one for one in services if one not in first
+              and work.needs(candidate, one, starters[:1])]
     if len(found) > 1 or any(isinstance(one, Scope) and acquire in Reach([one]).scopes
                              for one in first):
         found = [one for one in found if one is not invented]
