@@ -32,6 +32,11 @@ class Planted(unittest.TestCase):
                 expect(check(bug=bug, mended="true", **faults), 0, "HOLDS",
                        "witnessed: leader_elected")
 
+    def test_only_a_leader_may_enter_the_work(self):
+        words = "check", "--java", HERE.parent / "java/work", "--property", "no_panic"
+        expect(run(*words), 0, "HOLDS")
+        expect(run(*words, *sets(unguarded="true")), 1, "a node that does not lead enters job()")
+
     @only_with_all
     def test_each_bug_needs_its_fault(self):
         for bug in BUGS.keys() - {"future"}:

@@ -74,7 +74,7 @@ public final class Agent implements ClassFileTransformer {
     Mode.become(Mode.carrier(), true); // The adapter's main runs outside any node.
   }
 
-  /** Applies the replacements to a class that is loaded. */
+  /** Applies the replacements, and the marks of the work, to a class that is loaded. */
   public static void reload(Class<?> type) throws UnmodifiableClassException {
     jvm.retransformClasses(type);
   }
@@ -104,7 +104,7 @@ public final class Agent implements ClassFileTransformer {
       throws IOException {
     byte[] bytes = isOfJar && Libraries.isRewritten(name) ? rewritten(name, original) : original;
     if (isReplaced) {
-      bytes = Replacer.apply(name, bytes);
+      bytes = WorkMarker.apply(name, Replacer.apply(name, bytes));
     }
     if (bytes == original) {
       return null;

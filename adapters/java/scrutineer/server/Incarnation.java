@@ -8,6 +8,7 @@ import scrutineer.clock.Alarms;
 import scrutineer.clock.Clock;
 import scrutineer.disk.Disk;
 import scrutineer.disk.FilePatches;
+import scrutineer.hook.Work;
 import scrutineer.jvm.Internals;
 import scrutineer.network.Calls;
 import scrutineer.program.Cluster;
@@ -59,6 +60,7 @@ final class Incarnation {
     step.failingWrite = "write".equals(request.get("fail")) ? (int) request.count("at") : 0;
     Draws.beginStep(request.number("seed"), request.list("taken"));
     Ballots.beginStep(step.isStart);
+    Work.beginStep(Views::isStandby);
     Trail.isOn = isShown;
     if (isShown) {
       Trail.watch(Views::peek);

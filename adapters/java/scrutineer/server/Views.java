@@ -53,6 +53,12 @@ final class Views {
     return at >= 0 && !role.substring(0, at).matches(".*no[nt].*");
   }
 
+  /** Is false if the view cannot be read now. */
+  static boolean isStandby() {
+    Map<String, Object> view = peek();
+    return view != null && !leads(view);
+  }
+
   private static Map<String, Object> converted(Map<String, Object> given) {
     Map<String, Object> view = new TreeMap<>();
     given.forEach((name, value) -> view.put(name, plain(value)));

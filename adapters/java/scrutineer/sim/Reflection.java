@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import scrutineer.hook.Replacements;
+import scrutineer.hook.Work;
 import scrutineer.jvm.Internals;
 import scrutineer.jvm.Methods;
 import scrutineer.jvm.Mode;
@@ -50,17 +51,32 @@ final class Reflection {
     }
   }
 
+  private static List<String> methodsWithCode(Class<?> type) {
+    return Arrays.stream(type.getDeclaredMethods())
+        .filter(
+            one ->
+                (one.getModifiers() & (Modifier.ABSTRACT | Modifier.NATIVE)) == 0
+                    && !one.isSynthetic())
+        .map(Method::getName)
+        .distinct()
+        .sorted()
+        .toList();
+  }
+
+  static void markWork(Class<?> type, String name) {
+    String what = "the adapter names " + type.getName() + "." + name + " as work";
+    if (type.getModule().isNamed()) {
+      throw Ending.refuse(what, "that belongs to the JDK, so name the method that calls it");
+    } else if (!methodsWithCode(type).contains(name)) {
+      throw Ending.refuse(
+          what, "that class has code only for " + String.join(", ", methodsWithCode(type)));
+    }
+    Work.NAMES.add(type.getName() + "." + name);
+    reload(type);
+  }
+
   static void replace(Class<?> type, String name, Replacements.Body body) {
-    List<String> names =
-        Arrays.stream(type.getDeclaredMethods())
-            .filter(
-                one ->
-                    (one.getModifiers() & (Modifier.ABSTRACT | Modifier.NATIVE)) == 0
-                        && !one.isSynthetic())
-            .map(Method::getName)
-            .distinct()
-            .sorted()
-            .toList();
+    List<String> names = methodsWithCode(type);
     String what = "the adapter replaces " + type.getName() + "." + name;
     if (type.getModule().isNamed()) {
       throw Ending.refuse(what, "that belongs to the JDK, so replace the method that calls it");
@@ -68,6 +84,10 @@ final class Reflection {
       throw Ending.refuse(what, "that class has code only for " + String.join(", ", names));
     }
     Replacements.ALL.add(new Replacements.Entry(type.getName(), name, body));
+    reload(type);
+  }
+
+  private static void reload(Class<?> type) {
     Mode.off(
         () -> {
           Agent.reload(type);

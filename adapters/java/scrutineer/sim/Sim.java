@@ -149,6 +149,12 @@ public final class Sim {
     Reflection.replace(type, method, body::run);
   }
 
+  /** Only a leader may run the methods of this name. docs/view.md says how they are judged. */
+  public static void work(Class<?> type, String method) {
+    requireDeclaring("work");
+    Reflection.markWork(type, method);
+  }
+
   /** Returns a class by its full name, also one that the adapter may not name itself. */
   public static Class<?> type(String name) {
     return Reflection.type(name);
