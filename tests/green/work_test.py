@@ -76,6 +76,20 @@ class Go(Jobs, unittest.TestCase):
         change(folder / "main.go", "e.IsLeader() { // The guard.", "e != nil {")
         expect(simulate("--go", folder), 1, TWO_LEADERS, "enters send()")
 
+    def test_a_role_that_begins_and_ends_within_one_step_counts(self):
+        folder = shutil.copytree(ROOT / "tests/go/unknown_client", folder_of(self) / "lease")
+        change(folder / "scrutineer.go", "return sim.Node", """leads := false
+            go func() {
+                for range time.Tick(time.Second) {
+                    leads = trust() == 3
+                    leads = false
+                }
+            }()
+            return sim.Node""")
+        change(folder / "scrutineer.go", "time.Now().Before", "leads || time.Now().Before")
+        expect(simulate("--go", folder), 2, "no violation")
+        expect(simulate("--go", folder, trust=3), 1, TWO_LEADERS)
+
 
 if __name__ == "__main__":
     unittest.main()

@@ -2,7 +2,10 @@
 
 package hook
 
-import "scrutineer/sched"
+import (
+	"scrutineer/program"
+	"scrutineer/sched"
+)
 
 // OnWork is called when a goroutine enters the leader's work from outside it. It may wait.
 var OnWork = func(name string) {}
@@ -17,3 +20,13 @@ func EnterWork(name string) {
 
 // LeaveWork notes that the function has ended.
 func LeaveWork() { sched.Me().Works-- }
+
+// OnFlag is called after a goroutine may have set the flag of a leader.
+var OnFlag = func() {}
+
+// WroteFlag is called after the user's code has written a truth value that others may read.
+func WroteFlag() {
+	if program.Build.HasWholeClients && !sched.IsOutside() && !sched.IsLoading() {
+		OnFlag()
+	}
+}

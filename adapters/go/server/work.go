@@ -24,7 +24,10 @@ import (
 
 const enteredRoot = "(has entered the work)"
 
-func init() { hook.OnWork = func(name string) { live.enterWork(name) } }
+func init() {
+	hook.OnWork = func(name string) { live.enterWork(name) }
+	hook.OnFlag = func() { live.noteFlag() }
+}
 
 // source returns the adapter's View, with the role that the work implies.
 func (l *incarnation) source() func() jsonbuf.Object {
@@ -76,6 +79,13 @@ func (l *incarnation) peekInStep() nodeview.View {
 		return nodeview.View{}
 	}
 	return nodeview.Peek(l.View)
+}
+
+// noteFlag lets a role count that begins and ends within one step.
+func (l *incarnation) noteFlag() {
+	if !l.hasEntered && l.peekInStep().Leads() {
+		l.leadUntilNextRequest()
+	}
 }
 
 func (l *incarnation) enterWork(name string) {

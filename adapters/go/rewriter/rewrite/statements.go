@@ -54,7 +54,7 @@ func (r *rewriter) statement(n ast.Stmt) string {
 	if after != "" {
 		before += "if __trail.Watching { __hook.WillWrite() }; "
 	}
-	return gotoLabels + before + loopLabel + r.line(n.Pos()) + r.text(n) + after
+	return gotoLabels + before + loopLabel + r.line(n.Pos()) + r.text(n) + after + r.afterFlags(n)
 }
 
 // head returns the part of a statement that the frame update before it covers. Conditions and

@@ -23,23 +23,12 @@ import (
 //	use(func() { x++ })
 //	=> x++; if __trail.Watching { __hook.WroteCaptured("x", ...) }
 func (r *rewriter) afterWrites(n ast.Stmt) string {
-	var targets []ast.Expr
-	switch n := n.(type) {
-	case *ast.AssignStmt, *ast.IncDecStmt:
-		targets = r.WrittenBy(n)
-	case *ast.ExprStmt:
-		targets = r.writtenByCall(n.X)
-	}
 	var shown, values []string
 	hook := "Wrote"
-	for _, target := range targets {
-		name, isName := query.Unparen(target).(*ast.Ident)
-		isLocal := isName && query.IsLocalVariable(r.Info.Uses[name])
-		if isLocal && r.Info.Uses[name].Pos() > r.function.kind.Pos() || !r.IsPure(target) {
-			continue
-		}
+	for _, target := range r.sharedTargets(n) {
 		shown, values = append(shown, types.ExprString(target)), append(values, r.text(target))
-		if isLocal {
+		if name, ok := query.Unparen(target).(*ast.Ident); ok &&
+			query.IsLocalVariable(r.Info.Uses[name]) {
 			hook = "WroteCaptured"
 		}
 	}
@@ -49,6 +38,42 @@ func (r *rewriter) afterWrites(n ast.Stmt) string {
 	reader := "func() __hook.Values { return __hook.Values{" + strings.Join(values, ", ") + "} }"
 	return fmt.Sprintf("; if __trail.Watching { %s__hook.%s(%q, %s) }", r.line(n.Pos()), hook,
 		strings.Join(shown, ", "), reader)
+}
+
+// afterFlags returns the hook by which the runtime sees a role that ends within its step.
+//
+//	(with counters)
+//	var leads bool
+//	func win() { leads = true }
+//	=> __hook.WroteFlag()
+func (r *rewriter) afterFlags(n ast.Stmt) string {
+	for _, target := range r.sharedTargets(n) {
+		if t := r.Info.TypeOf(target); r.source.IsOwn && t != nil &&
+			(query.IsBasic(t, types.IsBoolean) || query.Pointee(t).String() == "sync/atomic.Bool") {
+			return "; __hook.WroteFlag()"
+		}
+	}
+	return ""
+}
+
+// sharedTargets returns what a statement writes, except for the function's own local variables.
+func (r *rewriter) sharedTargets(n ast.Stmt) (all []ast.Expr) {
+	var targets []ast.Expr
+	switch n := n.(type) {
+	case *ast.AssignStmt, *ast.IncDecStmt:
+		targets = r.WrittenBy(n)
+	case *ast.ExprStmt:
+		targets = r.writtenByCall(n.X)
+	}
+	for _, target := range targets {
+		name, isName := query.Unparen(target).(*ast.Ident)
+		isOwn := isName && query.IsLocalVariable(r.Info.Uses[name]) &&
+			r.Info.Uses[name].Pos() > r.function.kind.Pos()
+		if !isOwn && r.IsPure(target) {
+			all = append(all, target)
+		}
+	}
+	return all
 }
 
 // writtenByCall returns the expression that a call of delete or of package sync/atomic may write.
