@@ -63,6 +63,10 @@ class Elections(unittest.TestCase):
         expect(run("replay", trace, *ELECTIONS), 0, "single_leader is violated")
         expect(ask("check", "advisory", max_breaks=1, linger=2, max_crashes=1), 0)
 
+    def test_a_simulation_takes_any_drift(self):
+        expect(ask("simulate", "advisory", "--walks", 3, "--seed", 1, max_drift="any",
+                   max_breaks=0), 2, "3 runs", "met no violation")
+
     def test_a_growing_sequence_leaves_simulation_working(self):
         expect(ask("simulate", "counting", "--walks", 3, "--seed", 1, max_failures="any"),
                2, "3 runs", "met no violation")

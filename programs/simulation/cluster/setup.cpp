@@ -13,7 +13,10 @@ node::CallRules call_rules(const node::CallBounds& bounds, node::Environment env
   for (std::size_t k = 0; k < node::Vocabulary::calls_max && environment.has_service(); ++k)
     names.emplace(1, static_cast<char>('a' + k));
   environment.reads.clear();
-  return {bounds.with_exact_ages(), environment, names};
+  node::CallBounds exact = bounds.with_exact_ages();
+  // Ages depend on the ticks that a clock has missed, which the rules count only under a bound.
+  if (exact.max_drift == no_bound) exact.max_drift = INT_MAX;
+  return {exact, environment, names};
 }
 
 // Returns INT_MAX unless the user has set this bound.
