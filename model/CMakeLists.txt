@@ -17,4 +17,5 @@ target_sources(scrutineer_models PRIVATE
   packed/world.cpp
   raft/extensions.cpp raft/log.cpp raft/packed_layout.cpp raft/protocols.cpp raft/raft.cpp
   raft/reads.cpp raft/setting_table.cpp raft/variants.cpp
-  raft/mitigations/surrounded.cpp)
+  raft/mitigations/surrounded.cpp
+  time_settings.cpp)

@@ -8,6 +8,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "model/time_settings.h"
 #include "model/user_text.h"
 
 namespace scrutineer {
@@ -107,6 +108,8 @@ int value_of_text(const Setting& setting, std::string_view text) {
     if (!spelled) reject(setting, fmt::format("'{}'", text));
     return texts().number_of(*spelled);
   }
+  if (const auto time = parse_time(text); time && tick_of(setting))
+    return whole_ticks(setting, *time);
   if (setting.type == SettingType::integer) {
     int value = 0;
     const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), value);
@@ -134,6 +137,11 @@ std::string value_text(const Setting& setting, int value) {
 }
 
 std::string accepted_values(const Setting& setting) {
+  if (tick_of(setting)) {
+    return fmt::format("a time from {} to {} in ticks of {}{}",
+                       value_with_unit(setting, setting.min), value_with_unit(setting, setting.max),
+                       value_with_unit(setting, 1), setting.says_any ? ", or any" : "");
+  }
   switch (setting.type) {
     case SettingType::integer:
       return fmt::format("an integer from {} to {}{}", setting.min, setting.max,
@@ -149,7 +157,8 @@ std::string differences(const Settings& settings, const Settings& base) {
   std::vector<std::string> parts;
   for (const Setting& setting : settings.table()) {
     if (settings.get(setting) == base.get(setting)) continue;
-    parts.push_back(fmt::format("{}={}", setting.key, value_text(setting, settings)));
+    parts.push_back(
+        fmt::format("{}={}", setting.key, value_with_unit(setting, settings.get(setting))));
   }
   return fmt::format("{}", fmt::join(parts, ", "));
 }

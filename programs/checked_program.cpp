@@ -136,6 +136,7 @@ void CheckedProgram::read_settings(const json& hello) {
       setting.min = 0;
       setting.max = usual.is_boolean() ? 1 : static_cast<int>(setting.choices.size()) - 1;
     }
+    if (own.value("ticks", json()) == true) setting.form = kept(dialect_.environment.tick);
     setting.usual = value_of_text(setting, setting_text(usual));
     setting.is_optional = own.value("optional", json()) == true;
     setting.is_off_at_0 = setting.is_optional && usual == false;
@@ -209,7 +210,14 @@ void CheckedProgram::add_settings(const std::set<std::string>& keys) {
         {kept(key), SettingType::boolean, 0, 1, {}, "this member is no part of state"});
   }
   for (Setting& setting : std::span(settings).subspan(declared_)) setting.is_optional = true;
-  std::ranges::move(CallBounds::settings(dialect_.environment), std::back_inserter(settings));
+  for (Setting& setting : CallBounds::settings(dialect_.environment)) {
+    const auto is_time = [&](const kit::FaultRow& row) {
+      return row.counts_ticks() && row.key == setting.key;
+    };
+    if (setting.key == linger_key || std::ranges::any_of(kit::faults, is_time))
+      setting.form = kept(dialect_.environment.tick);  // See `model/time_settings.h`.
+    settings.push_back(std::move(setting));
+  }
 }
 
 std::shared_ptr<CheckedProgram> CheckedProgram::started(const std::shared_ptr<ProcessPool>& pool,

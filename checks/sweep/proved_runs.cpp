@@ -7,6 +7,7 @@
 
 #include "checks/subject/evidence.h"
 #include "checks/suite/suite_search.h"
+#include "model/time_settings.h"
 #include "model/user_text.h"
 #include "traces/text/amounts.h"
 
@@ -64,7 +65,7 @@ std::string bounds_text(const Attempt& proof) {
     const bool is_shown =
         is_chosen ? !is_absent_fault(setting, value) : is_bound && value != setting.usual;
     if (is_shown && setting.key != "servers")
-      all.emplace_back(setting.key, value_text(setting, value));
+      all.emplace_back(setting.key, value_with_unit(setting, value));
   }
   return text_of(all);
 }

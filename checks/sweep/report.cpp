@@ -14,6 +14,7 @@
 #include "checks/subject/basis.h"
 #include "checks/sweep/offer.h"
 #include "checks/sweep/proved_runs.h"
+#include "model/time_settings.h"
 #include "model/user_text.h"
 #include "properties/lua/question_text.h"
 #include "traces/json/fields.h"
@@ -265,6 +266,29 @@ Json Invocation::json_of(const Assignments& values) const {
   return json;
 }
 
+std::vector<std::string> Invocation::target_for(const Check& check, Assignments changes) const {
+  // Only a simulation takes a time between two ticks, so a search gets it rounded.
+  const GivenTimes& given = check.simulation.given_times;
+  const GivenTimes exact = check.method == Method::simulate ? given : GivenTimes();
+  const SettingTable table = check.settings.table();
+  for (const auto& [key, time] : given) {
+    const int ticks = check.settings[key];
+    if (!has_key(changes, key) && ticks * tick_of(setting_named(table, key)).value() != time)
+      changes.emplace_back(key, std::to_string(ticks));
+  }
+  std::vector<std::string> words = target;
+  for (const auto& [key, value] : changes) {
+    // A margin's finding may exceed a bound that the user has set, so its value replaces the
+    // user's.
+    const auto typed = std::ranges::adjacent_find(words, [&key = key](auto& flag, auto& word) {
+      return flag == "--set" && word.starts_with(key + "=");
+    });
+    if (typed != words.end()) words.erase(typed, typed + 2);
+    words.insert(words.end(), {"--set", key + "=" + text_with_unit(table, key, value, exact)});
+  }
+  return words;
+}
+
 std::vector<std::string> command_for(const Finding& finding, const Invocation& invocation) {
   const Check& check = finding.attempt.check;
   const std::shared_ptr<const LivenessResult>& sample = finding.property().liveness;
@@ -273,16 +297,8 @@ std::vector<std::string> command_for(const Finding& finding, const Invocation& i
   if (check.method == Method::simulate) words.back() = "simulate";
   // Only a sweep tells the limits of a lease from its bugs.
   if (check.simulation.allows_limits) words.back() = "sweep";
-  words.insert(words.end(), invocation.target.begin(), invocation.target.end());
-  for (const auto& [key, value] : finding.attempt.settings) {
-    // A margin's finding may exceed a bound that the user has set, so its value replaces the
-    // user's.
-    const auto typed = std::ranges::adjacent_find(words, [&key = key](auto& flag, auto& word) {
-      return flag == "--set" && word.starts_with(key + "=");
-    });
-    if (typed != words.end()) words.erase(typed, typed + 2);
-    words.insert(words.end(), {"--set", fmt::format("{}={}", key, value)});
-  }
+  std::ranges::move(invocation.target_for(check, finding.attempt.settings),
+                    std::back_inserter(words));
   if (check.method == Method::simulate) {
     // Each finding steers the later runs, so the command has to ask the same properties.
     for (const std::string& name : check.properties.asked()) {

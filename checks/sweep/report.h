@@ -19,6 +19,8 @@ struct Invocation {
   bool has_usual_properties = true;  // The sweep asks what `simulate` would by default.
 
   [[nodiscard]] nlohmann::ordered_json json_of(const Assignments& values) const;
+  /// Returns `target` with these changes, as the command of this check's method accepts them.
+  [[nodiscard]] std::vector<std::string> target_for(const Check& check, Assignments changes) const;
 };
 
 /// Returns the words of a command that reproduces the finding.

@@ -14,6 +14,7 @@
 #include "cli/options/target.h"
 #include "cli/system/errors.h"
 #include "model/lua/prelude.h"
+#include "model/time_settings.h"
 #include "model/user_text.h"
 #include "traces/formats/format_list.h"
 
@@ -82,7 +83,7 @@ std::string list_settings() {
         for (const Setting& setting : protocol.settings) {
           text += fmt::format("  {:<32} {}\n", setting.key, printable(setting.sentence));
           text += fmt::format("  {:<32}   {}; default {}\n", "", accepted_values(setting),
-                              value_text(setting, setting.usual));
+                              value_with_unit(setting, setting.usual));
         }
         return text;
       });

@@ -141,6 +141,8 @@ class PartialSearchCommand : public Command {
                        "how many situations the property recovers samples; default: until a limit");
     may_sample_ = true;
   }
+  // A sweep's simulation may have had a time between two ticks, and its command must repeat that.
+  void round_times() { target_.rounds_times = true; }
   void add_json_option() { add(option::json, &json_); }
   void add_output_options() {
     add(option::trace, &trace_);
@@ -269,6 +271,7 @@ class SimulateCommand final : public PartialSearchCommand {
   SimulateCommand()
       : PartialSearchCommand(simulate_help, "random walks",
                              "start each walk with this trace file, under its settings") {
+    round_times();
     add(option::seed, &options_.seed);
     add(option::walks, &options_.walks_max);
     add(option::depth, &options_.depth_max);

@@ -147,12 +147,8 @@ class SweepCommand final : public Command {
 
   [[nodiscard]] Check usual_check(const sweep::Assignments& more, const Streams& streams) const {
     Target target = target_;
-    for (const auto& [key, value] : more) {
-      // The search for margins may exceed a bound that the user has set, so `more` wins.
-      const std::string begin = key + "=";
-      std::erase_if(target.assignments, [&](const auto& one) { return one.starts_with(begin); });
-      target.assignments.push_back(begin + value);
-    }
+    target.chosen = more;
+    target.rounds_times = true;
     Check check = check_of_target(target, streams);
     take_properties(properties_, check);
     check.allowed.merge(allowed_words(allowed_));
@@ -287,7 +283,7 @@ class SweepCommand final : public Command {
 
   // Returns the command to suggest next: for example a gate after a proof, or more time after a
   // limit. No command helps if neither a search nor a simulation can run.
-  [[nodiscard]] Words next_after(const sweep::SweepResult& result) const {
+  [[nodiscard]] Words next_after(const sweep::SweepResult& result, const Check& check) const {
     if (!result.findings.empty()) {
       if (!gate_file_.empty()) return {program_name(), "suite", gate_file_};
       if (is_saved_ && (trace_.empty() || trace_ == "-"))
@@ -308,7 +304,7 @@ class SweepCommand final : public Command {
     }
     if (result.verdict == Verdict::expectation_not_met) {
       Words words = {program_name(), "check", "--dry-run"};
-      words.insert(words.begin() + 2, invocation_.target.begin(), invocation_.target.end());
+      std::ranges::move(invocation_.target_for(check, {}), std::inserter(words, words.begin() + 2));
       return words;
     }
     if (suite_file_.empty() || suite_file_ == "-") {
@@ -424,7 +420,7 @@ class SweepCommand final : public Command {
 
   void report_next(const sweep::SweepResult& result, const Check& check,
                    const Streams& streams) const {
-    const Words next = next_after(result);
+    const Words next = next_after(result, check);
     if (next.empty()) return;
     const bool may_lack_term = result.findings.empty() && lacks_terms(result);
     if (may_lack_term)

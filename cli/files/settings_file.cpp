@@ -84,7 +84,7 @@ void apply_all(FileSettings& result, const std::string& path, const std::string&
       require_no_slip_of_table(table_of(result), path, key, node);
       const std::string usual = usual_key(table_of(result), key);
       if (!given.insert(usual).second) reject_node(path, node, usual + " is given twice");
-      apply_setting(result.settings, path, key, node);
+      apply_setting(result.settings, result.times, path, key, node);
       result.lines[usual] = node.source().begin.line;
     }
   }

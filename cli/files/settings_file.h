@@ -18,6 +18,7 @@
 #include <toml++/toml.h>
 
 #include "cli/files/protocols.h"
+#include "model/time_settings.h"
 #include "properties/lua/question_text.h"
 
 namespace scrutineer::cli {
@@ -67,6 +68,7 @@ struct FileSettings {
   std::vector<std::string> properties = {};
   QuestionTable questions = {};
   std::vector<std::string> shown = {};  // expressions that traces tell: the key `show`
+  GivenTimes times = {};
 };
 
 /// The protocol of a name, or in a file beside this one. Throws ConfigurationError.

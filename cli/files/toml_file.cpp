@@ -68,17 +68,18 @@ std::vector<std::string> scalar_texts(const std::string& path, const std::string
   return all;
 }
 
-void apply_setting(Settings& settings, const std::string& path, const std::string& key,
-                   const toml::node& node) {
+void apply_setting(Settings& settings, GivenTimes& times, const std::string& path,
+                   const std::string& key, const toml::node& node) {
   try {
     const Setting& setting = setting_named(settings.table(), key);
     const bool is_word = setting.type == SettingType::choice || setting.type == SettingType::text;
     if (setting.type == SettingType::integer && node.is_integer()) {
-      settings.set(setting, checked_value(setting, node.as_integer()->get()));
+      const int value = checked_value(setting, node.as_integer()->get());
+      assign_given(settings, key, std::to_string(value), times);
     } else if (setting.type == SettingType::boolean && node.is_boolean()) {
       settings.set(setting, node.as_boolean()->get() ? 1 : 0);
-    } else if ((is_word || setting.may_be_none) && node.is_string()) {
-      assign_text(settings, key, node.as_string()->get());
+    } else if ((is_word || setting.may_be_none || tick_of(setting)) && node.is_string()) {
+      assign_given(settings, key, node.as_string()->get(), times);
     } else {
       reject_node(path, node,
                   fmt::format("{} is {}; accepted: {}", key, toml_type_name(node),

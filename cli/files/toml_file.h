@@ -9,7 +9,7 @@
 
 #include <toml++/toml.h>
 
-#include "model/settings.h"
+#include "model/time_settings.h"
 
 namespace scrutineer::cli {
 
@@ -40,9 +40,10 @@ void require_short(const std::string& path, std::string_view key, const toml::ar
 [[nodiscard]] std::vector<std::string> scalar_texts(const std::string& path, const std::string& key,
                                                     const toml::node& node);
 
-/// Sets the setting `key`, dotted, to the value of `node`. Throws ConfigurationError.
-void apply_setting(Settings& settings, const std::string& path, const std::string& key,
-                   const toml::node& node);
+/// Sets the setting `key`, dotted, to the value of `node`, as `assign_given` does. Throws
+/// ConfigurationError.
+void apply_setting(Settings& settings, GivenTimes& times, const std::string& path,
+                   const std::string& key, const toml::node& node);
 
 // -------------------------------------------------------------------------------------------------
 // What a TOML text may have that toml++ (3.3) cannot take, found before the library sees it.

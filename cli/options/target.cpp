@@ -12,6 +12,7 @@
 #include "cli/files/trace_source.h"
 #include "cli/system/errors.h"
 #include "model/kit/condition.h"
+#include "model/time_settings.h"
 #include "model/user_text.h"
 #include "properties/lua/question_text.h"
 #include "traces/judge.h"
@@ -83,12 +84,29 @@ void require_once(const TypedSettings& all, SettingTable table) {
   }
 }
 
-void assign_all(Settings& values, const TypedSettings& typed) {
-  require_once(typed, values.table());
-  for (const auto& [key, value] : typed) assign_text(values, key, value);
+void assign_all(Check& check, const Target& target) {
+  const TypedSettings typed = target.settings();
+  const SettingTable table = check.settings.table();
+  GivenTimes& times = check.simulation.given_times;
+  require_once(typed, table);
+  for (const auto& [key, value] : typed) {
+    require_unit(setting_named(table, key), value, target.rounds_times);
+    assign_given(check.settings, key, value, times);
+  }
+  // A choice that repeats the user's ticks keeps the user's exact time.
+  for (const auto& [key, value] : target.chosen)
+    assign_given(check.settings, key, text_with_unit(table, key, value, times), times);
+  if (target.rounds_times) return;
+  for (const auto& [key, time] : times) try {
+      (void)whole_ticks(setting_named(table, key), time);
+    } catch (const SettingError& error) {
+      if (keys_of(typed).contains(key)) throw;
+      throw ConfigurationError(fmt::format("{}: {}", target.name, error.what()));
+    }
 }
 
-Check check_by_name(const std::string& target, const TypedSettings& settings) {
+Check check_by_name(const Target& given, const std::set<std::string>& keys) {
+  const std::string& target = given.name;
   Check check;
   check.variant = target;
   const bool is_file = is_file_name(target) && !is_protocol_file(target);
@@ -99,7 +117,7 @@ Check check_by_name(const std::string& target, const TypedSettings& settings) {
           fmt::format("{0} and {1} cannot go together; accepted beside {0}: a settings file",
                       node_options().words()[0], target));
     }
-    check.protocol = &typed_program(keys_of(settings));
+    check.protocol = &typed_program(keys);
     variant = &check.protocol->variants.front();
     check.variant = variant->name;
     check.settings = variant->settings;
@@ -109,9 +127,10 @@ Check check_by_name(const std::string& target, const TypedSettings& settings) {
     variant = found.variant;
     check.settings = variant->settings;
   } else if (is_file) {
-    const FileSettings file = read_settings_file(target, keys_of(settings));
+    const FileSettings file = read_settings_file(target, keys);
     check.protocol = file.protocol;
     check.settings = file.settings;
+    check.simulation.given_times = file.times;
     check.allowed = file.allowed;
     check.properties_in_file = file.properties;
     check.questions = file.questions;
@@ -126,7 +145,7 @@ Check check_by_name(const std::string& target, const TypedSettings& settings) {
     check.settings = variant->settings;
   }
   try {
-    assign_all(check.settings, settings);
+    assign_all(check, given);
     check.protocol->require_supported(check.settings);
   } catch (const SettingError& error) {
     throw ConfigurationError(error.what());
@@ -135,10 +154,11 @@ Check check_by_name(const std::string& target, const TypedSettings& settings) {
   return check;
 }
 
-Check check_from_trace(const std::string& trace, const std::string& at,
-                       const TypedSettings& settings, const Streams& streams) {
-  const OpenTrace from = read_live_trace(trace, "", streams, keys_of(settings));
-  const std::size_t step = parse_step("--at", at, shown_name(trace), from.length());
+Check check_from_trace(const Target& given, const std::set<std::string>& keys,
+                       const Streams& streams) {
+  const std::string& trace = given.start;
+  const OpenTrace from = read_live_trace(trace, "", streams, keys);
+  const std::size_t step = parse_step("--at", given.at, shown_name(trace), from.length());
   if (replay(from, false).fault) throw ConfigurationError(fmt::format("{} does not replay", trace));
   StartPoint start{fmt::format("step {} of {}", step, trace), actions_of(from.path)};
   start.actions.resize(step);
@@ -148,9 +168,9 @@ Check check_from_trace(const std::string& trace, const std::string& at,
   check.protocol = &from.subject->starting(start);
   check.settings = moved_to(check.protocol->settings, from.model->settings);
   try {
-    assign_all(check.settings, settings);
+    assign_all(check, given);
     check.protocol->require_supported(check.settings);
-    if (!settings.empty()) {
+    if (!keys.empty()) {
       (void)replayed(*check.protocol->model(check.settings), no_property, start.actions);
     }
   } catch (const SettingError& error) {
@@ -228,11 +248,12 @@ bool is_file_name(const std::string& target) {
 }
 
 Check check_of_target(const Target& target, const Streams& streams) {
-  const TypedSettings settings = target.settings();
-  Check check = target.start.empty() ? check_by_name(target.name, settings)
-                                     : check_from_trace(target.start, target.at, settings, streams);
+  std::set<std::string> keys = keys_of(target.settings());
+  keys.merge(keys_of(target.chosen));
+  Check check =
+      target.start.empty() ? check_by_name(target, keys) : check_from_trace(target, keys, streams);
   check.simulation.given_keys = check.keys_in_file;
-  for (const auto& [key, value] : settings)
+  for (const std::string& key : keys)
     check.simulation.given_keys.insert(usual_key(check.settings.table(), key));
   return check;
 }

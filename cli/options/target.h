@@ -23,6 +23,9 @@ struct Target {
   std::vector<std::string> assignments;  // of --set
   std::string start;                     // a trace to start from, instead of `name`
   std::string at;                        // the step of that trace; empty for the last
+  /// A sweep has chosen these settings. They win over the user's, and their numbers count ticks.
+  TypedSettings chosen;
+  bool rounds_times = false;  // A bound on delays, pauses or drift may lie between two ticks.
 
   /// Combines --servers, --max-term and --set. Throws UsageError for a word that is not KEY=VALUE,
   /// and for a key that is given twice.

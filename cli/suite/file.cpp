@@ -255,6 +255,7 @@ class SuiteReader {
       if (trace) run.schedule = trace->schedule;
       if (trace && !trace->schedule.script.empty() && !table.contains("search"))
         run.method = Method::simulate;
+      take_times(run, table, cell);
       take_properties(run, table, cell);
       take_simulation(run, table);
       take_shown(run, table, cell);
@@ -378,6 +379,17 @@ class SuiteReader {
                   fmt::format("a {} cannot decide '{}'; accepted: search = \"check\"",
                               run.is_hunt() ? "hunt" : "simulation", one.name()));
     }
+  }
+
+  // Only a simulation can use a time between two ticks.
+  void take_times(SuiteRun& run, const toml::table& table, const SuiteCell& cell) const try {
+    run.simulation.given_times = cell.times;
+    if (run.method == Method::simulate) return;
+    for (const auto& [key, time] : cell.times)
+      (void)whole_ticks(setting_named(run.settings.table(), key), time);
+  } catch (const SettingError& error) {
+    const toml::node* const node = value(table, error.key());
+    reject_node(path_, node != nullptr ? *node : table, error.what());
   }
 
   void take_simulation(SuiteRun& run, const toml::table& table) const {

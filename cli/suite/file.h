@@ -62,6 +62,7 @@ struct SuiteCell {
   std::vector<std::string> properties;
   QuestionTable questions;
   std::vector<std::string> shown;
+  GivenTimes times;
 };
 
 /// The cells of `run`, whose settings come on top of those in `defaults`. Order: that of the keys

@@ -110,6 +110,7 @@ Choice file_choice(const std::string& path, const toml::node& node) {
             cell.protocol = file.protocol;
             cell.variant = name;
             cell.settings = file.settings;
+            cell.times = file.times;
             cell.places = {place.string(), file.lines};
             cell.base = file.variant;
             cell.allowed = file.allowed;
@@ -119,14 +120,20 @@ Choice file_choice(const std::string& path, const toml::node& node) {
           }};
 }
 
+void require_accepted(SettingTable table, const std::string& path, const std::string& key,
+                      const toml::node& node) {
+  Settings probe(table);
+  GivenTimes times;
+  apply_setting(probe, times, path, key, node);
+}
+
 std::vector<Choice> setting_choices(SettingTable table, const std::string& path,
                                     const std::string& key, const toml::node& node) {
   std::vector<Choice> choices;
   for (const toml::node* element : elements(path, key, node)) {
-    Settings probe(table);
-    apply_setting(probe, path, key, *element);
+    require_accepted(table, path, key, *element);
     choices.push_back({scalar_text(path, key, *element), [=, &path](SuiteCell& cell) {
-                         apply_setting(cell.settings, path, key, *element);
+                         apply_setting(cell.settings, cell.times, path, key, *element);
                          cell.places.lines.erase(usual_key(table, key));
                        }});
   }
@@ -203,8 +210,7 @@ Cells with_guards(Cells cells, const std::string& path, const toml::table& table
   for (const auto& [name, value] : *guards) {
     const std::string key = "guards." + std::string(std::string_view(name));
     if (find_setting(table_of(cells), key) != nullptr) continue;
-    Settings probe(table_of(cells));
-    apply_setting(probe, path, key, value);  // which says what is accepted
+    require_accepted(table_of(cells), path, key, value);
   }
   return with_settings(std::move(cells), path, "guards.", *guards);
 }
@@ -224,8 +230,7 @@ Cells with_groups(Cells cells, const std::string& path, const toml::table& table
     for (const auto& [name, value] : *node->as_table()) {
       const std::string key = fmt::format("{}.{}", group, name.str());
       if (find_setting(table_of(cells), key) != nullptr) continue;
-      Settings probe(table_of(cells));
-      apply_setting(probe, path, key, value);  // which says what is accepted
+      require_accepted(table_of(cells), path, key, value);
     }
     const toml::node* const own = over == nullptr ? nullptr : over->get(group);
     cells = with_settings(std::move(cells), path, group + ".", *node->as_table(),
@@ -263,6 +268,7 @@ void take_trace(SuiteCell& cell, const std::string& path, const toml::table& run
       continue;
     try {
       assign_text(cell.settings, key, value);
+      cell.times.erase(key);
     } catch (const SettingError& error) {
       reject_node(
           path, node,

@@ -57,18 +57,22 @@ bool take_settings(SweptRun& swept, const std::string& path,
       swept.other_settings[key] = value;  // A simulation ignores the defaults of bounds.
     }
   };
+  GivenTimes times;
   for (const auto& [key, node] : values) {
     const bool is_in_table = find_setting(settings.table(), key) != nullptr;
     const bool is_budget = key.starts_with(kit::budget_prefix);
     if (!is_in_table && !is_budget && !key.starts_with(node::leave_out_prefix)) continue;
     if (node->is_array()) return false;
     if (is_in_table) {
-      apply_setting(settings, path, key, *node);
+      apply_setting(settings, times, path, key, *node);
     } else {
       take(key, is_budget ? node->value_or(std::int64_t{no_bound}) : node->value_or(false) ? 1 : 0);
     }
   }
   for (const Setting& row : settings.table()) take(std::string(row.key), settings.get(row));
+  for (const auto& [key, time] : times) {
+    if (simulates) take(key, time.count());
+  }
   return true;
 }
 

@@ -11,6 +11,7 @@
 #include "cli/files/output.h"
 #include "cli/files/protocols.h"
 #include "cli/files/settings_file.h"
+#include "model/time_settings.h"
 #include "programs/checked_program.h"
 #include "programs/wire/wire.h"
 
@@ -85,10 +86,10 @@ std::string sample_lines(const Settings& settings, std::uint64_t seed, const cha
   return text;
 }
 
-std::string setting_line(const Setting& row, int value) {
-  const bool is_bare =
-      row.type == SettingType::boolean || (row.type == SettingType::integer && value != no_bound);
-  const std::string told = value_text(row, value);
+std::string setting_line(const Setting& row, int value, const GivenTimes& times = {}) {
+  const std::string told = value_with_unit(row, value, times);
+  const bool is_bare = row.type == SettingType::boolean ||
+                       (row.type == SettingType::integer && told == std::to_string(value));
   return fmt::format("{} = {}\n", toml_key(row.key), is_bare ? told : toml_text(told));
 }
 
@@ -140,7 +141,7 @@ std::string simulation_lines(const Settings& settings, const Settings& usual,
     // A simulation has no value for "not set", so it keeps a bound that the defaults set.
     const bool is_overridden = has_default(defaults, row) && !row.key.starts_with("max_");
     if (is_changed || is_overridden || request.given_keys.contains(std::string(row.key)))
-      text += setting_line(row, settings.get(row));
+      text += setting_line(row, settings.get(row), request.given_times);
   }
   if (!request.keeps.empty()) text += fmt::format("keeps = {}\n", toml_list(request.keeps));
   if (request.allows_limits) text += "allow_limits = true\n";

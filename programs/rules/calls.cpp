@@ -68,11 +68,11 @@ CallBounds CallBounds::of(const Settings& values, const Environment& environment
   if (environment.age_max > 0 && bounds.max_drift == no_bound) {
     throw SettingError("max_drift",
                        "max_drift is any, and the node program asks for ages, which depend on how "
-                       "far a clock is behind; accepted: a number");
+                       "far a clock is behind; accepted: a time");
   }
   if (environment.age_max == Environment::exact_ages && bounds.max_delay == no_bound) {
     throw SettingError("max_delay",
-                       R"(max_delay is any, so ages have no end; accepted: a number, or "ages": N )"
+                       R"(max_delay is any, so ages have no end; accepted: a time, or "ages": N )"
                        "in the answer to hello, where N is the greatest age that matters");
   }
   return bounds;
@@ -178,7 +178,7 @@ int CallRules::first_age_of(std::uint64_t body, int clock_offset) const {
   if (bounds_.max_drift == no_bound) {
     throw kit::RuleFault(
         "max_drift is any, but a call has a timestamp, whose age depends on how "
-        "far a clock is behind; accepted: a number");
+        "far a clock is behind; accepted: a time");
   }
   return std::min(clock_offset, most);
 }

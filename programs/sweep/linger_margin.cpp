@@ -5,6 +5,7 @@
 #include <fmt/format.h>
 
 #include "checks/sweep/schedule.h"
+#include "model/time_settings.h"
 #include "programs/properties/view_properties.h"
 #include "programs/rules/calls.h"
 
@@ -69,10 +70,11 @@ class LingerSearch {
     const std::string harm = property_ == without_terms
                                  ? fmt::format("a node leads for {} without its lock", limit)
                                  : fmt::format("{} is violated for {}", property_, limit);
+    const SettingTable settings = proof_->proof->attempt.check.settings.table();
     return fmt::format(
         "after a broken connection, {}{}; holds if the server keeps the lock for {} (--set {}={})",
         harm, lease_.has_users_bounds() ? "" : ", if calls take no time", time(*held_), linger_key,
-        *held_);
+        value_with_unit(setting_named(settings, linger_key), *held_));
   }
 
   LeaseSweep& lease_;

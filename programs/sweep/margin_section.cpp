@@ -8,6 +8,7 @@
 
 #include "checks/report/text.h"
 #include "checks/sweep/report.h"
+#include "model/time_settings.h"
 #include "programs/sweep/known_violations.h"
 #include "programs/sweep/time_axes.h"
 #include "traces/explain/wording.h"
@@ -106,7 +107,8 @@ std::string MarginSection::text() const {
     text += "no proof     the node program was refused; --full has a note on why\n";
   if (passing.empty()) return text;
   text += "passes with ";
-  for (const auto& [key, value] : passing) text += fmt::format(" --set {}={}", key, value);
+  for (const auto& [key, value] : passing)
+    text += fmt::format(" --set {}={}", key, text_with_unit(settings, key, value));
   return text + '\n';
 }
 

@@ -62,6 +62,7 @@ struct MarginSection final : sweep::Section {
   std::vector<Margin> margins;
   bool is_proof_refused = false;
   sweep::Assignments passing;  // After a finding, the sweep would hold under these settings.
+  SettingTable settings;       // The table has the keys of `passing`.
 };
 
 }  // namespace scrutineer::node

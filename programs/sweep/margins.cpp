@@ -235,6 +235,7 @@ class MarginSearch {
     // No bound on time makes the sweep pass if the cluster does not recover.
     const bool is_stuck = lease_.scheduler.searches.closed.contains(std::string(recovers_name));
     if (!lease_.has_finding() || !lease_.holds(lease_.base) || is_stuck) return;
+    lease_.section->settings = result.proof->attempt.check.settings.table();
     Assignments& passing = lease_.section->passing;
     for (const Axis* axis : lease_.time_axes()) {
       passing.emplace_back(axis->key(), axis->text_at(lease_.base.position_on(*axis)));

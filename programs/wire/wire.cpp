@@ -14,6 +14,7 @@
 #include "checks/subject/search_obstacle.h"
 #include "model/kit/condition.h"
 #include "model/kit/fields.h"
+#include "model/time_settings.h"
 #include "model/user_text.h"
 #include "programs/wire/json_text.h"
 #include "programs/wire/plain_text.h"
@@ -334,11 +335,7 @@ std::string Environment::time_text(std::size_t ticks) const {
 }
 
 double Environment::tick_seconds() const {
-  static const std::map<std::string, double> units = {
-      {"ms", 0.001}, {"s", 1}, {"m", 60}, {"min", 60}};
-  const auto unit =
-      units.find(tick.substr(std::min(tick.find_first_not_of("0123456789. "), tick.size())));
-  return unit == units.end() ? 1 : std::strtod(tick.c_str(), nullptr) * unit->second;
+  return std::chrono::duration<double>(parse_time(tick).value_or(std::chrono::seconds(1))).count();
 }
 
 const std::vector<LogEntry>& log_of(std::uint64_t datum, bool is_literal) {

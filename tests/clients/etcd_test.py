@@ -160,7 +160,7 @@ class Cases(unittest.TestCase):
                 ("require_leader", "etcd has no leader", {}),
                 ("follow", "revision is too old", {}),
                 ("follow_by_leader", "etcd has no leader", {}),
-                ("take_over", "several revisions", {"max_failures": 0, "watch_interval": 1})):
+                ("take_over", "several revisions", {"max_failures": 0, "watch_interval": "500ms"})):
             with self.subTest(case):
                 settings = {"max_delay": 0, "max_failures": 1, **settings}
                 expect(check(case, **settings), 0, "HOLDS")

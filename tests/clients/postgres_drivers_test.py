@@ -66,7 +66,7 @@ class Newest(unittest.TestCase):
                 ends = [(name, scripts.LENGTH) for name in SEARCHED if name not in CUT_SHORT]
                 # Some scripts have a wrong statement on purpose.
                 done = self.reaches(ends, "--allow", "sql", driver=driver, max_failures=0,
-                                    memory=scripts.LENGTH)
+                                    memory=f"{scripts.LENGTH * 100}ms")
                 self.assertEqual("a transaction overlaps" in done.stdout, bool(CUT_SHORT))
 
     def test_a_broken_connection_gives_the_same_errors_and_retries(self):

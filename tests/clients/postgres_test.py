@@ -90,7 +90,7 @@ class Mistakes(unittest.TestCase):
 
     def test_a_sweep_says_for_how_long_a_node_leads_without_its_lock(self):
         expect(self.ask("sweep", "lock-on-pool", "--no-recovery", fixed="true"), 1,
-               "a node leads for up to 2 s without its lock", "--set linger=3",
+               "a node leads for up to 2 s without its lock", "--set linger=3s",
                "proved safe with a crash", "proved safe with an error of the server",
                "needs a broken connection")
 

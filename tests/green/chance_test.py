@@ -148,7 +148,7 @@ class Values(unittest.TestCase):
 
     def test_a_short_memory_asks_for_more(self):
         question = ["--reaches", 'a.seen == "old"', *sets(max_delay=0)]
-        expect(check(lease(), "long memory", *question, *sets(memory=2)), 65, "--set memory=3")
+        expect(check(lease(), "long memory", *question, *sets(memory=2)), 65, "--set memory=3s")
         expect(check(lease(), "long memory", *question, *sets(memory=7)), 0)
         answers = talk(lease(), "long memory", start(), BEGIN, *[TICK, event("wake")] * 4,
                        hello={"settings": {"memory": 2}})

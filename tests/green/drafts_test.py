@@ -229,8 +229,8 @@ class Drafts(unittest.TestCase):
         for part in "FillIn", "this starts the node":
             self.assertNotIn(part, text)
         check = ["check", "--go", self.folder / "internal/leader", "--servers", 2, "--threads", 1]
-        expect(run(*check, *sets(max_delay=0, memory=4)), 0, "HOLDS")
-        expect(run(*check, *sets(max_delay=0, memory=4, max_signals=1)), 1,
+        expect(run(*check, *sets(max_delay=0, memory="2s")), 0, "HOLDS")
+        expect(run(*check, *sets(max_delay=0, memory="2s", max_signals=1)), 1,
                "VIOLATED: single_leader", "SIGTERM")
 
     def test_each_candidate_can_be_named(self):

@@ -13,8 +13,9 @@ sys.path.append(str(ROOT / "tests/nodes/sim"))
 Driver = importlib.import_module("driver").Driver
 
 FOLDER = HERE / "stores"
-# A short pause is enough here. Slow and failed calls would cost far more.
-SMALL = ["--threads", 1, *sets(max_delay=0, max_failures=0, max_pause=1)]
+# A pause of one tick is enough here. Slow and failed calls would cost far more.
+QUICK = ["--threads", 1, *sets(max_delay=0, max_failures=0)]
+SMALL = [*QUICK, *sets(max_pause="1s")]
 VIOLATED = "VIOLATED: single_leader"
 
 # The variables of sql_lease.py, the exit status, and what the report says.
@@ -44,7 +45,8 @@ class Stores(unittest.TestCase):
         for words, status, parts in SQL:
             with self.subTest(words):
                 variables = dict(word.split("=") for word in words.split())
-                expect(run("check", *python(FOLDER / "sql_lease.py"), *SMALL, **variables),
+                expect(run("check", *python(FOLDER / "sql_lease.py"), *QUICK,
+                           *sets(max_pause=variables.get("TICK", "1s")), **variables),
                        status, *parts)
 
     def test_the_example_falls_with_a_clock_in_whole_seconds(self):

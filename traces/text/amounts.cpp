@@ -6,6 +6,8 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "model/time_settings.h"
+
 namespace scrutineer {
 
 std::string size_text(std::uint64_t bytes) {
@@ -44,7 +46,7 @@ std::string settings_text(const Settings& settings,
       has_guards = true;
       if (settings.get(row) != row.usual) off.push_back(row.key.substr(guard_prefix.size()));
     } else if (settings.get(row) != no_bound || !row.may_be_none || row.says_any) {
-      std::string text = fmt::format("{} {}", row.key, value_text(row, settings));
+      std::string text = fmt::format("{} {}", row.key, value_with_unit(row, settings.get(row)));
       if (reword) text = reword(row, std::move(text));
       auto& list = row.type == SettingType::integer ? numbers : choices;
       if (!text.empty()) list.push_back(std::move(text));

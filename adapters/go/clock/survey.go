@@ -135,7 +135,8 @@ func (s *Survey) MemoryIsTooShort() *node.Refusal {
 	}
 	refusal, advice := &node.Refusal{}, "give "+s.clock.options.ChosenBy+" a longer Memory"
 	if count := s.clock.longerMemory(); count > 0 {
-		refusal.Asks, advice = jsonbuf.Object{"memory": count}, fmt.Sprint("try --set memory=", count)
+		refusal.Asks = jsonbuf.Object{"memory": count}
+		advice = "try --set memory=" + s.clock.options.timeText(count)
 	}
 	refusal.IsSearchOnly = refusal.Asks == nil
 	refusal.Text = fmt.Sprintf("the state forgets ages above %v, but the code still depends on the "+

@@ -52,12 +52,13 @@ func (g Grid) Misfit(what string, length time.Duration) string {
 		advice)
 }
 
-// tickText returns the tick as the wire writes it.
-func (g Grid) tickText() string {
-	if g.Tick%time.Second == 0 {
-		return fmt.Sprint(int64(g.Tick/time.Second), "s")
+// timeText returns the length of these ticks as the wire and --set take it.
+func (g Grid) timeText(ticks int) string {
+	length := time.Duration(ticks) * g.Tick
+	if length%time.Second == 0 {
+		return fmt.Sprint(int64(length/time.Second), "s")
 	}
-	return fmt.Sprint(g.Tick.Milliseconds(), "ms")
+	return fmt.Sprint(length.Milliseconds(), "ms")
 }
 
 // TickOptions describe the clock of nodes that share a store.
@@ -89,22 +90,22 @@ func newTicks(options TickOptions, memory time.Duration) *ticks {
 func (c *ticks) DeclareSettings(declared jsonbuf.Object) {
 	delete(declared, "undo") // Time passes for all nodes, so no call could stay open for ever.
 	declared["memory"] = jsonbuf.Object{"default": c.options.Ticks(c.options.Memory), "min": 0,
-		"max": c.options.Ticks(time.Hour),
-		"sentence": "the age in ticks up to which timestamps are told apart; with 4, ages of " +
-			"5 and 9 ticks count as the same"}
+		"max": c.options.Ticks(time.Hour), "ticks": true,
+		"sentence": "the age up to which timestamps are told apart; with 4s, ages of 5s and 9s " +
+			"count as the same"}
 }
 
 func (c *ticks) configured(chosen Settings) Clock {
 	return newTicks(c.options, time.Duration(chosen.Memory)*c.options.Tick)
 }
 
-func (c *ticks) Announce(hello jsonbuf.Object) { hello["tick"] = c.options.tickText() }
+func (c *ticks) Announce(hello jsonbuf.Object) { hello["tick"] = c.options.timeText(1) }
 
 func (c *ticks) Assumptions() (general, ofTimeouts []string) {
 	general = choice.Assumptions(choice.PendingTimer, choice.HandlerSleep, choice.StoredDate,
 		choice.TimerTie)
 	return append(general,
-		"the code reads its clock only at whole ticks of "+c.options.tickText(),
+		"the code reads its clock only at whole ticks of "+c.options.timeText(1),
 		"the code does not depend on how the sum of a duration and a timestamp older than "+
 			c.memory.String()+" compares with a later timestamp, once both are that old"), nil
 }

@@ -7,6 +7,7 @@
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
 
+#include "model/time_settings.h"
 #include "programs/stores/postgres/journal.h"
 #include "programs/stores/postgres/views.h"
 
@@ -173,11 +174,12 @@ class Engine::Question {
 
   [[nodiscard]] Effect age_obstacle(int memory) const {
     const bool may_grow = memory <= memory_max;
+    const std::chrono::milliseconds needed(memory * timing_.tick);
     return {.obstacle = fmt::format(
                 "the state forgets ages above {:g} s, but this statement depends on the age of an "
                 "older timestamp{}",
                 static_cast<double>(timing_.memory * timing_.tick) / 1000,
-                may_grow ? fmt::format("; try --set memory={}", memory) : ""),
+                may_grow ? "; try --set memory=" + spelled_time(needed) : ""),
             .needed_memory = may_grow ? memory : 0};
   }
 

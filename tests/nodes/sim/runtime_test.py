@@ -56,7 +56,7 @@ class Time(Case):
             with self.subTest(case):
                 self.node.begin(case, memory=3)
                 self.node.wake(), self.node.wake()
-                self.assertRegex(self.node.wake()["unsupported"], "`began`.* 3s; .*memory=9$")
+                self.assertRegex(self.node.wake()["unsupported"], "`began`.* 3s; .*memory=9s$")
                 self.assertEqual(self.node.last["asks"], {"memory": 9})
                 self.node.begin(case, memory=9)
                 self.assertEqual([self.node.wake()["view"]["seen"] for _ in range(9)],

@@ -74,7 +74,7 @@ func IsSessionCalling() bool {
 }
 
 // WatchInterval returns the longest time between two polls of a watch, or 0 if there is no limit.
-func WatchInterval() time.Duration { return time.Duration(watchInterval()) * datastore.Tick() }
+func WatchInterval() time.Duration { return time.Duration(watchInterval) * datastore.Tick() }
 
 // Refuse refuses the search for a method that it lacks, such as /etcdserverpb.Cluster/MemberList.
 func Refuse(method string) {

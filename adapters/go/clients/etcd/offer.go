@@ -3,19 +3,21 @@
 package etcd
 
 import (
+	"encoding/json"
 	"fmt"
 	"time"
 
 	"scrutineer/datastore"
 	"scrutineer/jsonbuf"
 	"scrutineer/sched"
+	"scrutineer/settings"
 	"scrutineer/sim"
 )
 
 // The client checks this often whether it has to send a keep-alive.
 const usualTick = 500 * time.Millisecond
 
-var watchInterval func() int
+var watchInterval int
 
 func init() {
 	leftOut := []string{"google.golang.org/protobuf/internal/impl.MessageState.atomicMessageInfo"}
@@ -54,8 +56,12 @@ func prepare(options datastore.Options) {
 	}
 	sim.Setting("puts_per_term", 2, // The store reads this setting.
 		"etcd takes one lease and so many revisions with a put for each term of max_term", 1, 100)
-	watchInterval = sim.Setting("watch_interval", 0,
-		"a watch asks etcd for events after at most so many ticks; 0: after any time", 0, 1000)
+	settings.Declare("watch_interval", jsonbuf.Object{"default": 0, "max": 1000, "ticks": true,
+		"sentence": "a watch asks etcd for events after at most this time; 0: after any time"},
+		func(text json.RawMessage) {
+			watchInterval = 0
+			_ = json.Unmarshal(text, &watchInterval) // Without a text, the default stays.
+		})
 }
 
 func describe(options datastore.Options) jsonbuf.Object {

@@ -146,4 +146,4 @@ def tick_ms() -> int:
 
 
 def duration_text(seconds: float) -> str:
-    return f"{seconds:.0f}s" if seconds % 1 == 0 else f"{seconds * 1000:g}ms"
+    return f"{seconds:.0f}s" if seconds % 1 == 0 else f"{seconds * 1000:.10g}ms"

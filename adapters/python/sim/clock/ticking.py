@@ -12,9 +12,9 @@ from .interface import Alarm, Clock, Time, duration_text
 
 MEMORY_TICKS_MIN = 4
 MEMORY = {"memory": {
-    "default": 0, "min": 0, "max": 10_000,
-    "sentence": "the gap in ticks up to which timestamps are told apart; with 4, gaps of 5 and 9 "
-                "ticks count as the same; 0 derives it from your settings"}}
+    "default": 0, "min": 0, "max": 10_000, "ticks": True,
+    "sentence": "the gap up to which timestamps are told apart; with 4s, gaps of 5s and 9s "
+                "count as the same; 0 derives it from your settings"}}
 
 
 class TickingClock(Clock):

@@ -471,7 +471,8 @@ class Server(wire.WireServer):
         if not asks or enough > far // 2:
             return {"unsupported": text + "if the code only keeps a statistic of it, name that in "
                                           "leave_out", "search_only": True}
-        return {"unsupported": text + f"try --set memory={self.memory + enough}", "asks": asks}
+        needed = duration_text((self.memory + enough) * Time.tick_s)
+        return {"unsupported": text + f"try --set memory={needed}", "asks": asks}
 
 
 def faults_of_step() -> Json:
