@@ -30,7 +30,7 @@ def seconds_of(program: str, lease: str, runs: int) -> float:
                "--seed", "1", "--threads", "1", "--continue", "--quiet"]
     begin = time.monotonic()
     done = subprocess.run(command, cwd=ROOT, text=True, capture_output=True, check=False)
-    if f"INCOMPLETE: {runs:,} run" not in done.stdout:
+    if f": {runs:,} run" not in done.stdout:
         output = done.stdout + done.stderr
         sys.exit(f"{' '.join(command)} ended with status {done.returncode}\n{output}")
     return time.monotonic() - begin

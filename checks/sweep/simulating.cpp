@@ -140,7 +140,8 @@ class Simulating final : public Strategy {
   [[nodiscard]] std::vector<Phase> phases() override {
     const auto first = [this](Scheduler& scheduler, ResultTable& table, const Deadline& end) {
       has_hunted_ = table.plan.has_margins;
-      go_on(scheduler, table, table.plan.has_margins ? Deadline() : end, 1);
+      const bool is_main_work = table.plan.has_margins && !scheduler.options.wants_proof;
+      go_on(scheduler, table, is_main_work ? Deadline() : end, 1);
     };
     const auto after_hunts = [this](Scheduler& scheduler, ResultTable& table, const Deadline& end) {
       const bool was_interrupted = take_waiting(scheduler, table);
