@@ -8,6 +8,7 @@ namespace scrutineer::recovery {
 std::string_view RunOutcome::symptom_text() const {
   if (has_spin) return "a loop spins for ever";
   if (has_two_leaders) return "two nodes lead for ever";
+  if (has_lasting_work) return "a former leader goes on with its work for ever";
   switch (late) {
     case Goal::nothing: return "no leader comes";
     case Goal::somebody: return "no leader gets a majority to follow it";

@@ -19,6 +19,8 @@ struct RunOutcome {
   bool has_two_leaders = false;  // Several nodes have led throughout the end of the run.
   bool has_spin = false;         // A busy loop has kept a node from its work for just as long.
 
+  bool has_lasting_work = false;  // A former leader has done the leader's work for just as long.
+
   // ---- the explanation, which only a plan with `explains` fills in
 
   std::string span = {};  // The span gives the run's length, as in "40 rounds" or "16 s".

@@ -64,11 +64,11 @@ std::string figures_text(const simulation::Tally& tally, bool is_full) {
                                            : fmt::format("two leaders at {:g} s", limit->second)));
   }
   if (tally.session_overlaps.count() > 0) {
-    text += labelled(
-        "limit",
-        fmt::format(
-            "the lease goes with its session or connection; two nodes then lead for up to {}",
-            simulated_time_text(tally.session_overlaps.worst())));
+    text += labelled("limit", fmt::format("{}; two nodes then lead for up to {}",
+                                          tally.accepts_outages
+                                              ? "a leader outlasts its lease after a failed call"
+                                              : "the lease goes with its session or connection",
+                                          simulated_time_text(tally.session_overlaps.worst())));
   }
   for (const std::string& name : tally.accepted) text += labelled("accepted", name);
   return text;

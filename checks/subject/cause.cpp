@@ -6,8 +6,10 @@ namespace scrutineer {
 
 std::string Cause::name() const {
   static const RE2 gaps("[^A-Za-z0-9_.]+");
+  static const RE2 receivers("[(*)]");
   std::string all;
   for (std::string part : {property, line && !ignores_line ? line->function : "", symptom}) {
+    RE2::GlobalReplace(&part, receivers, "");
     RE2::GlobalReplace(&part, gaps, "-");
     if (!part.empty()) all += (all.empty() ? "" : "/") + part;
   }

@@ -52,6 +52,7 @@ inline constexpr auto figure_rows = std::to_array<Figure>({
     {"clock_drift", Figure::Kind::margin, "clock drift"},
     {"failover", Figure::Kind::time, "a lost leader is replaced within {}"},
     {"failover_after_stop", Figure::Kind::time, "a leader that is stopped is replaced within {}"},
+    {"overlap", Figure::Kind::time, "two nodes lead for up to {}"},
     {"calls_a_minute", Figure::Kind::count, "the nodes call the store {} times a minute"},
     {"leaked_threads", Figure::Kind::count, "each term of a leader leaves {} more threads behind"},
 });
@@ -146,6 +147,7 @@ struct Tally {
   Figures overlaps_at;          // A fault of this length, just beyond its margin, breaks the lease.
   bool awaits_figures = false;  // They have not been measured yet.
   Durations session_overlaps;   // Two nodes lead this long after one has lost its session.
+  bool accepts_outages = false;  // The user lets any failed call count as a lost session.
 
   std::vector<Remark> remarks;
 

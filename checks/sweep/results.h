@@ -141,7 +141,7 @@ struct ResultTable {
   std::vector<Attempt> simulations;
   std::string simulation_obstacle;  // If set, this says why no run can be simulated.
   std::string sample_shortcoming;   // If set, this says why the simulated runs are no pass.
-  std::string view_error;           // If set, this mistake in the view invalidates all searches.
+  std::string view_error;           // If set, this mistake in the code invalidates all searches.
   SweepEvidence evidence;
   // The reason says why the evidence is not enough.
   std::string reason = "no proof came to its end in time";

@@ -146,9 +146,6 @@ class Simulating final : public Strategy {
     const auto after_hunts = [this](Scheduler& scheduler, ResultTable& table, const Deadline& end) {
       const bool was_interrupted = take_waiting(scheduler, table);
       if (table.plan.has_margins) return;
-      if (lacks_runs(table) && !scheduler.options.wants_proof) {
-        go_on(scheduler, table, scheduler.within_share({}, schedule::half), 0);
-      }
       if (table.plan.lacks_terms) {  // No proof can make this sweep hold.
         go_on(scheduler, table, scheduler.within_share({}, schedule::some), thorough_factor);
       } else if (was_interrupted || table.simulations.empty()) {
@@ -158,7 +155,10 @@ class Simulating final : public Strategy {
     const auto again = [this](Scheduler& scheduler, ResultTable& table, const Deadline& end) {
       const bool lacks_proof = !scheduler.has_finding() && table.has_partly_searched_bounds();
       const std::uint64_t patience = lacks_proof ? endless : thorough_factor;
-      if (!table.plan.has_margins) go_on(scheduler, table, end, patience);
+      if (table.plan.has_margins) return;
+      if (needs_sample(scheduler, table))
+        go_on(scheduler, table, scheduler.within_share({}, schedule::most), 0);
+      go_on(scheduler, table, end, patience);
     };
     return {{schedule::first_runs, first},
             {schedule::after_hunts, after_hunts},
@@ -191,6 +191,12 @@ class Simulating final : public Strategy {
         attempt++->outcome.coverage = session->running->simulator->coverage();
     }
     if (all.empty() || !all[0]->has_runs()) return;
+    // Such a remark is about the code, as a statement that always fails is. No run can change it.
+    for (const Remark& one : all[0]->tally().remarks) {
+      if (!one.is_decisive || one.is_allowed || !table.view_error.empty()) continue;
+      table.view_error = one.text;
+      table.inconclusive.insert(one.subject);
+    }
     table.sample_shortcoming = all[0]->tally().shortcoming_for_sweep();
     table.evidence.has_sample = table.sample_shortcoming.empty() &&
                                 !scheduler.options.wants_proof &&
@@ -229,9 +235,10 @@ class Simulating final : public Strategy {
     return asks_recovery_ && table.plan.recovery->obstacle.empty();
   }
 
-  [[nodiscard]] bool lacks_runs(ResultTable& table) {
+  [[nodiscard]] bool needs_sample(const Scheduler& scheduler, ResultTable& table) {
     const Sessions& all = sessions_of(table);
-    return !all.empty() && all[0]->has_runs() && all[0]->tally().runs < simulation::runs_of_pass;
+    return !all.empty() && all[0]->has_runs() && !scheduler.has_finding() &&
+           !scheduler.options.wants_proof && earned_verdict(table.evidence) != Verdict::holds;
   }
 
   // With a patience of 0, it only takes the runs that a pass needs.
@@ -276,8 +283,7 @@ class Simulating final : public Strategy {
                               .of_finding = searches.deadline};
     const auto is_patient = [&](const Tally& tally) {
       if (table.plan.has_margins) return needs_more_runs(scheduler, tally);
-      if (session.is_first && !scheduler.has_finding() && tally.runs < simulation::runs_of_pass)
-        return true;
+      if (patience == 0) return tally.runs < simulation::runs_of_pass;
       const std::uint64_t blocks = std::max(tally.blocks, blocks_min);
       return tally.events - tally.events_at_last_cause <
              patience * at(session.plan.weight) * events_of_block * blocks;
@@ -320,8 +326,9 @@ class Simulating final : public Strategy {
             runs_of_second * scheduler.options.time_of_lease.count() &&
         has_time)
       return true;
-    return has_few ||
-           (tally.runs < 5 * simulation::runs_of_pass && !tally.shortcoming_for_sweep().empty());
+    return has_few || (scheduler.searches.now() < scheduler.within_time_of_lease(2).end() &&
+                       tally.runs < 5 * simulation::runs_of_pass &&
+                       !tally.shortcoming_for_sweep().empty());
   }
 
   // A search describes a violation among peers better, so the short hunts go first. And a lost

@@ -118,6 +118,7 @@ class ProgramSimulator final : public Simulator {
     script.fit(setup_);
     baseline_ =
         script.claim == Script::Claim::violation ? Baseline() : measure_baseline(setup_, {});
+    setup_.leaders_work = baseline_->leaders_work;
     const Context context = context_until({});
     if (!baseline_->obstacle.empty()) return std::nullopt;
     if (script.claim == Script::Claim::short_tenure) return short_tenure_finding(context);
@@ -160,7 +161,10 @@ class ProgramSimulator final : public Simulator {
       if (baseline.is_refused && setup_.has_sockets) tally_.void_runs.add(baseline.obstacle);
       return;
     }
-    setup_.terms = baseline.terms;
+    std::tie(setup_.terms, setup_.leaders_work) = std::tie(baseline.terms, baseline.leaders_work);
+    // Many bugs have this name. So the team accepts only an overlap that does not get longer.
+    tally_.accepts_outages = setup_.terms && request_.accepted.contains(name_of_outage_overlap());
+    if (tally_.accepts_outages) setup_.terms->goes_with_session = true;
     if (setup_.terms && setup_.overlap_property && !setup_.terms->names_holder) {
       tally_.remarks.push_back(notice(
           "adapter", "the store cannot name the holder of the lease, so only overlaps are judged"));
@@ -228,7 +232,10 @@ class ProgramSimulator final : public Simulator {
       const Steps steps = shrunk_violation(context, one.steps, one.violation, one.violation);
       auto found = trace_violation(context, steps, one.violation.property, Use::confirmation).found;
       if (!found) return note_unconfirmed("a run within a margin has had two leaders");
-      found->advice = "a margin that this gate keeps has shrunk";
+      found->cause.symptom = "a margin has shrunk";
+      found->advice = fmt::format(
+          "the lease does not survive margins.{} = \"{:g}s\"; if that is intended, lower it",
+          one.margin, request_.kept.at(one.margin));
       // One change mostly shrinks all margins.
       return add(*std::move(found));
     }
@@ -260,8 +267,12 @@ class ProgramSimulator final : public Simulator {
     }
     if (record.has_listener) expect(Fault::signal);
     std::erase_if(tally_.missing_faults, [&](auto name) { return tally_.faults.contains(name); });
-    if (record.session_overlap > Time())
+    if (record.session_overlap > Time()) {
       tally_.session_overlaps.add(setup_.seconds(record.session_overlap));
+      if (tally_.accepts_outages) tally_.accepted.insert(name_of_outage_overlap());
+    }
+    if (setup_.terms && setup_.terms->goes_with_session)
+      tally_.figures["overlap"] = tally_.session_overlaps.worst();
     blocks_.add(record.blocks);
     tally_.blocks = blocks_.size();
     count(record.failover);

@@ -56,7 +56,7 @@ func (call KeyCall) Do(ctx context.Context, ttl time.Duration) (reply KeyReply, 
 	}
 	ended, err := exchange(ctx, freeCallName(call.Type), call.Type, call.body(ttl), false)
 	if err == nil {
-		err = decodeReply(ended.reply, &reply)
+		err = json.Unmarshal(ended.reply, &reply)
 	}
 	if reply.Grant > live.grants.Latest {
 		live.grants.Latest = reply.Grant

@@ -93,6 +93,11 @@ struct Violation {
   std::uint64_t variety = 0;
 };
 
+/// Returns "node.go:31" for a text of `Cluster::waits`.
+[[nodiscard]] inline std::string place_of_wait(const std::string& wait) {
+  return wait.substr(0, wait.find(" waits"));
+}
+
 /// Counts the steps of peers at which time has gone wrong.
 struct TimeFaults {
   int pauses = 0, clock_jumps = 0, slow_clocks = 0;

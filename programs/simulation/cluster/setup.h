@@ -4,6 +4,7 @@
 #include <climits>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -65,6 +66,7 @@ struct Setup {
   std::size_t puts_max = SIZE_MAX, gets_max = SIZE_MAX;
 
   Lengths longest;                  // The user's bounds allow faults of time of these lengths.
+  std::set<std::string> leaders_work;  // See `Baseline`.
   std::optional<LeaseTerms> terms;  // Only a simulation that allows the limits of a lease has them.
 
   std::vector<WatchedProperty> watched;

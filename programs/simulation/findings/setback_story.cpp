@@ -143,6 +143,11 @@ Clue watch_stuck_cluster(const Context& context, Cluster& cluster, const Conditi
   const auto late = std::span(cluster.events).subspan(first);
   if (failure.has_spin) return clue_of_spin(*driver, context.baseline.demand);
   if (failure.has_two_leaders) return clue_of_two_leaders(cluster, late);
+  if (failure.has_lasting_work) {
+    return {.sentence = fmt::format(
+                "After a calm loss of the lease, no thread stays at {}. Here, one does.",
+                listed({context.setup.leaders_work.begin(), context.setup.leaders_work.end()}))};
+  }
   const Clue resignation = clue_of_resignation(cluster, late);
   if (resignation.site) return resignation;
   return cluster.setup.has_sockets ? clue_of_last_call(cluster, late)
@@ -163,11 +168,12 @@ std::optional<Found> explained_setback(const Context& context, const Script& scr
   const std::size_t last = tracer.recording.length();
   const std::string_view symptom =
       conditions.is_harsh() ? "no majority hears a leader" : failure.symptom_text();
+  const bool has_two = failure.has_two_leaders || failure.has_lasting_work;
   Setback setback{conditions.down, conditions.is_silent,
                   fmt::format("{} in {} of {} runs of {} with real timers", symptom,
-                              failure.has_two_leaders || failure.has_spin ? "each" : "any",
+                              has_two || failure.has_spin ? "each" : "any",
                               confirming_runs, failure.span)};
-  setback.has_two_leaders = failure.has_two_leaders && !failure.has_spin;
+  setback.has_two_leaders = has_two && !failure.has_spin;
   if (is_last_fatal && last > 0)
     setback.why.push_back(
         {fmt::format("Step {} is the fatal one: before it, the cluster recovers.", last), {last}});

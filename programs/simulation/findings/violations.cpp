@@ -74,6 +74,14 @@ void describe_overlap(const OverlapWatch::Bug& bug, FaultCounts faults, Cause& c
 
 }  // namespace
 
+std::string name_of_outage_overlap() {
+  Cause cause{std::string(node::without_terms)};
+  FaultCounts faults;
+  faults[Fault::failed_call] = 1;
+  describe_overlap({OverlapWatch::outlasts_lease, ""}, faults, cause);
+  return cause.name();
+}
+
 Steps shrunk_violation(const Context& context, const Steps& steps, const Violation& first,
                        const Violation& last) {
   constexpr std::uint64_t budget = 40'000;

@@ -22,4 +22,7 @@ struct TracedViolation {
 [[nodiscard]] TracedViolation trace_violation(const Context& context, const Steps& steps,
                                               std::size_t property, Use use);
 
+/// Returns the name of the cause "a leader outlasts its lease, after a failed call".
+[[nodiscard]] std::string name_of_outage_overlap();
+
 }  // namespace scrutineer::simulation

@@ -150,6 +150,7 @@ class Measurer {
     result_.demand = {Goal::steady};
     for (int k = 0; k < watches; ++k) with_cluster([&](Driver& driver) { watch_one(driver); });
     if (has_loss_) measure_tenure();
+    if (result_.lone_tenure) result_.leaders_work.clear();
     recovery::Demand& demand = result_.demand;
     if (result_.short_tenure) demand.goal = Goal::majority;
     // Without heartbeats, nothing makes a node follow the leader, or deposes a stale one.
@@ -245,10 +246,30 @@ class Measurer {
     const ServerId leader = await_single_leader(driver);
     if (leader == no_server || setup_.servers < 2 || result_.lone_tenure) return;
     const Time begin = cluster.now;
+    note_waits(driver.cluster);
     const Failover times = result_.failovers.emplace_back(cut_off(driver, leader, tenure));
+    note_waits(driver.cluster);
     // A heartbeat that is slower than the timeouts shows only while nobody can depose its leader.
     result_.has_heartbeats |= tenure.heartbeats >= heartbeats_min;
     if (!times.resignation && !cluster.is_over()) result_.lone_tenure = cluster.now - begin;
+  }
+
+  void note_waits(Cluster& cluster) {
+    constexpr std::size_t longest_list = 6;  // A node may cut off a list of this length.
+    for (ServerId i = 1; i <= setup_.servers && setup_.is_lease; ++i) {
+      const std::vector<std::string> waits = cluster.waits(i);
+      knows_all_waits_ &= cluster.leads(i) || waits.size() < longest_list;
+      for (const std::string& wait : waits) {
+        if (!cluster.leads(i)) {
+          places_of_standbys_.insert(place_of_wait(wait));
+        } else if (wait.find(" timer") != wait.npos) {
+          result_.leaders_work.insert(place_of_wait(wait));
+        }
+      }
+    }
+    std::erase_if(result_.leaders_work, [&](const std::string& place) {
+      return !knows_all_waits_ || places_of_standbys_.contains(place);
+    });
   }
 
   void measure_tenure() {
@@ -272,6 +293,8 @@ class Measurer {
   const bool has_server_ = setup_.program.environment().has_connections;
   // The baseline has its own seeds, so that a replay measures the same one.
   std::uint64_t seed_ = 0;
+  std::set<std::string> places_of_standbys_;
+  bool knows_all_waits_ = true;
   int span_ = watched_span;
   int locked_up_ = 0;  // This many of the watches have ended with a leader that is locked up.
   bool has_loss_ = false, is_heard_ = false;

@@ -4,6 +4,7 @@
 
 #include <functional>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -45,6 +46,9 @@ struct Baseline {
   /// If a leader that is cut off does not resign, it was watched for this long.
   std::optional<Time> lone_tenure = {};
   std::vector<Failover> failovers = {};
+  /// At these lines, a lease's leader waits for a timer. No standby does, nor a leader that has
+  /// calmly lost its lease. So a node that stays at one of them still does the leader's work.
+  std::set<std::string> leaders_work = {};
   std::optional<LeaseTerms> terms = {};  // These complete the terms of the setup, if it has any.
 
   [[nodiscard]] bool resigns() const;

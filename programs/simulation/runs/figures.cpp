@@ -90,7 +90,7 @@ class MarginMeasurer {
     if (found == cluster.violations.end() ||
         cluster.overlaps->bug->symptom != OverlapWatch::outlasts_lease)
       return false;
-    result_.overlaps = {{setup, std::move(cluster.steps), *found}};
+    result_.overlaps = {{setup, std::move(cluster.steps), *found, name_}};
     return true;
   }
 
@@ -107,7 +107,8 @@ class MarginMeasurer {
 // Returns whether the condition was met in time.
 bool run_until(Driver& driver, int elections, FunctionRef<bool()> is_met) {
   const Time end = driver.cluster.now + elections * driver.election;
-  while (!is_met() && driver.may_go_on() && driver.advance(end)) {
+  const std::size_t steps_max = driver.cluster.steps.size() + driver.setup.depth_max * at(elections);
+  while (!is_met() && driver.cluster.steps.size() < steps_max && driver.advance(end)) {
   }
   return is_met();
 }

@@ -15,6 +15,7 @@ struct Measurement {
     std::shared_ptr<const Setup> setup;
     Steps steps;
     Violation violation;
+    std::string_view margin;
   };
 
   Figures figures, overlaps_at;  // See `Tally`.

@@ -64,7 +64,7 @@ class Waiter {
   }
   [[nodiscard]] Time thorough_end() const {
     if (cluster_.setup.is_lease)
-      return begin_ + cluster_.setup.tick() * longest_backoff / (result_.has_two_leaders ? 4 : 1);
+      return begin_ + cluster_.setup.tick() * longest_backoff / (result_.late == Goal::nothing ? 1 : 4);
     return begin_ + longest_timers * cluster_.longest_timer * conditions_.slowdown / 100;
   }
 
@@ -84,6 +84,17 @@ class Waiter {
     });
   }
 
+  [[nodiscard]] bool has_former_worker() const {
+    const std::set<std::string>& work = cluster_.setup.leaders_work;
+    for (ServerId i = 1; i <= cluster_.setup.servers && !work.empty(); ++i) {
+      if (!cluster_[i].has_led || cluster_.leads(i)) continue;
+      for (const std::string& wait : cluster_.waits(i)) {
+        if (work.contains(place_of_wait(wait))) return true;
+      }
+    }
+    return false;
+  }
+
   // Returns whether the demand is met now.
   bool look() {
     const bool spins = spinning_node(driver_, demand_) != no_server;
@@ -99,7 +110,8 @@ class Waiter {
     result_.late = std::max(result_.late, met);
     result_.has_two_leaders = result_.has_two_leaders && leaders > 1;
     if (met == Goal::majority && cluster_.now >= cluster_.changed_at + driver_.election) write();
-    return met >= demand_.goal && !spins &&
+    result_.has_lasting_work = result_.has_lasting_work && leaders == 1 && has_former_worker();
+    return met >= demand_.goal && !spins && !result_.has_lasting_work &&
            (leaders == 1 || !(demand_.wants_one_leader || patience_.watches_overlap));
   }
 
@@ -122,6 +134,7 @@ class Waiter {
       result_.late = Goal::nothing;
       result_.has_two_leaders = !conditions_.is_harsh();
       result_.has_spin = true;
+      result_.has_lasting_work = !conditions_.is_harsh();
       late_messages_ = cluster_.messages.size();
       late_term_ = cluster_.top_term();
       while (!(result_.is_recovered = look()) && cluster_.now < until && goes_on()) {

@@ -50,8 +50,8 @@ var sqlPatches = []Patch{{File: "postgres/patches/sql/sql.go",
 	Replaces: "Register Open (*DB).SetConnMaxLifetime (*DB).SetConnMaxIdleTime",
 	Edits: []Edit{
 		{Anywhere, `(?m)^(var Err\w+ = )errors\.New\(`, "${1}simKept("},
-		{Anywhere, `createdAt:\s+nowFunc\(\)`, "createdAt: simNow(db.maxLifetime)"},
-		{Anywhere, `(returnedAt(:| =)) nowFunc\(\)`, "$1 simNow(db.maxIdleTime)"}}}}
+		{Anywhere, `createdAt:\s+(nowFunc|time\.Now)\(\)`, "createdAt: simNow(db.maxLifetime)"},
+		{Anywhere, `(returnedAt(:| =)) (nowFunc|time\.Now)\(\)`, "$1 simNow(db.maxIdleTime)"}}}}
 
 var pgxPatches = []Patch{{File: "postgres/patches/pgx/pgx.go",
 	Replaces: `(*ExtendedQueryBuilder).chooseParameterFormatCode

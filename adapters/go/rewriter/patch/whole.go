@@ -55,7 +55,7 @@ var usesWatches = regexp.MustCompile(`\.Watch\(|client-go/(informers|tools/(cach
 
 // wholeKubernetes keeps the stubs of all resources that the code does not mention, so that both
 // builds share most of their compiled packages. Its patches only give the node a cluster, drop
-// events, and tell sim.Leads of the callback.
+// events, and tell sim.Leads and the reports what the elector does.
 func wholeKubernetes(ownCode string) *Client {
 	c := kubernetesClient()
 	c.OfferedBy, c.Refused = "scrutineer/clients/kubernetes", nil
@@ -67,7 +67,10 @@ func wholeKubernetes(ownCode string) *Client {
 			clientGo+"tools/pager", clientGo+"tools/watch")
 	}
 	patches := map[string][]Patch{clientGo + "tools/leaderelection": {
-		{File: "kubernetes/whole/leaderelection.go", Replaces: "NewLeaderElector"}}}
+		{File: "kubernetes/whole/leaderelection.go", Replaces: "NewLeaderElector"},
+		{AppliesIf: declares("(*LeaderElector).release"),
+			Edits: []Edit{{"(*LeaderElector).release", `(func \(\w+ \*LeaderElector\) .*\{)`,
+				"$1 simNoteRelease();"}}}}}
 	for _, path := range []string{clientGo + "rest", clientGo + "tools/clientcmd",
 		clientGo + "tools/record", machinery + "util/runtime"} {
 		for _, one := range c.Patches[path] {

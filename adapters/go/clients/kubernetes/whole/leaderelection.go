@@ -6,6 +6,7 @@ import (
 	"context"
 
 	"scrutineer/datastore"
+	"scrutineer/trail"
 )
 
 // NewLeaderElector only lets sim.Leads see the leader's callback.
@@ -14,4 +15,9 @@ func NewLeaderElector(config LeaderElectionConfig) (*LeaderElector, error) {
 		config.Callbacks.OnStartedLeading = func(ctx context.Context) { datastore.Lead(ctx, work) }
 	}
 	return real_NewLeaderElector(config)
+}
+
+func simNoteRelease() {
+	trail.Say("ReleaseOnCancel makes client-go try to free the Lease, and it does not wait " +
+		"for the leader's work to stop first")
 }
