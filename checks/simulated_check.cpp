@@ -115,10 +115,10 @@ Simulated run_simulation(const Check& check, const SearchOptions& options) {
     outcome.stop = StopReason::violation;
     const Found& worst = result.findings[0];
     if (check.simulation.allows_limits) {
-      outcome.remarks.push_back(notice(
-          "accept", worst.advice.empty()
-                        ? "the name of this cause, for accept, is " + worst.cause.name()
-                        : worst.advice));
+      outcome.remarks.push_back(
+          notice("accept", worst.advice.empty()
+                               ? "the name of this cause, for accept, is " + worst.cause.name()
+                               : worst.advice));
     }
   } else if ((tally.runs < check.simulation.runs || tally.awaits_figures) &&
              tally.obstacle.empty()) {

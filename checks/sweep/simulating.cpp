@@ -326,9 +326,9 @@ class Simulating final : public Strategy {
             runs_of_second * scheduler.options.time_of_lease.count() &&
         has_time)
       return true;
-    return has_few || (scheduler.searches.now() < scheduler.within_time_of_lease(2).end() &&
-                       tally.runs < 5 * simulation::runs_of_pass &&
-                       !tally.shortcoming_for_sweep().empty());
+    return has_few ||
+           (scheduler.searches.now() < scheduler.within_time_of_lease(2).end() &&
+            tally.runs < 5 * simulation::runs_of_pass && !tally.shortcoming_for_sweep().empty());
   }
 
   // A search describes a violation among peers better, so the short hunts go first. And a lost

@@ -63,8 +63,9 @@ class MarginSearch {
     constexpr double ticks_of_short_lease = 10;
     const simulation::Tally& tally = *lease_.tally();
     const bool has_overlap = tally.session_overlaps.count() > 0;
-    if (has_overlap || (tally.failover.count() > 0 &&
-                        tally.failover.median() > ticks_of_short_lease * lease_.environment.tick_seconds()))
+    if (has_overlap ||
+        (tally.failover.count() > 0 &&
+         tally.failover.median() > ticks_of_short_lease * lease_.environment.tick_seconds()))
       return;
     if (searches_.search(lease_.base, schedule::most) == Result::violated ||
         !searches_.validate(lease_.base)) {

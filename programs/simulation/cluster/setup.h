@@ -65,7 +65,7 @@ struct Setup {
   int slowdown_max = 1;
   std::size_t puts_max = SIZE_MAX, gets_max = SIZE_MAX;
 
-  Lengths longest;                  // The user's bounds allow faults of time of these lengths.
+  Lengths longest;                     // The user's bounds allow faults of time of these lengths.
   std::set<std::string> leaders_work;  // See `Baseline`.
   std::optional<LeaseTerms> terms;  // Only a simulation that allows the limits of a lease has them.
 

@@ -169,10 +169,10 @@ std::optional<Found> explained_setback(const Context& context, const Script& scr
   const std::string_view symptom =
       conditions.is_harsh() ? "no majority hears a leader" : failure.symptom_text();
   const bool has_two = failure.has_two_leaders || failure.has_lasting_work;
-  Setback setback{conditions.down, conditions.is_silent,
-                  fmt::format("{} in {} of {} runs of {} with real timers", symptom,
-                              has_two || failure.has_spin ? "each" : "any",
-                              confirming_runs, failure.span)};
+  Setback setback{
+      conditions.down, conditions.is_silent,
+      fmt::format("{} in {} of {} runs of {} with real timers", symptom,
+                  has_two || failure.has_spin ? "each" : "any", confirming_runs, failure.span)};
   setback.has_two_leaders = has_two && !failure.has_spin;
   if (is_last_fatal && last > 0)
     setback.why.push_back(

@@ -107,7 +107,8 @@ class MarginMeasurer {
 // Returns whether the condition was met in time.
 bool run_until(Driver& driver, int elections, FunctionRef<bool()> is_met) {
   const Time end = driver.cluster.now + elections * driver.election;
-  const std::size_t steps_max = driver.cluster.steps.size() + driver.setup.depth_max * at(elections);
+  const std::size_t steps_max =
+      driver.cluster.steps.size() + driver.setup.depth_max * at(elections);
   while (!is_met() && driver.cluster.steps.size() < steps_max && driver.advance(end)) {
   }
   return is_met();

@@ -64,7 +64,8 @@ class Waiter {
   }
   [[nodiscard]] Time thorough_end() const {
     if (cluster_.setup.is_lease)
-      return begin_ + cluster_.setup.tick() * longest_backoff / (result_.late == Goal::nothing ? 1 : 4);
+      return begin_ +
+             cluster_.setup.tick() * longest_backoff / (result_.late == Goal::nothing ? 1 : 4);
     return begin_ + longest_timers * cluster_.longest_timer * conditions_.slowdown / 100;
   }
 
