@@ -7,6 +7,7 @@
 #include "checks/report/simulated.h"
 #include "checks/report/summary_lines.h"
 #include "checks/simulated_check.h"
+#include "checks/sweep/proof_evidence.h"
 #include "checks/sweep/recovering.h"
 #include "checks/sweep/report.h"
 #include "checks/sweep/schedule.h"
@@ -238,7 +239,7 @@ class Simulating final : public Strategy {
   [[nodiscard]] bool needs_sample(const Scheduler& scheduler, ResultTable& table) {
     const Sessions& all = sessions_of(table);
     return !all.empty() && all[0]->has_runs() && !scheduler.has_finding() &&
-           !scheduler.options.wants_proof && earned_verdict(table.evidence) != Verdict::holds;
+           !scheduler.options.wants_proof && (table.plan.lacks_terms || !has_enough_proofs(table));
   }
 
   // With a patience of 0, it only takes the runs that a pass needs.

@@ -51,7 +51,14 @@ var sqlPatches = []Patch{{File: "postgres/patches/sql/sql.go",
 	Edits: []Edit{
 		{Anywhere, `(?m)^(var Err\w+ = )errors\.New\(`, "${1}simKept("},
 		{Anywhere, `createdAt:\s+(nowFunc|time\.Now)\(\)`, "createdAt: simNow(db.maxLifetime)"},
-		{Anywhere, `(returnedAt(:| =)) (nowFunc|time\.Now)\(\)`, "$1 simNow(db.maxIdleTime)"}}}}
+		{Anywhere, `(returnedAt(:| =)) (nowFunc|time\.Now)\(\)`, "$1 simNow(db.maxIdleTime)"}}},
+	scanContextPatch}
+
+var scanContextPatch = Patch{File: "postgres/patches/sql/scan_context.go",
+	AppliesIf: declares("ConvertAssign"),
+	Edits: []Edit{{Anywhere, `"database/sql/internal"`, ""},
+		{Anywhere, `internal\.NewScanContext`, "simScanContext"},
+		{Anywhere, `internal\.ScanContextValue\(internal\.ScanContext`, "simScanValue("}}}
 
 var pgxPatches = []Patch{{File: "postgres/patches/pgx/pgx.go",
 	Replaces: `(*ExtendedQueryBuilder).chooseParameterFormatCode

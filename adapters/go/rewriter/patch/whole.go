@@ -36,6 +36,7 @@ func Whole(store, ownCode string) *Client {
 			"github.com/prometheus/..."}
 		// Old versions read the real clock of the runtime.
 		c.Patches[puddle] = puddlePatches[:1]
+		c.Patches[CopyOfSQL] = []Patch{scanContextPatch}
 	case "Kubernetes":
 		c = wholeKubernetes(ownCode)
 	default:
