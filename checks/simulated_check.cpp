@@ -34,9 +34,16 @@ std::vector<CheckedProperty> sampled_properties(const Check& check,
 }
 
 // Samples differ a little after any edit, so a figure has to be nearly twice as bad.
+bool is_much_worse(double now, double before) { return now >= std::max(before * 1.8, before + 1); }
+
+bool floods_store(const simulation::Figures& kept, const Tally& tally) {
+  constexpr std::string_view calls = "calls_a_minute";
+  return kept.contains(calls) && tally.figures.contains(calls) &&
+         is_much_worse(tally.figures.at(calls), kept.at(calls));
+}
+
 void keep_figures(const simulation::Figures& kept, const Tally& tally,
                   std::vector<Remark>& remarks) {
-  constexpr double factor = 1.8;
   for (const simulation::Figure& row : simulation::figure_rows) {
     if (row.kind == simulation::Figure::Kind::margin || !kept.contains(row.name)) continue;
     // A node that no longer listens for a signal stops as if it had crashed.
@@ -45,9 +52,10 @@ void keep_figures(const simulation::Figures& kept, const Tally& tally,
                                                                                : row.name);
     const double before = kept.at(row.name);
     if (found == tally.figures.end()) {
+      if (tally.runs == 0) continue;
       remarks.push_back(
           {std::string(row.name), fmt::format("no run could measure {}", row.name), true});
-    } else if (found->second >= std::max(before * factor, before + 1)) {
+    } else if (is_much_worse(found->second, before)) {
       remarks.push_back({std::string(row.name),
                          fmt::format("{}; the gate has {} = {:g}", row.text_with(found->second),
                                      row.name, before),
@@ -95,7 +103,7 @@ Simulated run_simulation(const Check& check, const SearchOptions& options) {
                             .threads = options.threads};
   effort.goes_on = [&](const Tally& tally) {
     report_runs(tally, options, begin, last_progress);
-    return true;
+    return !floods_store(check.simulation.kept, tally);
   };
   Simulated result;
   const Tally& tally = simulator->tally();
@@ -120,6 +128,8 @@ Simulated run_simulation(const Check& check, const SearchOptions& options) {
                                ? "the name of this cause, for accept, is " + worst.cause.name()
                                : worst.advice));
     }
+  } else if (floods_store(check.simulation.kept, tally)) {
+    keep_figures(check.simulation.kept, tally, outcome.remarks);
   } else if ((tally.runs < check.simulation.runs || tally.awaits_figures) &&
              tally.obstacle.empty()) {
     outcome.stop = effort.deadline.reason_to_stop().value_or(StopReason::time_limit);

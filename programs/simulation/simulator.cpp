@@ -88,6 +88,11 @@ class ProgramSimulator final : public Simulator {
       if (!baseline_) begin(effort);
       while (found_.empty() && tally_.obstacle.empty() && tally_.runs < effort.runs_max &&
              effort.goes_on(tally_)) {
+        // Code that has begun to flood its store may never finish the runs of its gate.
+        if (!request_.kept.empty() && !has_costs_) {
+          add_costs(effort);
+          continue;
+        }
         if (records_.empty()) take_batch(workers, effort);
         const RunRecord record = std::move(records_.front());
         records_.pop_front();
@@ -220,9 +225,16 @@ class ProgramSimulator final : public Simulator {
       records_.push_back(std::move(records[k]));
   }
 
+  void add_costs(const Effort& effort) {
+    if (setup_.terms)
+      tally_.figures.merge(measure_costs(setup_, baseline_->election, effort.deadline));
+    has_costs_ = true;
+  }
+
   void measure(Workers& workers, const Effort& effort) {
     if (!tally_.awaits_figures || has_finding_) return;
-    Measurement all = measure_figures(setup_, *baseline_, request_, workers, effort.deadline);
+    if (!has_costs_) add_costs(effort);
+    Measurement all = measure_margins(setup_, *baseline_, request_, workers, effort.deadline);
     tally_.figures.merge(all.figures);
     tally_.overlaps_at = all.overlaps_at;
     tally_.awaits_figures = false;
@@ -476,7 +488,7 @@ class ProgramSimulator final : public Simulator {
   const LatestRemarks latest_remarks_;
   std::ptrdiff_t renewed_remarks_ = 0;  // The tally begins with this many of them.
   std::shared_ptr<const node::Rules> rules_;
-  bool has_begun_ = false, has_finding_ = false;
+  bool has_begun_ = false, has_finding_ = false, has_costs_ = false;
   std::optional<Baseline> baseline_;
   Knowledge known_, shared_;  // The runs read the second, which lags behind.
   std::uint64_t next_update_ = 0;

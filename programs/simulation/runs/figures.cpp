@@ -158,7 +158,9 @@ double leaked_threads(Driver& driver) {
   return static_cast<double>(each);
 }
 
-Figures costs_of(const Setup& setup, Time election, const Deadline& deadline) {
+}  // namespace
+
+Figures measure_costs(const Setup& setup, Time election, const Deadline& deadline) {
   constexpr int stops = 8;
   const Setup unbounded = setup.demanding({});
   Figures all;
@@ -180,19 +182,14 @@ Figures costs_of(const Setup& setup, Time election, const Deadline& deadline) {
   return all;
 }
 
-}  // namespace
-
-Measurement measure_figures(const Setup& setup, const Baseline& baseline, const Request& request,
+Measurement measure_margins(const Setup& setup, const Baseline& baseline, const Request& request,
                             Workers& workers, const Deadline& deadline) {
   SCRUTINEER_REQUIRES(setup.terms.has_value());
-  std::array<Measurement, faults_of_time.size() + 1> parts;
+  std::array<Measurement, faults_of_time.size()> parts;
   NumberedRuns batch(parts.size());
   (void)batch.take(workers, [&](std::size_t k) {
-    if (k == faults_of_time.size()) {
-      parts.at(k).figures = costs_of(setup, baseline.election, deadline);
-    } else if (setup.overlap_property && setup.servers > 1) {
+    if (setup.overlap_property && setup.servers > 1)
       parts.at(k) = MarginMeasurer(setup, baseline.election, request, k, deadline).run();
-    }
     return false;
   });
   Measurement all;

@@ -24,8 +24,11 @@ struct Measurement {
 
 /// The arguments decide the result, for any number of threads. Throws what a cluster throws.
 /// REQUIRES: the setup has terms.
-[[nodiscard]] Measurement measure_figures(const Setup& setup, const Baseline& baseline,
+[[nodiscard]] Measurement measure_margins(const Setup& setup, const Baseline& baseline,
                                           const Request& request, Workers& workers,
                                           const Deadline& deadline);
+
+/// Measures the calls, the threads and the failover after a stop. The same applies.
+[[nodiscard]] Figures measure_costs(const Setup& setup, Time election, const Deadline& deadline);
 
 }  // namespace scrutineer::simulation

@@ -1,0 +1,100 @@
+"""Without options, a sweep is red for a bug and green for its fix. Its gate keeps the figures."""
+import pathlib
+import tempfile
+import unittest
+
+from running import HERE, RUNS_ALL, expect, folder_of, only_with_all, result_of, run, sample, sets
+
+CASES = HERE / "verdicts"
+SERVICE = ["--python", CASES / "service.py"]
+OUTLASTS = "single_leader/a-leader-outlasts-its-lease-after-a-failed-call"
+
+
+def sweep(*words):
+    return run("sweep", *SERVICE, *words, calls="300k")
+
+
+def gate_with(gate, mistake):
+    changed = gate.with_name("changed.toml")
+    lines = [one for one in gate.read_text().splitlines() if not one.startswith("mistake")]
+    changed.write_text("\n".join([*lines, f'mistake = "{mistake}"']))
+    return run("suite", changed, "--strict")
+
+
+def causes_of(*words):
+    result = result_of("sweep", *words)
+    return [one["cause"] for one in result["findings"] + result["other_findings"]]
+
+
+class Lease(unittest.TestCase):
+    @classmethod
+    def setUpClass(cls):
+        folder = tempfile.TemporaryDirectory()
+        cls.addClassCleanup(folder.cleanup)
+        cls.gate = pathlib.Path(folder.name, "gate.toml")
+        cls.swept = sweep("--write-suite", cls.gate)
+
+    def test_correct_code_passes_and_gets_margins(self):
+        expect(self.swept, 0, "clock drift: survives 2 s; two leaders at 2.5 s")
+        self.assertLess(len(self.gate.read_text().splitlines()), 25)
+
+    def test_its_gate_passes(self):
+        expect(gate_with(self.gate, "none"), 0)
+
+    @only_with_all
+    def test_it_passes_with_other_seeds(self):
+        for seed in range(2, 6):
+            expect(sweep("--seed", seed), 0)
+
+    def test_its_gate_fails_for_each_worse_figure(self):
+        for mistake, words in sample(2, (("trusts_longer", "does not survive margins.clock_drift"),
+                                         ("long_lease", "the gate has failover = "),
+                                         ("polls", "the gate has calls_a_minute = "),
+                                         ("leaks", "the gate has leaked_threads = 0"),
+                                         ("keeps_lease", "the gate has failover_after_stop = "))):
+            with self.subTest(mistake):
+                expect(gate_with(self.gate, mistake), 3, words)
+
+    def test_a_bug_is_red_and_names_its_kind(self):
+        for mistake, cause in (("frees_first", "a-leader-frees-its-lease-before-it-stops"),
+                               ("frees_any", "a-node-takes-away-the-live-lease-of-another")):
+            with self.subTest(mistake):
+                expect(sweep(*sets(mistake=mistake)), 1, f"--accept single_leader/{cause}",
+                       "of your code ran in the simulated runs")
+
+    def test_a_demand_beyond_the_margin_is_a_bug(self):
+        expect(sweep(*sets(max_drift="3s")), 1, "VIOLATED: single_leader")
+
+    def test_an_accepted_overlap_may_not_grow(self):
+        gate, mistake = folder_of(self) / "gate.toml", sets(mistake="outlasts")
+        if RUNS_ALL:
+            expect(sweep(*mistake), 1, OUTLASTS)
+        expect(sweep(*mistake, "--accept", OUTLASTS, "--write-suite", gate), 0, "PASSED (sampled)",
+               f"accepted {OUTLASTS}", "two nodes then lead for up to 2 s")
+        expect(gate_with(gate, "outlasts_far"), 3, "the gate has overlap = ")
+
+    def test_too_few_runs_are_no_pass(self):
+        expect(run("sweep", *SERVICE, calls="10k"), 2, "runs that a pass needs")
+
+
+class FurtherCauses(unittest.TestCase):
+    def test_two_leaders_for_ever_are_found_after_a_broken_rule(self):
+        words = "--python", CASES / "hidden_split.py", *sets(max_crashes=0)
+        first = "election_safety/Peer.run"
+        self.assertEqual(causes_of(*words), [first, "recovers/Peer.run/two-nodes-lead-for-ever"])
+        self.assertEqual(causes_of(*words, *sets(breaks_ties="true")), [first])
+
+    def test_a_race_is_another_cause_than_a_plain_bug_at_its_line(self):
+        words, plain = ("--go", CASES / "race", "--servers", 3), "election_safety/Node.ask"
+        self.assertLessEqual({plain, plain + "/after-a-race"}, set(causes_of(*words)))
+        self.assertNotIn(plain + "/after-a-race", causes_of(*words, *sets(fixed="true")))
+
+    def test_work_that_outlives_its_leadership_is_found_without_its_name(self):
+        words = ("simulate", "--python", CASES / "lasting_work.py", "--property", "recovers",
+                 "--seed", 1, "--walks", 300 if RUNS_ALL else 100)
+        expect(run(*words), 1, "a former leader goes on with its work for ever")
+        expect(run(*words, *sets(fixed="true")), 0, "SAMPLED")
+
+
+if __name__ == "__main__":
+    unittest.main()
