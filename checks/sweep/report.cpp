@@ -404,6 +404,7 @@ std::string summary_text(const SweepResult& result, const Invocation& invocation
   }
   for (const std::string& one : invocation.relies_on) text += labelled("assumes", one);
   add_warnings(invocation, text);
+  if (has_finding && result.wants_proof) text += labelled("no search", result.search_obstacle);
   if (has_finding) return text + coverage_lines(result, 1);
   if (is_only_sample)
     return text + not_varied_text(invocation) + coverage_lines(result, branches_max);

@@ -343,7 +343,8 @@ class Simulating final : public Strategy {
       return waiting_[table.plan.varied].push_back(std::move(one));
     }
     if (!table.plan.has_margins) search_for_same(scheduler, table, one.finding, found);
-    scheduler.close(found.property.name);
+    // A margin would be proved without the property that it is about.
+    if (!table.plan.has_margins || found.property.liveness) scheduler.close(found.property.name);
     scheduler.add_finding(std::move(one.finding));
     if (!scheduler.options.continues && !scheduler.looks_further()) scheduler.stop();
   }

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <iterator>
+#include <span>
 #include <utility>
 
 #include "checks/sweep/schedule.h"
@@ -59,6 +60,7 @@ void ConditionMargins::report_known_bugs() {
 
 void ConditionMargins::add_margins() {
   std::vector<Margin>& margins = lease_.section->margins;
+  const std::size_t first = margins.size();
   for (const Axis* axis : lease_.conditions()) {
     const Margin& margin = margins.emplace_back(margin_of(*axis));
     if (!margin.finding) continue;
@@ -66,6 +68,10 @@ void ConditionMargins::add_margins() {
     lease_.report(*margin.finding);
   }
   std::ranges::move(joint_margins_, std::back_inserter(margins));
+  for (Margin& one : std::span(margins).subspan(first)) {
+    if (one.finding && lease_.is_limit(*one.finding))
+      one.text += "; that is a limit of the lease, and no bug";
+  }
   const Bounds all = with_open_conditions();
   lacks_trace_ |= estimator_.lacks_trace(all);
   if (open_conditions().size() > 1) estimator_.keep_for_gate(all);

@@ -49,18 +49,20 @@ Finding LeaseSweep::finding_at(const Bounds& bounds, const Axis* raised) {
   return found.finding(table, environment, raised);
 }
 
+bool LeaseSweep::is_limit(const Finding& finding) const {
+  if (finding.property().name != without_terms) return false;
+  const Cause cause = scheduler.searches.cause_of(finding.attempt).value();
+  const bool loses_sessions = tally() != nullptr && tally()->session_overlaps.count() > 0;
+  const bool is_late = cause.harm == Harm::lease_overlap && !has_users_bounds();
+  const bool has_orphan =
+      scheduler.searches.least_bounds_of(finding.attempt)[kit::Fault::orphan] > 0;
+  const bool is_orphan_late =
+      has_orphan && tally() != nullptr && !scheduler.searches.target.fixed.contains("max_orphans");
+  return loses_sessions || is_late || is_orphan_late || cause.doubt == Cause::Doubt::about_harm;
+}
+
 void LeaseSweep::report(const Finding& finding) {
-  if (finding.property().name == without_terms) {
-    const Cause cause = scheduler.searches.cause_of(finding.attempt).value();
-    const bool loses_sessions = tally() != nullptr && tally()->session_overlaps.count() > 0;
-    const bool is_late = cause.harm == Harm::lease_overlap && !has_users_bounds();
-    const bool has_orphan =
-        scheduler.searches.least_bounds_of(finding.attempt)[kit::Fault::orphan] > 0;
-    const bool is_orphan_late = has_orphan && tally() != nullptr &&
-                                !scheduler.searches.target.fixed.contains("max_orphans");
-    if (loses_sessions || is_late || is_orphan_late || cause.doubt == Cause::Doubt::about_harm)
-      return;
-  }
+  if (is_limit(finding)) return;
   has_finding_ = true;
   if (!scheduler.keeps_results() || std::exchange(kept_.has_reported_finding, true)) return;
   scheduler.add_finding(finding);

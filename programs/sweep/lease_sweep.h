@@ -59,6 +59,8 @@ class LeaseSweep {
   /// Makes the sweep's verdict *violated*, unless the finding may be a limit of the lease. Only the
   /// first finding reaches the user.
   void report(const sweep::Finding& finding);
+  /// Returns whether the finding is an overlap that may be a limit of the lease.
+  [[nodiscard]] bool is_limit(const sweep::Finding& finding) const;
   /// Returns what the simulation has measured, or null.
   [[nodiscard]] const simulation::Tally* tally() const {
     return table.simulations.empty() ? nullptr : table.simulations[0].outcome.simulated.get();

@@ -29,7 +29,7 @@ def sweep(**settings):
 
 
 def violated_margin(key, *words):
-    result = result_of("sweep", *words, "--no-recovery", calls=CALLS)
+    result = result_of("sweep", *words, "--prove", "--no-recovery", calls=CALLS)
     for one in result.get("margins", ()):
         if one["setting"] == key and one["command"]:
             return one
@@ -129,7 +129,7 @@ class Gates(unittest.TestCase):
         short = (code / "node.go").read_text()  # With these times, it has a proof.
         (code / "node.go").write_text(short.replace("= 3 * time.Second", "= 15 * time.Second")
                                       .replace("= time.Second", "= 2 * time.Second"))
-        sweep = ["sweep", "--go", code, "--write-suite", self.gate,
+        sweep = ["sweep", "--go", code, "--prove", "--write-suite", self.gate,
                  *sets(max_delay="any", max_pause="any", max_drift=0)]
         expect(run(*sweep, calls="400k"), 2, "max_delay any, max_pause any, max_drift 0: sampled")
         expect(run("suite", self.gate, "--list"), 0, "/sampled")

@@ -20,8 +20,8 @@ class Gates(unittest.TestCase):
 
     def test_a_sweep_raises_the_memory(self):
         bounds = sets(max_delay=0, max_crashes=0, max_orphans=0, servers=2)
-        done = run("sweep", *LEASE, *bounds, "--write-suite", self.gate, calls="100k")
-        expect(done, 0, "the program needs memory 6", "and no others: servers 2, memory 6s")
+        done = run("sweep", *LEASE, *bounds, "--prove", "--write-suite", self.gate, calls="100k")
+        expect(done, 0, "the program needs memory 6", "servers 2, memory 6s")
         self.assertIn('memory = "6s"', self.gate.read_text())
         self.assertNotIn(UNRENEWED, done.stdout)
 

@@ -169,7 +169,8 @@ class Recovery(unittest.TestCase):
         self.assertNotIn("not confirmed", done.stdout)
 
     def test_a_lease_that_does_not_recover_is_searched_for_margins_too(self):
-        result = result_of("sweep", *self.planted("lease-no-expiry")[0], "--set", "max_drift=0")
+        result = result_of("sweep", *self.planted("lease-no-expiry")[0], "--prove",
+                           "--set", "max_drift=0")
         self.assertEqual(result["findings"][0]["property"], "recovers")
         self.assertTrue(any(one["states"] for one in result["rungs"]))
 

@@ -191,7 +191,8 @@ class Findings(Case):
             self.causes(self.program("no-term")),
             [("two leaders", "recovers", "the bug: two of these can overtake each other")])
         expect(self.call("sweep", *self.mended("no-term"), "--write-suite", "gate.toml",
-                         calls="80k"), 2, "no_panic is proved", "next add term to the view")
+                         calls="80k"), 0, "PASSED (sampled)", "no_panic is proved",
+               "next add term to the view")
         expect(self.call("suite", "gate.toml", "--strict"), 0, "sampled",
                "nothing looks for two leaders in one term")
         self.program("no-term")

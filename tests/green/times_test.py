@@ -92,7 +92,7 @@ class Suggestions(unittest.TestCase):
             expect(run(*shlex.split(command)[1:]), 1, "single_leader")
 
     def test_the_line_passes_with_passes(self) -> None:
-        done = run(*SWEEP, *LEASE, *sets(max_delay="8s"), calls="100k")
+        done = run(*SWEEP, *LEASE, "--prove", *sets(max_delay="8s"), calls="300k")
         options = re.findall(r"--set \S+", " ".join(done.stdout.split("passes with")[1]
                                                     .split("\n\n")[0].split()))
         self.assertRegex(" ".join(options), r"=[1-9]\d*s")

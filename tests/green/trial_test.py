@@ -75,14 +75,16 @@ class WithoutSearch(Case):
         self.write(PEERS, VOTES_TWICE)
         for how, why in ("start", "no dump"), ("deliver", "no dump"), ("random", "in two ways"):
             with self.subTest(how):
-                expect(self.call("sweep", *self.spoiled(how)), 1, "vote_once", why,
+                expect(self.call("sweep", *self.spoiled(how), "--prove"), 1, "vote_once", why,
                        "assumes the moon stays up")
         self.write(LEASE)
-        expect(self.call("sweep", *self.spoiled("start"), calls="20k"), 1, "recovers", "no dump")
+        expect(self.call("sweep", *self.spoiled("start"), calls="60k"), 1, "VIOLATED")
 
-    def test_correct_code_is_incomplete_and_gets_a_sampled_gate(self):
+    def test_correct_code_passes_and_gets_a_sampled_gate(self):
         self.write(PEERS)
-        expect(self.call("sweep", *self.spoiled("start"), "--write-suite", "gate.toml"), 2,
+        sweep = "sweep", *self.spoiled("start")
+        expect(self.call(*sweep, calls="200k"), 0, "PASSED (sampled)")
+        expect(self.call(*sweep, "--prove", "--write-suite", "gate.toml"), 2,
                "INCOMPLETE: nothing is proved, because no search can run: no dump")
         self.write(PEERS, VOTES_TWICE)
         expect(self.call("suite", "gate.toml"), 3, "vote_once")

@@ -3,7 +3,8 @@ import pathlib
 import tempfile
 import unittest
 
-from running import HERE, RUNS_ALL, expect, folder_of, only_with_all, result_of, run, sample, sets
+from running import (HERE, RUNS_ALL, expect, folder_of, only_with_all, python, result_of, run,
+                     sample, sets)
 
 CASES = HERE / "verdicts"
 SERVICE = ["--python", CASES / "service.py"]
@@ -23,7 +24,7 @@ def gate_with(gate, mistake):
 
 def causes_of(*words):
     result = result_of("sweep", *words)
-    return [one["cause"] for one in result["findings"] + result["other_findings"]]
+    return [one["cause"] for one in result["findings"] + result["also_violated"]]
 
 
 class Lease(unittest.TestCase):
@@ -64,6 +65,11 @@ class Lease(unittest.TestCase):
 
     def test_a_demand_beyond_the_margin_is_a_bug(self):
         expect(sweep(*sets(max_drift="3s")), 1, "VIOLATED: single_leader")
+
+    def test_no_margin_is_proved_beyond_a_simulated_overlap(self):
+        done = run("sweep", *python(HERE / "times/lease.py"), "--prove", "--no-recovery",
+                   *sets(max_delay="8s"))
+        expect(done, 1, "slow calls: the margin is under 2 s")
 
     def test_an_accepted_overlap_may_not_grow(self):
         gate, mistake = folder_of(self) / "gate.toml", sets(mistake="outlasts")

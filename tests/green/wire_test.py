@@ -117,7 +117,7 @@ class Sweeps(Folder):
         expect(run(*target, "--quiet"), 0, "proved with servers 3",
                "no proof had a crash, a failed dial")
         expect(run(*target, "--write-suite", gate), 0,
-               "checks these bounds, and no others: servers 3")
+               "checks these bounds, and no others: recovers, sampled in", "situations servers 3")
         expect(run("suite", gate, "--strict"), 0)
         self.assertEqual(result_of(*target)["no_proof_had"],
                          ["a crash", "a failed dial"])

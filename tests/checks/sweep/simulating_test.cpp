@@ -123,8 +123,31 @@ TEST_CASE_FIXTURE(SimulatedSweep, "simulating: a slow first run leaves the hunts
 
 TEST_CASE_FIXTURE(SimulatedSweep, "simulating: hopeless proofs give it most of the time") {
   fake.cost_of_proof = [](const Settings&) { return 1e6; };
-  CHECK(run().verdict == Verdict::incomplete);
+  SUBCASE("a sample passes") { CHECK(run().verdict == Verdict::sampled); }
+  SUBCASE("unless the user wants a proof") {
+    options.wants_proof = true;
+    CHECK(run().verdict == Verdict::incomplete);
+  }
   CHECK(static_cast<double>(tally.runs) * seconds_of_run > 50);
+}
+
+TEST_CASE_FIXTURE(SimulatedSweep, "simulating: a sample without evidence does not pass") {
+  fake.cost_of_proof = [](const Settings&) { return 1e6; };
+  std::string reason;
+  SUBCASE("few runs") { std::tie(seconds_of_run, reason) = std::pair(1.0, "that a pass needs"); }
+  SUBCASE("a missing fault") { tally.missing_faults = {reason = "crashes"}; }
+  SUBCASE("an untested property") { tally.untested = {reason = "handover"}; }
+  const sweep::SweepResult result = run();
+  CHECK(result.verdict == Verdict::incomplete);
+  CHECK(result.reason.ends_with(reason));
+}
+
+TEST_CASE_FIXTURE(SimulatedSweep, "simulating: a statement that always fails spoils any sample") {
+  fake.cost_of_proof = [](const Settings&) { return 1e6; };
+  tally.remarks = {{"sql", "it fails each time", true}};
+  const sweep::SweepResult result = run();
+  CHECK(result.verdict == Verdict::expectation_not_met);
+  CHECK(result.reason == "it fails each time");
 }
 
 TEST_CASE_FIXTURE(SimulatedSweep, "simulating: a run that outlasts the sweep gets a warning") {
@@ -161,7 +184,7 @@ TEST_CASE_FIXTURE(SimulatedSweep, "simulating: simulated code gets no walks of r
   has_walks = true;
   tally.blocks = 1000;
   fake.cost_of_proof = [](const Settings&) { return 1e6; };
-  CHECK(run().verdict == Verdict::incomplete);
+  CHECK(run().verdict == Verdict::sampled);
   CHECK(fake.samples.empty());
   CHECK(static_cast<double>(tally.runs) * seconds_of_run > 50);
 }

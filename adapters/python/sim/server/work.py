@@ -92,8 +92,9 @@ class Work:
         if self.count_in(outward(frame)) > 1:
             return
         name = f"{frame.f_code.co_qualname}()"
-        if not WireStep.is_replay:
-            WireStep.notes.append(f"{Scheduler.host.name} enters {name} at {line_of(frame)}")
+        if not WireStep.is_replay and not has_leader(self.own_view()):
+            text = f"it enters {name} at {line_of(frame)}"
+            WireStep.places.append({"text": text, "why": True, "quiet": True})
         if RUNS_WHOLE_CLIENTS:
             self.has_entered = True
         elif has_leader(view := self.own_view()):

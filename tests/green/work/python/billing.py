@@ -9,7 +9,7 @@ from invoices import send
 
 class Elector:
     def __init__(self) -> None:
-        self.lock = redis.asyncio.Redis(socket_timeout=1).lock("leader", 3, blocking=False)
+        self.lock = redis.asyncio.Redis(socket_timeout=1).lock("leader", 3)
         self.until = 0.0
 
     @property
@@ -20,7 +20,7 @@ class Elector:
         while True:
             began = time.monotonic()
             try:
-                if await (self.lock.reacquire() if self.is_leader else self.lock.acquire()):
+                if await (self.lock.reacquire() if self.is_leader else self.lock.acquire(False)):
                     self.until = began + 3
             except redis.RedisError:
                 pass

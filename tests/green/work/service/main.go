@@ -17,9 +17,11 @@ type Elector struct{ until time.Time }
 
 func (e *Elector) IsLeader() bool { return time.Now().Before(e.until) }
 
+func acquire(name string) bool { return resp.Do("EVAL", take, "1", "leader", name) == ":1" }
+
 func (e *Elector) Run(name string) {
 	for ; ; time.Sleep(time.Second) {
-		if began := time.Now(); resp.Do("EVAL", take, "1", "leader", name) == ":1" {
+		if began := time.Now(); acquire(name) {
 			e.until = began.Add(4 * time.Second)
 		}
 	}
