@@ -204,6 +204,10 @@ case $entry in
     if [ "${entry#1.}" -ge 26 ]; then
       (cd adapters/go && "$go" vet ./...)
       GO=$go "$scrutineer" suite examples/go/incident/suite.toml
+      # Our patches of database/sql have to fit it.
+      need_package postgresql
+      (cd examples/go/postgres && "$go" mod download)
+      GO=$go "$scrutineer" check --go examples/go/postgres --set fixed=true
     fi
     ;;
   incident)
