@@ -209,7 +209,10 @@ std::string verdict_details(const SweepResult& result) {
     text += fmt::format("  also violated: {}\n", printable(list));
   if (!result.findings.empty()) {
     const Finding& first = result.findings[0];
-    if (first.cause && first.attempt.check.protocol->has_simulator())
+    // Hardly anybody breaks a rule of votes by design.
+    const BoundsPlan& plan = result.tables.at(0).plan;
+    if (first.cause && first.attempt.check.protocol->has_simulator() &&
+        (plan.has_margins || plan.lacks_terms))
       text += fmt::format("  if it is by design: --accept {}\n", shell_word(first.cause->name()));
     return text;
   }

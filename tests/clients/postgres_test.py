@@ -89,14 +89,20 @@ class Mistakes(unittest.TestCase):
         expect(self.ask("check", "lock-on-pool", **bounds, fixed="true"), 0, "HOLDS")
 
     def test_a_sweep_says_for_how_long_a_node_leads_without_its_lock(self):
-        expect(self.ask("sweep", "lock-on-pool", "--no-recovery", fixed="true"), 1,
+        expect(self.ask("sweep", "lock-on-pool", fixed="true"), 0,
+               "two nodes then lead for up to")
+        expect(self.ask("sweep", "lock-on-pool"), 1, "two nodes lead for ever")
+
+    @only_with_all
+    def test_a_proof_says_so_too(self):
+        expect(self.ask("sweep", "lock-on-pool", "--prove", "--no-recovery", fixed="true"), 0,
                "a node leads for up to 2 s without its lock", "--set linger=3s",
-               "proved safe with a crash", "proved safe with an error of the server",
-               "needs a broken connection")
+               "proved safe with a crash", "proved safe with an error of the server")
 
     @only_with_all
     def test_now_is_the_time_of_begin(self):
-        expect(self.ask("sweep", "frozen-now"), 1, "at 1 s, single_leader is violated in 16 steps")
+        expect(self.ask("sweep", "frozen-now", "--prove", max_delay="1s"), 1,
+               "at 1 s, single_leader is violated in 16 steps")
         for fixed, status in ("false", 1), ("true", 2):
             expect(self.ask("hunt", "frozen-now", fixed=fixed, max_delay=1, max_failures=0,
                             memory=6, directed_runs=300), status)

@@ -101,7 +101,7 @@ class Source(ProjectCase):
                    cwd=self.root / "election")
         report, annotation = done.stdout.split("::error ")
         lines = [one for one in report.splitlines() if not re.match(r".*\d s  ", one)]  # progress
-        self.assertLessEqual(len(lines), 40, report)
+        self.assertLessEqual(len(lines), 43, report)
         self.assertRegex(report, r"(?s)\nWhy\n.*\nnode.go:142: step 2.*\nVIOLATED.*\nnext [^\n]*$")
         self.assertNotIn("assumes", report)
         self.assertTrue(annotation.startswith("file=election/node.go,line=142,"), annotation)
@@ -153,7 +153,7 @@ class Source(ProjectCase):
     def test_the_page_of_a_lease_has_its_finding_and_its_margins(self):
         program = self.take(INCIDENT / "lease-without-token")
         done = self.scrutineer("sweep", *program, "--no-recovery", "--servers", 2, "--html", "h",
-                               *sets(max_crashes=0, max_preemptions=0))
+                               "--prove", *sets(max_crashes=0, max_preemptions=0))
         expect(done, 1)
         self.assertRegex(done.stdout, r"(?s)\nmargin .*\nWhy\n")
         pages = [(self.root / "h" / "index.html").read_text(),

@@ -92,8 +92,9 @@ class FurtherCauses(unittest.TestCase):
 
     def test_a_race_is_another_cause_than_a_plain_bug_at_its_line(self):
         words, plain = ("--go", CASES / "race", "--servers", 3), "election_safety/Node.ask"
-        self.assertLessEqual({plain, plain + "/after-a-race"}, set(causes_of(*words)))
-        self.assertNotIn(plain + "/after-a-race", causes_of(*words, *sets(fixed="true")))
+        race = plain + "/after-a-race-inside-a-node"
+        self.assertLessEqual({plain, race}, set(causes_of(*words)))
+        self.assertNotIn(race, causes_of(*words, *sets(fixed="true")))
 
     def test_work_that_outlives_its_leadership_is_found_without_its_name(self):
         words = ("simulate", "--python", CASES / "lasting_work.py", "--property", "recovers",

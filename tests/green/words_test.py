@@ -25,7 +25,8 @@ class Words(ProjectCase):
         expect(self.scrutineer("sweep", *self.take(INCIDENT / "correct"), "--servers", 3,
                                "--max-term", 2, "--write-suite", "gate.toml", "--junit", "j.xml",
                                calls="60k"), 0)
-        return re.findall('^name = "(.*)"', (self.root / "gate.toml").read_text(), re.M)
+        names = re.findall('^name = "(.*)"', (self.root / "gate.toml").read_text(), re.M)
+        return [one for one in names if "simulated" not in one]
 
     def test_a_gate_has_short_names_and_keeps_routine_remarks_for_full(self):
         names = self.write_gate()

@@ -28,6 +28,10 @@ const std::string widest_check = "scrutineer check split-brain --servers 7 --max
 const std::vector<Correction> corrections = {
     // Size is no reason to refuse.
     {"a373ca1", widest_check, 1, "VIOLATED: election_safety in 2 steps"},
+    // An overlap after a slow call is a limit of the lease.
+    {"62484681",
+     "scrutineer sweep --node 'python3 examples/nodes/lease/node.py' --set count_from_reply=true",
+     0, "slow calls: proved safe up to 1 s"},
     // One term has no leader after a commit.
     {"a373ca1",
      "scrutineer check raft --set max_entries=1 --set pre_vote=true --set network=fifo --set "

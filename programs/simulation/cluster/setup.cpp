@@ -34,7 +34,7 @@ FaultCounts limits_of_faults(const Setup& setup, const Request& request) {
   if (setup.is_lease) {
     if (values["max_failures"] != no_bound) most[Fault::failed_call] = values["max_failures"];
     const Setting* const breaks = kit::row_of(Fault::broken_connection).setting_in(values.table());
-    if (!setup.has_sockets)
+    if (!setup.has_sockets && (breaks == nullptr || !setup.terms))
       most[Fault::broken_connection] = breaks == nullptr ? 0 : values.get(*breaks);
     if (most[Fault::store_error] > 0) most[Fault::store_error] = INT_MAX;  // It is a switch.
     // A restart breaks any number of connections, and fails any number of dials.

@@ -68,12 +68,15 @@ ServerSet outsiders_of(const Cluster& cluster) {
 LeaseTerms terms_of_first_leader(Cluster& cluster) {
   constexpr Time resolution = std::chrono::milliseconds(100);
   LeaseTerms terms = cluster.setup.terms.value();
+  const ServerId leader = cluster.leaders().at(0);
   if (!cluster.connections) {
-    terms.goes_with_session = cluster.setup.program.environment().has_connections;
+    // The store offers to break only a connection that holds something.
+    terms.goes_with_session = std::ranges::any_of(cluster[no_server].inputs, [&](const auto& one) {
+      return one.starts_with(node::name_of_connection(leader, ""));
+    });
     return terms;
   }
   const stores::Grant grant = cluster.connections->grant();
-  const ServerId leader = cluster.leaders().at(0);
   terms.names_holder =
       grant.holder != no_server && !grant.is_ambiguous && cluster.leads(grant.holder);
   terms.goes_with_session = grant.sessions.contains(leader);

@@ -97,7 +97,7 @@ void Driver::send_signal(ServerId i) {
   (void)take({.kind = Kind::input, .node = i, .input = chance.one_of(cluster[i].signals)});
 }
 
-bool Driver::terminate(ServerId i) {
+bool Driver::stop_by_signal(ServerId i) {
   const auto signal = std::ranges::find_if(cluster[i].signals, node::is_stop_signal);
   return signal != cluster[i].signals.end() &&
          take({.kind = Kind::input, .node = i, .input = *signal});

@@ -40,7 +40,7 @@ class Driver {
   /// Returns whether a lease's run may have more steps.
   [[nodiscard]] bool may_go_on() const;
   /// Sends the node a signal to stop, if it listens for one.
-  bool terminate(ServerId i);
+  bool stop_by_signal(ServerId i);
   /// Gives a client's write to this node, if it takes one.
   bool write(ServerId i) { return take({.kind = Step::Kind::input, .node = i, .input = "write"}); }
   /// Lets a client read at this node, if it takes one. See `last_reads.h` for `is_last`.

@@ -119,7 +119,7 @@ std::optional<Time> failover_after_stop(Driver& driver) {
   Cluster& cluster = driver.cluster;
   driver.start_all();
   const ServerId leader = await_single_leader(driver);
-  if (leader == no_server || !driver.terminate(leader)) return std::nullopt;
+  if (leader == no_server || !driver.stop_by_signal(leader)) return std::nullopt;
   const Time begin = cluster.now;
   const bool is_replaced = run_until(driver, 4, [&] {
     const bool has_ended =

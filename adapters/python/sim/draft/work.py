@@ -47,7 +47,8 @@ def is_statement(use: ast.AST) -> bool:
     """A function whose result the code uses is mostly a helper, which a standby may call too."""
     calls = [one for one in around(use) if isinstance(one, ast.Call)]
     return len(calls) == 1 and calls[0].func is use and isinstance(next(
-        one for one in around(calls[0]) if not isinstance(one, ast.Await)), ast.Expr) or any(
+        (one for one in around(calls[0]) if not isinstance(one, ast.Await)), None),
+        ast.Expr) or any(
             re.fullmatch(f"{SPAWNS}|to_thread|run_in_executor", last_name(one)) for one in calls)
 
 
