@@ -3,12 +3,14 @@ import contextlib
 import threading
 
 import sim.kubernetes
+from kubernetes import config
 from kubernetes.leaderelection import electionconfig, leaderelection
 from kubernetes.leaderelection.resourcelock.configmaplock import ConfigMapLock
 from urllib3.exceptions import HTTPError
 
 
 def start(host: sim.Host) -> sim.Node:
+    config.load_incluster_config()
     started, stopped = threading.Event(), threading.Event()
     times = (host.settings[name] for name in ("lease", "deadline", "retry"))
     election = leaderelection.LeaderElection(electionconfig.Config(
