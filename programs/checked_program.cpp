@@ -61,6 +61,18 @@ std::vector<int> values_of(SettingTable table, const Settings& values) {
   return all;
 }
 
+std::vector<Setting> call_settings(const Environment& environment, std::string_view tick) {
+  std::vector<Setting> all = CallBounds::settings(environment);
+  for (Setting& setting : all) {
+    const auto is_time = [&](const kit::FaultRow& row) {
+      return row.counts_ticks() && row.key == setting.key;
+    };
+    if (setting.key == linger_key || std::ranges::any_of(kit::faults, is_time))
+      setting.form = tick;  // See `model/time_settings.h`.
+  }
+  return all;
+}
+
 }  // namespace
 
 int directed_runs_in(const Settings& values) {
@@ -210,14 +222,8 @@ void CheckedProgram::add_settings(const std::set<std::string>& keys) {
         {kept(key), SettingType::boolean, 0, 1, {}, "this member is no part of state"});
   }
   for (Setting& setting : std::span(settings).subspan(declared_)) setting.is_optional = true;
-  for (Setting& setting : CallBounds::settings(dialect_.environment)) {
-    const auto is_time = [&](const kit::FaultRow& row) {
-      return row.counts_ticks() && row.key == setting.key;
-    };
-    if (setting.key == linger_key || std::ranges::any_of(kit::faults, is_time))
-      setting.form = kept(dialect_.environment.tick);  // See `model/time_settings.h`.
-    settings.push_back(std::move(setting));
-  }
+  std::ranges::move(call_settings(dialect_.environment, kept(dialect_.environment.tick)),
+                    std::back_inserter(settings));
 }
 
 std::shared_ptr<CheckedProgram> CheckedProgram::started(const std::shared_ptr<ProcessPool>& pool,
