@@ -163,9 +163,11 @@ class LeaseExplainer {
       if (call != nullptr && call->node == first->first) {
         release = frees_lease(k, granted(*first)) ? call : nullptr;
       } else if (release != nullptr) {
-        proof.push_back(
-            cite_.sentence(fmt::format("n{} gave the lease back at {}, but led after that.",
-                                       release->node, when(release->served))));
+        const bool is_lost = story_.transits[release->request].label == end_of_connection;
+        proof.push_back(cite_.sentence(
+            fmt::format("n{} {} at {}, but led after that.", release->node,
+                        is_lost ? "lost the lease with its connection" : "gave the lease back",
+                        when(release->served))));
         return sending_of(*release);
       } else {
         add_slow_renewal(first->first, k, proof);
@@ -179,8 +181,11 @@ class LeaseExplainer {
   // Returns a text such as "on Take, which n1 had sent at 0 s (step 1)".
   std::string cause_of(std::size_t k) {
     const Call* const call = call_behind(k);
-    if (call == nullptr)
-      return run_.passes_time[k] ? "as time passed" : "by " + story_.moments[k].action;
+    if (call == nullptr && run_.passes_time[k]) return "as time passed";
+    if (call == nullptr) {
+      const std::string& action = story_.moments[k].action;
+      return action.starts_with("begins") ? "as the node started" : "by " + action;
+    }
     const Transit& request = story_.transits[call->request];
     const std::string sent = when(request.sent);
     if (call->served == k) {
