@@ -52,7 +52,7 @@ void keep_figures(const simulation::Figures& kept, const Tally& tally,
                                                                                : row.name);
     const double before = kept.at(row.name);
     if (found == tally.figures.end()) {
-      if (tally.runs == 0) continue;
+      if (tally.runs == 0 || row.name == "overlap") continue;  // A fix may end all overlaps.
       remarks.push_back(
           {std::string(row.name), fmt::format("no run could measure {}", row.name), true});
     } else if (is_much_worse(found->second, before)) {

@@ -64,7 +64,7 @@ std::string figures_text(const simulation::Tally& tally, bool is_full) {
                                            : fmt::format("two leaders at {:g} s", limit->second)));
   }
   if (tally.session_overlaps.count() > 0) {
-    text += labelled("limit", fmt::format("{}; two nodes then lead for up to {}",
+    text += labelled("limit", fmt::format("{}; two nodes then lead for up to {} in these runs",
                                           tally.accepts_outages
                                               ? "a leader outlasts its lease after a failed call"
                                               : "the lease goes with its session or connection",

@@ -505,7 +505,7 @@ class SweepCommand final : public Command {
     if (!result.findings.empty()) return "a property is violated";
     if (!gate_runs(result).empty()) return "";
     std::string why = proved_runs(result).empty()
-                          ? "nothing is proved"
+                          ? "nothing is proved, and no sample is complete"
                           : "the sweep is incomplete, so its proofs would make a weak gate";
     for (const sweep::ResultTable& table : result.tables) {
       for (const sweep::Attempt& one : table.simulations) {

@@ -7,6 +7,7 @@
 #include <fmt/format.h>
 
 #include "explorer/walks/numbered_runs.h"
+#include "model/user_text.h"
 #include "programs/properties/view_properties.h"
 #include "programs/simulation/findings/setback_story.h"
 #include "programs/simulation/findings/setbacks.h"
@@ -150,7 +151,11 @@ class ProgramSimulator final : public Simulator {
   void renew_remarks() {
     std::vector<Remark>& all = tally_.remarks;
     all.erase(all.begin(), all.begin() + renewed_remarks_);
-    const std::vector<Remark> latest = latest_remarks_();
+    std::vector<Remark> latest = latest_remarks_();
+    for (const std::string& name : request_.accepted) {
+      if (!tally_.accepted.contains(name))
+        latest.push_back(warning(name, "no run has met the accepted cause " + printable(name)));
+    }
     all.insert(all.begin(), latest.begin(), latest.end());
     renewed_remarks_ = std::ssize(latest);
   }

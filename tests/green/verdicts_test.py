@@ -58,7 +58,8 @@ class Lease(unittest.TestCase):
 
     def test_a_bug_is_red_and_names_its_kind(self):
         for mistake, cause in (("frees_first", "a-leader-frees-its-lease-before-it-stops"),
-                               ("frees_any", "a-node-takes-away-the-live-lease-of-another")):
+                               ("frees_any", "a-node-takes-away-the-live-lease-of-another"),
+                               ("leads_at_first", "a-node-leads-without-the-lease")):
             with self.subTest(mistake):
                 expect(sweep(*sets(mistake=mistake)), 1, f"--accept single_leader/{cause}",
                        "of your code ran in the simulated runs")
@@ -80,7 +81,26 @@ class Lease(unittest.TestCase):
         expect(gate_with(gate, "outlasts_far"), 3, "the gate has overlap = ")
 
     def test_too_few_runs_are_no_pass(self):
-        expect(run("sweep", *SERVICE, calls="10k"), 2, "runs that a pass needs")
+        expect(run("sweep", *SERVICE, "--accept", "a/slip", calls="10k"), 2,
+               "runs that a pass needs", "no run has met the accepted cause a/slip")
+
+    def test_a_draft_keeps_a_handler_of_signals_in_main(self):
+        folder = folder_of(self)
+        text = (CASES / "service.py").read_text().replace("import sim.redis\n", "")
+        handler = "signal.signal(signal.SIGTERM, lambda *_: self.stopping.set())"
+        (folder / "service.py").write_text(
+            text[:text.index("def start")].replace(handler, "").replace("self.stop)", "self._end)")
+            .replace("def stop", "def _end") + f"""def main():
+    self = Elector(str(time.time()), "none")
+    {handler}
+    self.run()
+
+
+if __name__ == "__main__":
+    main()
+""")
+        expect(run("init", "python", folder, "--dry-run"), 0)
+        self.assertIn("sim.run_main(service)", (folder / "scrutineer_adapter.py").read_text())
 
 
 class FurtherCauses(unittest.TestCase):

@@ -65,7 +65,8 @@ ServerSet outsiders_of(const Cluster& cluster) {
 
 // A lock without a ttl counts as a lease of a minute. If the store knows no length, the caller
 // takes the time of an election.
-LeaseTerms terms_of_first_leader(Cluster& cluster) {
+LeaseTerms terms_of_first_leader(Driver& driver) {
+  Cluster& cluster = driver.cluster;
   constexpr Time resolution = std::chrono::milliseconds(100);
   LeaseTerms terms = cluster.setup.terms.value();
   const ServerId leader = cluster.leaders().at(0);
@@ -76,10 +77,19 @@ LeaseTerms terms_of_first_leader(Cluster& cluster) {
     });
     return terms;
   }
-  const stores::Grant grant = cluster.connections->grant();
+  // A bug may let a node lead before the store has granted anything, or let the holder lead later.
+  stores::Grant grant = cluster.connections->grant();
+  const Time end = cluster.now + driver.election;
+  (void)time_until(
+      driver,
+      [&] {
+        if (grant.holder == no_server && !grant.left) grant = cluster.connections->grant();
+        return grant.holder == no_server ? grant.left.has_value() : cluster.leads(grant.holder);
+      },
+      end);
   terms.names_holder =
       grant.holder != no_server && !grant.is_ambiguous && cluster.leads(grant.holder);
-  terms.goes_with_session = grant.sessions.contains(leader);
+  terms.goes_with_session = grant.sessions.contains(terms.names_holder ? grant.holder : leader);
   if (terms.goes_with_session) terms.length = std::chrono::minutes(1);
   if (grant.left) terms.length = (*grant.left + resolution - Time(1)) / resolution * resolution;
   return terms;
@@ -198,7 +208,7 @@ class Measurer {
           result_.election *= 8;  // The nodes may have started too close to each other.
           return;
         }
-        if (setup_.terms && !result_.terms) result_.terms = terms_of_first_leader(driver.cluster);
+        if (setup_.terms && !result_.terms) result_.terms = terms_of_first_leader(driver);
         const std::optional<Time> second = measure_failover(driver, false).replacement;
         result_.may_list_three &= ignores_further_nodes(cluster);
         if (second) result_.replacements.push_back(*second);

@@ -13,7 +13,7 @@ redis.call('set', KEYS[1], ARGV[1], 'ex', ARGV[2])
 return 1"""
 FREE = "if redis.call('get', KEYS[1]) == ARGV[1] then redis.call('del', KEYS[1]) end"
 MISTAKES = ["none", "trusts_longer", "long_lease", "keeps_lease", "polls", "leaks", "frees_first",
-            "frees_any", "outlasts", "outlasts_far"]
+            "frees_any", "leads_at_first", "outlasts", "outlasts_far"]
 TRUST = {"trusts_longer": 5.7, "outlasts": 8, "outlasts_far": 14}
 
 
@@ -21,7 +21,7 @@ class Elector:
     def __init__(self, name, mistake):
         self.name, self.mistake = name, mistake
         self.store = redis.Redis("redis", socket_timeout=1, socket_connect_timeout=1)
-        self.until = 0.0
+        self.until = time.monotonic() + 1 if mistake == "leads_at_first" else 0.0
         self.stopping = threading.Event()
 
     def leads(self):

@@ -319,9 +319,9 @@ def plans(candidate: Candidate, factory: Scope | None) -> list[Plan]:
     first = [one for one in services if not is_example(programs.home_of(one).path) and (
         not candidate.store or not starters or programs.home_of(one) is candidate.scope)
         and not (candidate.store and (len(found) > 1 or isinstance(one, Variable)))]
-    # A draft that leaves out the leader's work cannot see a standby do it.
-    first += [one for one in services if one not in first
-              and work.needs(candidate, one, starters[:1])]
+    # A draft that leaves out the leader's work, or the only way to stop, cannot see their bugs.
+    first += [one for one in services if one not in first and (
+        work.needs(candidate, one, starters[:1]) or has_only_stop(candidate, one, starters[:1]))]
     if len(found) > 1 or any(isinstance(one, Scope) and acquire in Reach([one]).scopes
                              for one in first):
         found = [one for one in found if one is not invented]
@@ -331,6 +331,15 @@ def plans(candidate: Candidate, factory: Scope | None) -> list[Plan]:
             # The project's own commands need no guess, but a search of many nodes is slow.
             found.insert(len(launches) > 3 or one not in first, whole(one, launches))
     return found
+
+
+def has_only_stop(candidate: Candidate, program: Scope | Variable, starters: list[Scope]) -> bool:
+    """Says whether a main program handles signals for an election that has no method to stop."""
+    handles = "signal|add_signal_handler"
+    return bool(candidate.store and isinstance(program, Scope)
+                and candidate.runs(program).calls(handles)
+                and not candidate.runs(*starters).calls(handles)
+                and not names.ranked(candidate.functions, names.STOP))
 
 
 def drafts(candidate: Candidate, factory: Scope | None) -> list[dict[str, str]]:
