@@ -21,7 +21,7 @@ LEASES = {
     "go-postgres": "--go examples/go/postgres --set fixed=true",
     "python-redis": "--python examples/nodes/redis-lock/adapter.py --set lease=15",
     "python-kubernetes": "--python examples/nodes/kubernetes/adapter.py",
-    "python-postgres": "--python bench/postgres_lease.py",
+    "python-postgres": "--python bench/postgres_lease/adapter.py",
 }
 
 

@@ -110,6 +110,7 @@ lint_python_types() {
   for example in redis-lock kubernetes sql peers heartbeats renewal; do
     mypy --config-file examples/nodes/setup.cfg adapters/python "examples/nodes/$example"
   done
+  mypy --config-file examples/nodes/setup.cfg adapters/python "$1/bench/postgres_lease"
 }
 
 case $3 in
@@ -120,7 +121,7 @@ case $3 in
     lint_js "$1"
     flake8 --config examples/nodes/setup.cfg examples/nodes adapters "$1/tests/nodes" \
       "$1"/bench/*.py "$1"/tests/go/*.py "$1/tests/green" "$1/tests/clients" "$1/tests/newest" \
-      "$1/tests/java" "$1/tests/scripts" "$1/.ci/tidy.py"
+      "$1/tests/java" "$1/tests/scripts" "$1/.ci/tidy.py" "$1/bench/postgres_lease"
     lint_python_types "$1"
     "$SCRUTINEER" init node --language go >node.go
     if gofmt -l node.go examples/nodes adapters "$1/tests/nodes" | grep .; then exit 1; fi
