@@ -75,9 +75,8 @@ class ProgramSimulator final : public Simulator {
     tally_.relies_on = program.program_for(check.settings)->caveats().relies_on;
     setup_.asks_recovery = choice.recovery() != nullptr;
     tally_.awaits_figures = setup_.terms && (request_.seeks_margins || !request_.kept.empty());
-    for (const Fault one : {Fault::crash, Fault::failed_call, Fault::lost_message}) {
-      if (one == Fault::crash || (one == Fault::failed_call) == setup_.is_lease) expect(one);
-    }
+    expect(Fault::crash);
+    expect(setup_.is_lease ? Fault::failed_call : Fault::lost_message);
     for (const Fault one : faults_of_time) {
       if (setup_.terms && setup_.longest[one] >= setup_.tick()) expect(one);
     }

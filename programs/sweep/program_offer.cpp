@@ -172,6 +172,7 @@ class ProgramOffer : public sweep::Offer {
     if (!program_->environment().has_service() || !violation.check.protocol->has_simulator() ||
         violation.violated()->simulated_model)
       return false;
+    if (faults[Fault::broken_connection] > 0) return true;
     const served::Model model(violation.check.protocol->rulebook()->for_traces(
         violation.check.settings, std::string(without_terms)));
     const Run run = run_of(*program_, model.settings(),
@@ -180,10 +181,9 @@ class ProgramOffer : public sweep::Offer {
     for (const Exchange& one : run) latest[one.server] = one.answer;
     latest.erase(run.back().server);
     const auto words = program_->rules_of(model.settings().rules->extent());
-    return faults[Fault::broken_connection] > 0 ||
-           std::ranges::any_of(latest, [&](const auto& one) {
-             return words->words().leads(one.second->role) && !one.second->due.empty();
-           });
+    return std::ranges::any_of(latest, [&](const auto& one) {
+      return words->words().leads(one.second->role) && !one.second->due.empty();
+    });
   }
 
   [[nodiscard]] const Program& program_of(const Check& check) const {
