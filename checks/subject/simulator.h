@@ -156,7 +156,7 @@ struct Tally {
 
   /// Says why these runs are too weak to pass as *sampled*; empty if they are enough.
   [[nodiscard]] std::string shortcoming() const;
-  /// The same for a sweep. Nobody has chosen the size of its sample, so it asks for more.
+  /// A sweep asks for more than `shortcoming` does, since nobody has chosen its sample's size.
   [[nodiscard]] std::string shortcoming_for_sweep() const;
 };
 
