@@ -143,7 +143,8 @@ case $entry in
     cp -R tests/green "$own/src/green"
     rm -r "$own/src/green/chance/newer" # needs Go 1.22
     rm -r "$own/src/green/escapes"      # needs cgo
-    mkdir "$own/src/example.com" "$own/src/a.test"
+    mkdir "$own/src/example.com" "$own/src/example.org" "$own/src/a.test"
+    cp -R tests/go/unknown_client/resp "$own/src/example.org/radix"
     mv "$own/src/green/coverage/node" "$own/src/a.test"
     cp -R examples/go/service "$own/src/example.com"
     cd "$own/src"
