@@ -35,6 +35,10 @@ KEEPALIVE = {"keepalives_idle": 7200, "keepalives_interval": 75, "keepalives_cou
 OWN_ADDRESS = re.compile(r'on socket "@scrutineer-[^"]*"')
 real_pid, real_stat = posix.getpid, posix.fstat
 
+# libpq would apply the variables of the user's own server. The code still finds them in os.environ.
+for variable in "PGSERVICE", "PGOPTIONS":
+    posix.unsetenv(variable)
+
 
 @functools.cache
 def listener(pid: int) -> tuple[_socket.socket, str]:
