@@ -41,6 +41,7 @@ type drafter struct {
 	writesLoop bool            // The draft has the loop around a lock.
 	needsTTL   bool            // The draft calls $simTTL.
 	ttl        string          // The draft passes this length for the lease.
+	operations string          // The sim.Node has this member.
 	isCaught   bool            // The variable $node is nil until the user's code has made the node.
 	lease      types.Type      // The variable $lease has this type.
 	lengths    []time.Duration // The draft passes these times.
@@ -261,7 +262,7 @@ func (d *drafter) start() string {
 		}
 		return raftMembers
 	}
-	return d.viewAndWrite() + d.workMember() + d.diskMember()
+	return d.viewAndWrite() + d.workMember() + d.operations + d.diskMember()
 }
 
 func (d *drafter) text() string {

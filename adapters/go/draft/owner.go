@@ -155,7 +155,7 @@ func (d *drafter) runClient(running reach) {
 	} else if d.loops(running) &&
 		(first == nil || !matches(runNames+"|"+acquireNames, first.Name())) {
 		d.run(nil)
-		d.stepDown()
+		d.offerOperations()
 		return
 	}
 	switch {
@@ -167,24 +167,7 @@ func (d *drafter) runClient(running reach) {
 		d.takeAndKeep(first)
 	default:
 		d.run([]*types.Func{first})
-		d.stepDown()
-	}
-}
-
-// stepDown lets a leader yield once, if the election offers that beside a way to stop. Without
-// such a way, a method like Resign probably ends the election, but StepDown does not.
-func (d *drafter) stepDown() {
-	m := d.methodNamed(d.node, "(resign|concede|stepdown|abdicate|yield|relinquish)(leader(ship)?)?")
-	stop := d.methodNamed(d.node, stopNames)
-	if m == nil || !m.Exported() || d.isFunction() ||
-		stop == nil && !matches("stepdown.*|yield.*", m.Name()) ||
-		stop != nil && (d.reachOf(stop)[m] || d.reachOf(m)[stop]) {
-		return
-	}
-	if leads := append(d.flags(), d.heardRole())[0]; leads != "" {
-		d.spawn(fmt.Sprintf("for sim.WaitFor(%s, %q) {\nif %s {\n%s\nreturn\n}\n}", d.lifetime(),
-			strings.ToLower(m.Name()), leads, d.call("$node", m)),
-			ofStart.guess("a leader may call %s, and then stands again", m.Name()))
+		d.offerOperations()
 	}
 }
 

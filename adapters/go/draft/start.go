@@ -182,6 +182,7 @@ func (d *drafter) makeAndStartNode() {
 		d.run(nil)
 	default:
 		d.runPeer(f, running)
+		d.offerOperations()
 	}
 	if d.roles() == nil && !d.hasTerms() {
 		d.watchWork()

@@ -263,14 +263,14 @@ func (s *sender) outcome(call string) string {
 func (d *drafter) limitedCall(s *sender) string {
 	if s.context != nil {
 		return s.opening()
-	} else if !d.taken["simCall"] {
+	} else if !d.taken["simCallPeer"] {
 		d.declare("func %s($to int, $method string, $request, $reply any) error {\n%s\n"+
 			"$ctx, $cancel := %s.WithTimeout(%s, %s)\ndefer $cancel()\n"+
-			"return sim.CallContext($ctx, $to, $method, $request, $reply)\n}", d.fresh("simCall"),
+			"return sim.CallContext($ctx, $to, $method, $request, $reply)\n}", d.fresh("simCallPeer"),
 			ofTime.guess("your transport gives up a call after a second"), d.standard("context"),
 			d.background(), d.durationText(time.Second))
 	}
-	return "$simCall("
+	return "$simCallPeer("
 }
 
 func (d *drafter) calling(s *sender, to string, r route) string {
@@ -373,8 +373,9 @@ func (d *drafter) handedOut(m *types.Func, t types.Type, who string) string {
 // in net/rpc's Client.Call.
 func isCallByName(s *types.Signature) bool {
 	in, n := listOf(s.Params()), s.Params().Len()
-	return n >= 3 && in[n-3].Type() == types.Typ[types.String] && isAny(in[n-2].Type()) &&
-		isAny(in[n-1].Type()) && s.Results().Len() == 1
+	return n >= 3 && in[n-3].Type() == types.Typ[types.String] && s.Results().Len() == 1 &&
+		(isAny(in[n-2].Type()) && isAny(in[n-1].Type()) ||
+			matches("(service)?method", in[n-3].Name()) && query.Is[*types.Pointer](in[n-1].Type()))
 }
 
 // callByName returns the type's method that satisfies isCallByName, or nil.

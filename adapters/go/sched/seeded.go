@@ -30,6 +30,14 @@ func (s seeded) next() (chosen *Goroutine) {
 			}
 		}
 	}
+	if p := live.plan; p != nil && p.OthersFirst {
+		p.othersAtTurn = count - 1
+		for _, g := range live.all {
+			if canRun(g) && !g.hasBegun {
+				return g
+			}
+		}
+	}
 	return chosen
 }
 
@@ -83,14 +91,18 @@ func (seeded) prune(int)                    {}
 func (seeded) drop(*Goroutine, string) bool { return false }
 func (seeded) remark(string)                {}
 
-// A Preemption stops at most one goroutine in one step.
+// A Preemption stops at most one goroutine in one step. With OthersFirst it may stop several, which
+// then share their number.
 type Preemption struct {
 	Pick, OneIn int    // The number Pick picks about one in OneIn places.
 	Seed        uint64 // The seed decides whether a goroutine stops at one of these places.
+	OthersFirst bool   // A goroutine stops once it has woken another one, and only then.
 	// IsUnchanged reports whether the view and the disk are still as they were before the step.
 	IsUnchanged func() bool
 
 	Thread int // The goroutine that has stopped gets this number.
+
+	othersAtTurn int // So many others could run when the running goroutine got its turn.
 }
 
 // Plan applies the preemption to the rest of the step.
@@ -108,6 +120,15 @@ func PreemptedAs(thread int) *Goroutine {
 
 // picks lets every fourth goroutine pass, so that the second one at a place gets its turn too.
 func (p *Preemption) picks(place uint64) bool {
+	if p.OthersFirst {
+		others := 0
+		for _, g := range live.all {
+			if g != me && canRun(g) {
+				others++
+			}
+		}
+		return others > p.othersAtTurn
+	}
 	if p.OneIn > 1 && mix(uint64(p.Pick), place)%uint64(p.OneIn) != 0 {
 		return false
 	}
@@ -116,15 +137,19 @@ func (p *Preemption) picks(place uint64) bool {
 }
 
 func (p *Preemption) spendOn(g *Goroutine) {
-	for p.Thread = g.Key(); PreemptedAs(p.Thread) != nil; {
-		p.Thread = keyOf(uint64(p.Thread))
+	if p.Thread == 0 {
+		for p.Thread = g.Key(); PreemptedAs(p.Thread) != nil; {
+			p.Thread = keyOf(uint64(p.Thread))
+		}
 	}
-	g.preemptedAs, live.plan = p.Thread, nil
+	if g.preemptedAs = p.Thread; !p.OthersFirst {
+		live.plan = nil
+	}
 }
 
 // stopsNew reports whether the caller has to preempt this new goroutine. `p` may be nil.
 func (p *Preemption) stopsNew(g *Goroutine, place uint64) bool {
-	if p == nil || me.printing > 0 || !p.picks(place) {
+	if p == nil || p.OthersFirst || me.printing > 0 || !p.picks(place) {
 		return false
 	}
 	p.spendOn(g)

@@ -82,6 +82,7 @@ func (s *server) descriptionWith(v nodeview.View, dueTimers int) (d description)
 	if signals := sched.AwaitedSignals(); signals != nil {
 		d.report = jsonbuf.Strings(append(d.report, `,"signals":`...), signals)
 	}
+	d.report = appendNames(d.report, "operations", live.operationNames())
 	if due != nil {
 		d.report = jsonbuf.Strings(append(d.report, `,"due":`...), due)
 	}

@@ -31,6 +31,7 @@ type incarnation struct {
 	changes  nodeview.Changes
 	isTrial  bool           // The method stepWithTrial explains trials.
 	due      []*clock.Timer // These timers were due when the step began.
+	running  map[string]int // This counts the calls of each operation that have not returned.
 
 	hasEntered bool // The node leads until its next request; see work.go.
 	wasStandby bool // When the step began, the node did not lead, and nothing was preempted.
@@ -66,7 +67,7 @@ func restart(r *request) {
 	random.Restart()
 	network.Restart()
 	datastore.Restart()
-	live = &incarnation{start: r, Storage: crash.Mount(r.disk)}
+	live = &incarnation{start: r, Storage: crash.Mount(r.disk), running: map[string]int{}}
 	node.Current.Observer = live
 }
 

@@ -28,7 +28,7 @@ func (s *server) cluster() cluster { return cluster{node.Count, s.settingsText} 
 // isInert reports whether only a message could make the node act.
 func (l *incarnation) isInert() bool {
 	if node.IsOver() || l.View == nil || !sched.IsQuiet() || sched.AwaitedSignals() != nil ||
-		l.takesClients() {
+		l.takesClients() || len(l.Operations) > 0 {
 		return false
 	}
 	optional, due := datastore.AwaitedInputs()

@@ -4,6 +4,7 @@ package server
 
 import (
 	"fmt"
+	"strings"
 
 	"scrutineer/choice"
 	"scrutineer/clock"
@@ -72,6 +73,10 @@ func (l *incarnation) writtenIn(term string) int {
 }
 
 func (l *incarnation) take(input string) {
+	if strings.HasPrefix(input, "(call ") {
+		l.callOperation(input)
+		return
+	}
 	switch kind, index := step.SplitInput(input); kind {
 	case "timeout", "heartbeat":
 		clock.Current().PassTime(beginTimeout())

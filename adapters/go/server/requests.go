@@ -37,6 +37,7 @@ type request struct {
 	Now                        *int64 // With real timers, this is the time in microseconds.
 	Ticks                      *int64 // Otherwise, the cluster has had this many ticks.
 	MayCrash                   bool   `json:"may_crash"`
+	OthersFirst                bool   `json:"others_first"`
 	Socket                     int
 	Event, Data                string
 

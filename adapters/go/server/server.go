@@ -38,6 +38,8 @@ type Node struct {
 	Put   func(value string) error
 	Get   func() (string, error)
 	Work  []any
+
+	Operations map[string]any
 }
 
 type server struct {

@@ -105,14 +105,16 @@ func (m *simulation) planPreemption(r *request) {
 		return live.liveView().Text == m.view && bytes.Equal(live.OfAdapter(), saved)
 	}
 	m.preemption = sched.Preemption{Pick: r.Preempt, OneIn: r.OneIn, Seed: uint64(r.seed()),
-		IsUnchanged: isUnchanged}
+		OthersFirst: r.OthersFirst, IsUnchanged: isUnchanged}
 	sched.Plan(&m.preemption)
 }
 
 func (m *simulation) runEvent(r *request) {
 	switch {
 	case r.Type == "resume":
-		sched.PreemptedAs(r.Thread).Resume()
+		for sched.PreemptedAs(r.Thread) != nil {
+			sched.PreemptedAs(r.Thread).Resume()
+		}
 	case r.Type == "timer" || r.Type == "long_timers":
 		m.timing.fire(r)
 	case r.isOperation():
@@ -160,7 +162,7 @@ func (m *simulation) appendMembers(text []byte, r *request) []byte {
 		text = m.appendEffects(m.appendNode(text, v), saved)
 		text = live.changes.BallotAtSend().AppendAtSend(text, v.Ballot)
 	}
-	if text = m.timing.appendTimes(text, r); step.Current.Failure != "" {
+	if text = m.timing.appendTimes(text, r); r.Fail != "" {
 		text = appendFaults(text, &step.Current)
 	}
 	if text = jsonbuf.Positive(text, "preempted", m.preemption.Thread); m.server.explains {
@@ -181,6 +183,8 @@ func (m *simulation) appendNode(text []byte, v nodeview.View) []byte {
 		inputs = append(inputs, "write")
 	}
 	text = appendNames(appendNames(text, "inputs", inputs), "due", due)
+	text = appendNames(text, "operations", live.operationNames())
+	text = appendNames(text, "running", live.runningOperations())
 	return appendNames(appendClients(text), "signals", sched.AwaitedSignals())
 }
 

@@ -11,6 +11,7 @@ import (
 	"scrutineer/jsonbuf"
 	"scrutineer/network"
 	"scrutineer/node"
+	"scrutineer/nodeview"
 	"scrutineer/program"
 	"scrutineer/random"
 	"scrutineer/sched"
@@ -39,6 +40,9 @@ func (s *server) begin(allowPreemptions func()) {
 		random.ShowTokensOfGlobals()
 		if l.Node = s.adapter.Start(); l.View == nil && l.Work != nil {
 			l.View = func() jsonbuf.Object { return jsonbuf.Object{"role": false} }
+		}
+		if l.Operations == nil {
+			l.Operations = nodeview.OperationsOfRaft
 		}
 		l.Source, l.starter = l.Disk, nil
 		// The view of a lease changes with time, and raft's goroutines share all that it shows.
@@ -83,6 +87,7 @@ func (l *incarnation) addRoots() {
 	datastore.AddRoots()
 	state.AddRoot("Put", &l.Put)
 	state.AddRoot("Get", &l.Get)
+	state.AddRoot("Operations", &l.Operations)
 }
 
 // requireNode refuses a start that does not return, which has mostly called the node's main loop. A
@@ -92,6 +97,7 @@ func (l *incarnation) requireNode() {
 	switch {
 	case l.View != nil || node.IsOver():
 		l.requirePutAndGet()
+		l.operationNames()
 	case l.starter == nil:
 		node.MarkUnsupported("the adapter's start returns a sim.Node without a View")
 	case sched.DrawValues() == 0 && !l.mayAwaitStore() && len(sched.Preempted()) == 0:

@@ -54,6 +54,10 @@ type Node struct {
 	// Work names the functions that only a leader may run, as in []any{work, (*Service).send}.
 	// docs/view.md says how they are judged.
 	Work []any
+	// Operations has the functions that an operator may call at any time, such as "stop" and
+	// "resign". Each is a func() error; "add" and "remove" are a func(node int) error. The error is
+	// optional. docs/operations.md says how they are judged.
+	Operations map[string]any
 }
 
 // Main answers Scrutineer's requests. `start` makes one node, and runs again after each crash.

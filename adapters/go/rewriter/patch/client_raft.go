@@ -33,6 +33,7 @@ var raftPatches = []Patch{
 			(*NetworkTransport).InstallSnapshot`},
 	{File: "raft/patches/core/sim_view.go", Replaces: "(*Raft).persistVote",
 		Edits: []Edit{{"NewRaft", `r\.goFunc\(r\.run\)`, "r.enterView(); $0"}}},
+	{File: "raft/patches/core/sim_operations.go"},
 	{File: "raft/patches/core/sim_repeats.go", Replaces: "(*FileSnapshotStore).testPermissions",
 		ReplacesIfPresent: "emitLogStoreMetrics", RequiredFrom: "1.3",
 		Edits: []Edit{

@@ -3,6 +3,7 @@ package scrutineer.draft;
 import java.lang.classfile.Attributes;
 import java.lang.classfile.ClassModel;
 import java.lang.classfile.MethodModel;
+import java.lang.reflect.AccessFlag;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
@@ -67,10 +68,23 @@ public final class Drafter {
     text.add("");
     network.listen();
     start(type, text, arguments);
+    operation(type, text, "resign", "stepDown|resign|abdicate|(yield|transfer)Leadership");
+    operation(type, text, "stop", "stop|shutdown");
     view(text, election.view);
     String title =
         type.simpleName().replaceAll("(?<=[a-z])(?=[A-Z])", "-").toLowerCase(Locale.ROOT);
     return new Draft(text.whole(heading, title, false), text.whole(heading, title, true));
+  }
+
+  private void operation(Type type, Text text, String name, String pattern) {
+    methodCalled(type, pattern, 0)
+        .filter(one -> one.flags().has(AccessFlag.PUBLIC) && !throwsThrowable(one))
+        .filter(one -> one.methodTypeSymbol().parameterCount() == 0)
+        .ifPresent(
+            one -> {
+              text.guess("start", "an operator may call " + one.methodName() + " at any time");
+              text.add("Sim.operation(\"" + name + "\", node::" + one.methodName() + ");");
+            });
   }
 
   private Optional<MethodModel> methodCalled(Type type, String pattern, int parametersMin) {

@@ -75,6 +75,10 @@ public final class Scheduler {
     return !READY.isEmpty();
   }
 
+  static int readyCount() {
+    return READY.size();
+  }
+
   static void makeReady(Fiber fiber) {
     fiber.status = Fiber.Status.READY;
     READY.add(fiber);

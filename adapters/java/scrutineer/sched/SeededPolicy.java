@@ -9,15 +9,21 @@ public final class SeededPolicy implements Policy {
   private final Stream stream = new Stream();
   private long pick;
   private long oneIn;
+
+  /** Each thread stops once it has woken another. All that stop in a step share a number. */
+  private boolean othersFirst;
+
+  private int readyAtTurn;
   private int stopped;
 
   /** The number {@code newPick} picks about one in {@code newOneIn} places, and 0 picks none. */
-  public void beginStep(Long seed, long newPick, long newOneIn) {
+  public void beginStep(Long seed, long newPick, long newOneIn, boolean newOthersFirst) {
     if (seed != null) {
       stream.reseed(~seed);
     }
     pick = newPick;
     oneIn = Math.max(1, newOneIn);
+    othersFirst = newOthersFirst;
     stopped = 0;
   }
 
@@ -36,9 +42,17 @@ public final class SeededPolicy implements Policy {
     return null;
   }
 
+  /** Lets all threads with this number go on. */
+  public static void resume(long number) {
+    while (preemptedAs(number) != null) {
+      Scheduler.resume(preemptedAs(number));
+    }
+  }
+
   @Override
   public int next(List<Fiber> ready) {
-    return choose(Choice.NEXT_THREAD, ready.size());
+    readyAtTurn = ready.size() - 1;
+    return othersFirst ? 0 : choose(Choice.NEXT_THREAD, ready.size());
   }
 
   @Override
@@ -48,7 +62,7 @@ public final class SeededPolicy implements Policy {
 
   @Override
   public boolean delays(Fiber fiber) {
-    if (!wantsToStop(fiber, fiber.name)) {
+    if (othersFirst || !wantsToStop(fiber, fiber.name)) {
       return false;
     }
     Trail.explain(fiber + " is preempted before it runs");
@@ -64,6 +78,9 @@ public final class SeededPolicy implements Policy {
   /** Every fourth thread passes, so that the second one at a place gets its turn too. */
   @Override
   public boolean wantsToStop(Fiber fiber, String site) {
+    if (othersFirst) {
+      return pick != 0 && Scheduler.readyCount() > readyAtTurn;
+    }
     return pick != 0
         && Long.remainderUnsigned(Stream.mix(pick, site.hashCode()), oneIn) == 0
         && stream.below(4) != 0;
@@ -72,12 +89,16 @@ public final class SeededPolicy implements Policy {
   /** The number depends on the thread's code, so it survives if a replay omits earlier steps. */
   @Override
   public void noteStop(Fiber fiber) {
-    int number = (fiber.name.hashCode() >>> 2) + 1;
-    while (preemptedAs(number) != null) {
-      number++;
+    if (stopped == 0) {
+      int number = (fiber.name.hashCode() >>> 2) + 1;
+      while (preemptedAs(number) != null) {
+        number++;
+      }
+      stopped = number;
     }
-    fiber.number = number;
-    stopped = number;
-    pick = 0;
+    fiber.number = stopped;
+    if (!othersFirst) {
+      pick = 0;
+    }
   }
 }

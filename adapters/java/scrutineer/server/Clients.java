@@ -47,13 +47,15 @@ final class Clients {
     }
   }
 
+  static boolean isSlip(Exception failure) {
+    return failure instanceof NullPointerException
+        || failure instanceof ClassCastException
+        || failure instanceof IndexOutOfBoundsException;
+  }
+
   /** An operation that always fails would look safe. */
   private static boolean isSlipOfAdapter(Exception failure) {
-    boolean isSlip =
-        failure instanceof NullPointerException
-            || failure instanceof ClassCastException
-            || failure instanceof IndexOutOfBoundsException;
-    return isSlip
+    return isSlip(failure)
         && Place.allOf(failure.getStackTrace()).stream()
             .findFirst()
             .filter(Place::isInAdapter)

@@ -130,6 +130,8 @@ final class Incarnation {
       Clients.begin(request);
     } else if (request.input.equals("write")) {
       Clients.beginWrite();
+    } else if (request.input.startsWith("(call ")) {
+      Operations.begin(request.input);
     }
     settle();
   }

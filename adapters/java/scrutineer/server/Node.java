@@ -1,6 +1,9 @@
 package scrutineer.server;
 
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.Callable;
 
 /**
@@ -20,6 +23,12 @@ public final class Node {
   public Writer write;
   public Writer put;
   public Callable<String> get;
+
+  /** Only add and remove use their argument, which names a node. */
+  public final Map<String, Writer> operations = new TreeMap<>();
+
+  /** These operations have not returned. */
+  final List<String> running = new ArrayList<>();
 
   /** This is null until the start has returned. */
   Callable<Map<String, Object>> view;

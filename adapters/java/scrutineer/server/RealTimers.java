@@ -49,6 +49,7 @@ final class RealTimers {
       if (Node.current.put != null) {
         answer.put("clients", true);
       }
+      Operations.addOffers(answer);
       addTimers(answer);
     }
     if (view != null || Ending.isExit()) {

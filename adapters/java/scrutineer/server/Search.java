@@ -198,6 +198,7 @@ final class Search {
     if (Node.current.put != null) {
       members.put("clients", true);
     }
+    Operations.addOffers(members);
     return new Description(members, state, Calls.open().stream().map(call -> call.key).toList());
   }
 

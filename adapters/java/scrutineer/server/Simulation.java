@@ -11,7 +11,6 @@ import scrutineer.clock.Clock;
 import scrutineer.disk.Disk;
 import scrutineer.program.Place;
 import scrutineer.sched.Failures;
-import scrutineer.sched.Scheduler;
 import scrutineer.sched.SeededPolicy;
 import scrutineer.step.Ending;
 import scrutineer.step.Step;
@@ -55,7 +54,7 @@ final class Simulation {
     if (Clock.now > RealTimers.momentOf(request)) {
       answer.put("now", RealTimers.toWire(Clock.now));
     }
-    if (step.failingWrite > 0 && step.writes >= step.failingWrite) {
+    if (step.failingWrite > 0) {
       answer.put("faults", Map.of("write", step.writes));
     }
     if (policy.stopped() > 0) {
@@ -92,7 +91,8 @@ final class Simulation {
     policy.beginStep(
         request.number("seed"),
         request.isStart() ? 0 : request.count("preempt"),
-        request.count("one_in"));
+        request.count("one_in"),
+        request.flag("others_first"));
     Clock.now = Math.max(Clock.now, RealTimers.momentOf(request));
     fired = null;
     if (Ending.isOver()) {
@@ -101,7 +101,7 @@ final class Simulation {
     switch (request.type) {
       case "start" -> Incarnation.start();
       case "timer" -> Alarms.fireOnTime(timerOf(request));
-      case "resume" -> Scheduler.resume(SeededPolicy.preemptedAs(request.count("thread")));
+      case "resume" -> SeededPolicy.resume(request.count("thread"));
       case "long_timers" -> fired = RealTimers.fireLongOnes();
       default -> Incarnation.take(request);
     }

@@ -241,6 +241,29 @@ public final class Sim {
     Node.current().get = get;
   }
 
+  /** An operator calls this. It fails by throwing an exception. */
+  public interface Operation {
+    void run() throws Exception;
+  }
+
+  /** Lets an operator call this at any time. The names "stop" and "resign" have a meaning. */
+  public static void operation(String name, Operation function) {
+    requireNode("Sim.operation");
+    if (!name.matches("(?!(add|remove)$)\\S+")) {
+      throw Ending.refuse(
+          "an operation has the name '" + name + "'",
+          "accepted: one word, and Sim.members for add and remove");
+    }
+    Node.current().operations.put(name, node -> function.run());
+  }
+
+  /** Gives the operations "add" and "remove", which get a node's name such as "n2". */
+  public static void members(Writer add, Writer remove) {
+    requireNode("Sim.members");
+    Node.current().operations.put("add", add::write);
+    Node.current().operations.put("remove", remove::write);
+  }
+
   /** Returns the node's own folder, which survives its crashes. Relative paths begin there. */
   public static File folder() {
     return new File(Folder.ALIAS);

@@ -35,6 +35,7 @@ ACQUIRE = [r"\w*(acquire|claim)_or_\w+|\w+_or_acquire\w*",
            r"(\w+_)?(acquire|claim|elect)\w*|attempt\w*|(try|ensure)_lead\w*"]
 RENEW = [r"(\w+_)?a?(renew|refresh|extend|reacquire|reelect|keep_?alive|prolong)(_\w+)?",
          r"(send_)?heartbeat|touch|maintain\w*"]
+STEP_DOWN = "step_?down|abdicate|(yield|transfer)_leadership"
 RELEASE = ["a?(release|resign|unlock)",
            r"(\w+_)?a?(release|resign|unlock|relinquish|abdicate|step_down|give_up)(_\w+)?"]
 LOST = (r"\w*(lost|lose|loss|stop|demot|revok|resign|releas|follow|step_?down|stepped|depos|"

@@ -86,6 +86,7 @@ class Runner:
     def start(self, starter: Scope) -> None:
         sheet, reach = self.sheet, self.runs.runs(starter)
         self.prepare(reach)
+        self.propose_operations()
         sheet.run.append(self.guess_on(starter))
         for one in self.others(starter):
             sheet.run.append(self.in_background(self.call(one)))
@@ -125,6 +126,21 @@ class Runner:
         return next((one for one in found
                      if is_library or project.has(self.runs.scope.name, f".{one.name}(")
                      or project.has(self.runs.module.name, f".{one.name}(")), None)
+
+    def propose_operations(self) -> None:
+        """A function that the project calls itself is not for operators, or runs at SIGTERM."""
+        calls: dict[str, str] = {}
+        for operation, pattern in ("resign", names.STEP_DOWN), ("stop", names.STOP[0]):
+            for name, one in self.runs.functions.items():
+                if re.fullmatch(pattern, name) and one is not self.stopper() and (
+                        not calls_of(one) and not any(map(is_required, one.parameters))):
+                    self.sheet.node.append(
+                        self.sheet.guess("start", f"an operator may call {name} at any time"))
+                    calls[operation] = self.call(one).removeprefix("await ")
+                    break
+        if calls:
+            self.sheet.node.append("operations={" + ", ".join(
+                f'"{name}": lambda: {call}' for name, call in calls.items()) + "}")
 
     def until_signal(self, work: str = "") -> str:
         return f"await sim.auntil_signal({work})" if self.sheet.is_async else (

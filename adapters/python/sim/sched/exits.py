@@ -25,6 +25,8 @@ class IncarnationGlobals:
     start_has_failure = False  # A call to the store has failed during `start`.
     has_signal = False
     has_failure = False
+    is_stopped = False  # An operator has called `stop`.
+    operations: list[str] = []  # These operations have not returned.
     # A non-daemon thread has ended, and nobody joined it. It may have started work that continues.
     has_loose_thread = False
     is_ending = False
@@ -34,7 +36,8 @@ class IncarnationGlobals:
     def begin(self) -> None:
         self.has_signal = self.has_failure = self.has_loose_thread = self.is_ending = False
         self.may_return, self.is_first_step, self.at_exit, self.exit = False, True, [], ""
-        self.is_constructing = self.start_has_failure = False
+        self.is_constructing = self.start_has_failure = self.is_stopped = False
+        self.operations = []
 
     def note_call(self, has_failed: bool) -> None:
         if has_failed and self.is_constructing:
@@ -43,7 +46,8 @@ class IncarnationGlobals:
     def state(self) -> wire.Json:
         return {"has_signal": self.has_signal, "has_failure": self.has_failure,
                 "has_loose_thread": self.has_loose_thread, "is_ending": self.is_ending,
-                "at_exit": self.at_exit, "start_has_failure": self.start_has_failure}
+                "at_exit": self.at_exit, "start_has_failure": self.start_has_failure,
+                "is_stopped": self.is_stopped, "operations": self.operations}
 
 
 Incarnation = IncarnationGlobals()
@@ -83,7 +87,7 @@ def is_injected(error: BaseException | None, depth: int = 0) -> bool:
 
 def is_intended(status: object, text: str) -> bool:
     if (status in (0, None) or Incarnation.has_signal or Incarnation.has_failure
-            or Incarnation.start_has_failure):
+            or Incarnation.start_has_failure or Incarnation.is_stopped):
         return True
     return may_exit(text)
 

@@ -46,8 +46,11 @@ class RandomPolicy(Policy):
     def stops_at(self, key: int) -> bool:
         places = Stream(str(key))
         places.reseed(self.request["preempt"])
+        if self.request.get("others_first"):
+            if not Scheduler.woken:
+                return False
         # One thread in four passes, so that the second one to come here may stop instead.
-        if places.below(self.request.get("one_in", 1)) or not self.stream.below(4):
+        elif places.below(self.request.get("one_in", 1)) or not self.stream.below(4):
             return False
         # A thread in the middle of changing the view only gives way. That too must be the step's
         # last preemption, since another one could show the unfinished change.
@@ -65,6 +68,8 @@ class RandomPolicy(Policy):
         if choice.Step.is_start and not (Scheduler.preempts_start and strand.work):
             return False
         if not Scheduler.ran or strand.must_be_held or strand is Scheduler.interrupted:
+            return False
+        if "others_first" in self.request:
             return False
         return races() and may_hold(Kind.LATE_THREAD) and self.stops_at(
             key_of(strand.function_name(), outward(strand.green.gr_frame)))

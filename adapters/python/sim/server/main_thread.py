@@ -78,6 +78,8 @@ def is_end(task: Task | None, has_just_won: Test) -> bool:
         return False
     if Incarnation.has_signal:
         return True
+    if Incarnation.operations:  # The process still has to finish them.
+        return False
     # An earlier step has run the code before the preemption, so we cannot tell what it has started.
     if Scheduler.has_resumed:
         return False

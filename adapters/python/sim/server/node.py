@@ -1,7 +1,7 @@
 """Defines what the adapter's `start` gets and returns."""
 import contextlib
 import dataclasses
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from typing import Any
 
 import wire
@@ -14,6 +14,7 @@ from ..network import addresses
 from ..sched import exits
 from ..sched.ballots import Ballots
 from ..standin import disk
+from . import operations
 
 
 @dataclasses.dataclass
@@ -29,6 +30,8 @@ class Node:
     put: Callable[[str], Any] | None = None
     get: Callable[[], Any] | None = None  # This returns None for the empty register.
     work: Sequence[Callable[..., Any]] = ()  # Only a leader may run these functions.
+    # An operator may call these at any time. "add" and "remove" get the name of a node.
+    operations: Mapping[str, Callable[..., Any]] = dataclasses.field(default_factory=dict)
 
 
 class Host(disk.Host):
@@ -72,8 +75,9 @@ def checked_node(node: object) -> Node:
         refuse(f"start returns {type(node).__name__}", "return a sim.Node with leads or view")
     if not isinstance(node.work, (list, tuple)):
         refuse("the work of sim.Node is not a list", "write work=[FUNCTION, ...]")
+    operations.checked(node.operations)
     for name, one in vars(node).items():
-        if one is not None and not callable(one) and name != "work":
+        if one is not None and not callable(one) and name not in ("work", "operations"):
             refuse(f"sim.Node has {name}={one!r}", "pass the function, and do not call it")
     if (node.put is None) != (node.get is None):
         refuse("sim.Node has only one of put and get",

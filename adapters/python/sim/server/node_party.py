@@ -26,7 +26,7 @@ from ..standin.signals import Signals
 from ..state.dump import Dumper
 from ..state.registry import omit_frames
 from ..stores.calls import Calls, end_call, is_ignored
-from . import clients, main_thread
+from . import clients, main_thread, operations
 from .imports import Import, Imports
 from .node import Host, Node, checked_node
 from .serving_lines import ServingLines
@@ -141,6 +141,8 @@ class NodeParty:
             return calls.fail_all()
         if name.startswith("(SIG"):
             return signals.deliver(name[1:-1])
+        if name.startswith("(call ") and self.node:
+            return operations.begin(self.node.operations, name)
         strand, value, _ = self.offers()[name]
         if value is None:
             return scheduler.resume(strand)
@@ -212,7 +214,8 @@ class NodeParty:
         if self.imported is None:
             return {}
         # The state has the application at the port that serves it.
-        node = self.node and {name: one for name, one in vars(self.node).items() if name != "app"}
+        node = self.node and {name: one for name, one in vars(self.node).items()
+                              if name != "app" and (one or name != "operations")}
         parts = {"node": node, "network": traffic.state(), **self.imported.state(dumper),
                  **Incarnation.state(), "calls": Calls.open, "grant": Calls.heard,
                  "client": Calls.kept, "signals": Signals.handlers, "shown": Ballots.shown,
@@ -225,6 +228,10 @@ class NodeParty:
             state[f"thread {number}"] = dumper.strand(strand)
         return state
 
+    def offers_to_people(self) -> Json:
+        offered = self.node.operations if self.node else {}
+        return clients.offer(self.node) | operations.offer(offered)
+
     def report(self) -> Json:
         offers = self.offers()
         due = Time.clock.due_inputs([name for name, (*_, is_urgent) in offers.items() if is_urgent])
@@ -232,7 +239,7 @@ class NodeParty:
         view = self.view() | Ballots.shown
         report = {"view": timestamps.to_wire(view, False, "the view"), **Ballots.report(view),
                   "inputs": inputs if self.imported else ["begin"]}
-        more = {"due": due, "signals": signals.listened_for(), **clients.offer(self.node)}
+        more = {"due": due, "signals": signals.listened_for(), **self.offers_to_people()}
         return {**report, **{name: one for name, one in more.items() if one}}
 
 

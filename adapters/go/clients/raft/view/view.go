@@ -66,25 +66,19 @@ func init() {
 		state.LeaveOut(program.Library.Path + "." + field)
 	}
 	program.Assume("raft's TCP transport does not pipeline, its log stays below 1,000 entries, and " +
-		"in a search its backoff does not grow")
+		"in a search its backoff does not grow, and a SnapshotThreshold of 1,000 is never reached")
 }
 
-// TakesSnapshots is set if the node's SnapshotThreshold is so low that a run may reach it.
-var TakesSnapshots bool
-
-func reliesOn() (all []string) {
-	if !TakesSnapshots {
-		all = []string{"with a SnapshotThreshold of 1,000 or more, no run tests Snapshot and Restore"}
-	}
+func reliesOn() []string {
 	if HasHeartbeatRace {
-		return all
+		return nil
 	}
-	return append(all, "no run meets issue 695 of hashicorp/raft; --set heartbeat_race=true allows it")
+	return []string{"no run meets issue 695 of hashicorp/raft; --set heartbeat_race=true allows it"}
 }
 
 // Connect is called at each start. The function `read` returns nil until NewRaft has made the node.
 func Connect(read func() *Node, decode func(configuration []byte) []Server) {
-	readNode, decodeServers, TakesSnapshots = read, decode, false
+	readNode, decodeServers = read, decode
 }
 
 // IsNode reports whether a node has this address.

@@ -103,7 +103,7 @@ class Simulation(abc.ABC):
         answer.update(clients.replies())
         if self.host.may_crash:
             answer.update(disk=self.host.load(), crash_points=WireStep.crash_points)
-        if 0 < Writes.failing <= Writes.count:
+        if Writes.failing > 0:
             answer["faults"] = {"write": Writes.count}
         if 0 < Network.failing_dial <= Network.dials:
             answer["faults"] = {"dial": Network.dials}
@@ -143,7 +143,8 @@ class SimulatedNode(Simulation):
     def is_possible(self, request: Json) -> bool:
         if request["type"] == "resume":
             return request["thread"] in self.policy.preempted
-        return request["type"] != "input" or request["name"] in self.offered
+        return request["type"] != "input" or request["name"] in self.offered or (
+            request["name"].startswith("(call "))
 
     def take(self, request: Json) -> None:
         self.policy.begin_step(request)
@@ -165,7 +166,7 @@ class SimulatedNode(Simulation):
     def outlook(self) -> Json:
         self.party.shown = self.party.view()
         view = self.party.shown | Ballots.shown
-        answer = self.if_changed(view) | Ballots.report(view) | clients.offer(self.party.node)
+        answer = self.if_changed(view) | Ballots.report(view) | self.party.offers_to_people()
         self.add_offers(answer)
         self.offered = [*answer.get("inputs", ()), *answer.get("due", ())]
         if Scheduler.ran:

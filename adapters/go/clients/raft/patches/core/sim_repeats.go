@@ -11,7 +11,6 @@ import (
 	"strings"
 	"time"
 
-	"scrutineer/clients/raft/view"
 	"scrutineer/node"
 )
 
@@ -27,7 +26,7 @@ func oneMoreFailure(count uint64) uint64 {
 // snapshotTimer never fires if no run has enough entries for a snapshot. The test of recovery waits
 // for a node's longest timer, and this one usually lasts minutes.
 func snapshotTimer(interval time.Duration, threshold uint64) <-chan time.Time {
-	if view.TakesSnapshots = threshold < 1000; !view.TakesSnapshots {
+	if threshold >= 1000 {
 		return nil
 	}
 	return randomTimeout(interval)

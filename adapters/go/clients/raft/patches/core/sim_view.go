@@ -6,8 +6,10 @@ package raft
 
 import (
 	"fmt"
+	"math/rand"
 
 	"scrutineer/clients/raft/view"
+	"scrutineer/node"
 	"scrutineer/sched"
 )
 
@@ -30,6 +32,11 @@ func (r *Raft) enterView() {
 	}
 	view.NoteStores(fmt.Sprintf("%T", logs), fmt.Sprintf("%T", r.stable))
 	viewedNode = r
+	// No run has thousands of entries, so some nodes take a snapshot after very few.
+	if c := r.config(); node.Current.IsSimulated && c.SnapshotThreshold >= 1000 && rand.Intn(3) == 0 {
+		c.SnapshotThreshold, c.SnapshotInterval = 2, c.ElectionTimeout
+		r.conf.Store(c)
+	}
 }
 
 func (r *Raft) persistVote(term uint64, candidate []byte) error {

@@ -1,0 +1,78 @@
+// This file runs the adapter's operations, which an operator may call at any time.
+
+package server
+
+import (
+	"fmt"
+	"sort"
+	"strconv"
+	"strings"
+
+	"scrutineer/node"
+	"scrutineer/program"
+	"scrutineer/sched"
+)
+
+var ofOperators = &program.Site{Where: "an operator"}
+
+// operationNames lists what the node offers. It refuses an operation that nobody could call.
+func (l *incarnation) operationNames() (names []string) {
+	for name, function := range l.Operations {
+		names = append(names, name)
+		if withNode(name, function) == nil && !node.IsOver() {
+			node.MarkUnsupported(fmt.Sprintf("the operation %q is a %T; give add and remove a "+
+				"func(node int) error, and each other name a func() error, where the error is "+
+				"optional, and a name has no space", name, function))
+		}
+	}
+	sort.Strings(names)
+	return names
+}
+
+// withNode gives all operations one type, and drops their errors. It returns nil for a wrong type.
+func withNode(name string, function any) func(node int) {
+	var call func(int)
+	takesNode := false
+	switch f := function.(type) {
+	case func():
+		call = func(int) { f() }
+	case func() error:
+		call = func(int) { _ = f() }
+	case func(int):
+		call, takesNode = f, true
+	case func(int) error:
+		call, takesNode = func(k int) { _ = f(k) }, true
+	}
+	if takesNode != (name == "add" || name == "remove") || name == "" || strings.Contains(name, " ") {
+		return nil
+	}
+	return call
+}
+
+// callOperation takes an input such as "(call add n2)". A stopped node takes no further ones.
+func (l *incarnation) callOperation(input string) {
+	name, other, _ := strings.Cut(strings.TrimSuffix(strings.TrimPrefix(input, "(call "), ")"), " n")
+	call := withNode(name, l.Operations[name])
+	if call == nil {
+		return
+	}
+	if name == "stop" {
+		l.Operations, node.Current.HasHadTrouble = nil, true
+	}
+	number, _ := strconv.Atoi(other)
+	l.running[name]++
+	sched.Spawn(ofOperators, func() {
+		call(number - 1)
+		l.running[name]--
+	})
+}
+
+func (l *incarnation) runningOperations() (names []string) {
+	for name, count := range l.running {
+		for ; count > 0; count-- {
+			names = append(names, name)
+		}
+	}
+	sort.Strings(names)
+	return names
+}
