@@ -52,7 +52,9 @@ void keep_figures(const simulation::Figures& kept, const Tally& tally,
                                                                                : row.name);
     const double before = kept.at(row.name);
     if (found == tally.figures.end()) {
-      if (tally.runs == 0 || row.name == "overlap") continue;  // A fix may end all overlaps.
+      // A fix may end all overlaps, and a node that nobody can stop has no time for that.
+      if (tally.runs == 0 || row.name.starts_with("overlap") || row.name.starts_with("stop"))
+        continue;
       remarks.push_back(
           {std::string(row.name), fmt::format("no run could measure {}", row.name), true});
     } else if (is_much_worse(found->second, before)) {

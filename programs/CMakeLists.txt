@@ -51,7 +51,9 @@ target_sources(scrutineer_simulation PRIVATE
   simulation/cluster/connections.cpp simulation/cluster/socket_steps.cpp
   simulation/findings/socket_shrinking.cpp simulation/runs/socket_driver.cpp
   simulation/runs/socket_faults.cpp simulation/runs/figures.cpp simulation/runs/worst_case.cpp
-  simulation/cluster/overlap_watch.cpp
+  simulation/runs/call_sites.cpp simulation/runs/rare_events.cpp simulation/runs/stops.cpp
+  simulation/runs/warnings.cpp
+  simulation/cluster/overlap_watch.cpp simulation/cluster/stop_watch.cpp
   simulation/cluster/cluster.cpp simulation/cluster/processes.cpp
   simulation/cluster/property_watch.cpp simulation/cluster/reply.cpp
   simulation/cluster/requests.cpp simulation/cluster/setup.cpp simulation/cluster/spins.cpp

@@ -6,6 +6,7 @@
 namespace scrutineer::recovery {
 
 std::string_view RunOutcome::symptom_text() const {
+  if (!own_symptom.empty()) return own_symptom;
   if (has_spin) return "a loop spins for ever";
   if (has_two_leaders) return "two nodes lead for ever";
   if (has_lasting_work) return "a former leader goes on with its work for ever";

@@ -20,6 +20,7 @@ struct RunOutcome {
   bool has_spin = false;         // A busy loop has kept a node from its work for just as long.
 
   bool has_lasting_work = false;  // A former leader has done the leader's work for just as long.
+  std::string_view own_symptom = {};  // If set, a stop or another operation has gone wrong.
 
   // ---- the explanation, which only a plan with `explains` fills in
 

@@ -52,7 +52,10 @@ std::string figures_text(const simulation::Tally& tally, bool is_full) {
     if (row.kind != simulation::Figure::Kind::margin) {
       const bool is_shown = is_full || row.name == "failover_after_stop" ||
                             (row.name == "leaked_threads" && value > 0);
-      if (is_shown) text += labelled("measured", row.text_with(value));
+      if (row.name == "overlap_after_loss" && value > 0)
+        text += labelled("limit", row.text_with(value));
+      else if (is_shown)
+        text += labelled("measured", row.text_with(value));
       continue;
     }
     const auto limit = tally.overlaps_at.find(row.name);
@@ -104,6 +107,8 @@ std::string tally_text(const simulation::Tally& tally, bool is_full) {
   if (tally.resignation.count() > 0)
     text += labelled("cut off",
                      "a leader that is cut off resigns after " + durations_text(tally.resignation));
+  if (is_full && tally.vacancy.count() > 0)
+    text += labelled("no leader", "after the faults, for " + durations_text(tally.vacancy));
   text += figures_text(tally, is_full);
   for (const Remark& one : remarks_of(tally)) {
     const bool is_warning = one.kind == Remark::Kind::warning;
@@ -135,6 +140,7 @@ nlohmann::ordered_json tally_json(const simulation::Tally& tally) {
           {"reads", tally.reads},
           {"failover", durations_json(tally.failover)},
           {"resignation", durations_json(tally.resignation)},
+          {"vacancy", durations_json(tally.vacancy)},
           {"achieved", tally.achieved},
           {"figures", tally.figures},
           {"overlaps_at", tally.overlaps_at},

@@ -29,7 +29,21 @@ inline constexpr Achievement steady_leader = {"steady_leader",
                                               "leaders no longer stay in office without faults"};
 inline constexpr Achievement cut_off_leader_resigns = {
     "cut_off_leader_resigns", "a leader that is cut off no longer resigns"};
-inline constexpr std::array achievements = {&steady_leader, &cut_off_leader_resigns};
+inline constexpr Achievement one_node_elects = {"one_node_elects",
+                                                "a cluster of one node no longer elects it"};
+inline constexpr Achievement no_busy_loop = {"no_busy_loop",
+                                             "a node now calls the store without a pause"};
+inline constexpr Achievement stop_frees_lease = {"stop_frees_lease",
+                                                 "a stop no longer always frees the lease"};
+inline constexpr Achievement stop_ends_threads = {"stop_ends_threads",
+                                                  "a stop now leaves threads behind"};
+inline constexpr Achievement followers_name_leader = {"followers_name_leader",
+                                                      "a follower now names a wrong leader"};
+inline constexpr Achievement only_members_stand = {
+    "only_members_stand", "a node that is no member now stands for election"};
+inline constexpr std::array achievements = {
+    &steady_leader,    &cut_off_leader_resigns, &one_node_elects,       &no_busy_loop,
+    &stop_frees_lease, &stop_ends_threads,      &followers_name_leader, &only_members_stand};
 
 /// A figure of a lease, which a sweep measures and a gate keeps.
 struct Figure {
@@ -52,6 +66,10 @@ inline constexpr auto figure_rows = std::to_array<Figure>({
     {"clock_drift", Figure::Kind::margin, "clock drift"},
     {"failover", Figure::Kind::time, "a lost leader is replaced within {}"},
     {"failover_after_stop", Figure::Kind::time, "a leader that is stopped is replaced within {}"},
+    {"stop", Figure::Kind::time, "a stop takes up to {}"},
+    {"stop_in_outage", Figure::Kind::time, "while the store is silent, a stop takes up to {}"},
+    {"overlap_after_loss", Figure::Kind::time,
+     "if the store loses the lease, two nodes lead for up to {}"},
     {"overlap", Figure::Kind::time, "two nodes lead for up to {}"},
     {"calls_a_minute", Figure::Kind::count, "the nodes call the store {} times a minute"},
     {"leaked_threads", Figure::Kind::count, "each term of a leader leaves {} more threads behind"},
@@ -136,6 +154,7 @@ struct Tally {
 
   Durations failover;     // A leader is lost, and another node leads this much later.
   Durations resignation;  // A leader is cut off, and leads this much longer.
+  Durations vacancy;      // The faults have ended, and no node leads for this long.
   std::set<std::string_view> achieved;
   std::set<std::string> accepted;  // The runs have met these accepted causes.
   /// These faults could strike the code, but no run has had them.

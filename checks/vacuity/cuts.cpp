@@ -83,7 +83,7 @@ class CutSearch {
   // These are faults, and that a run has only so many is no news.
   [[nodiscard]] bool is_event(unsigned kind) const {
     return machine_.kinds().is_step_variant(kind) || machine_.spends(kind, kit::signal_budget) ||
-           machine_.spends(kind, kit::break_budget);
+           machine_.spends(kind, kit::break_budget) || machine_.spends(kind, kit::operation_budget);
   }
 
   // What one event does to one node, as far as bounds go.

@@ -37,6 +37,8 @@ enum class Fault : std::uint8_t {
   power_loss,
   store_error,
   store_restart,
+  operation,
+  outside_change,
 };
 
 /// What a program must have for a search to cause the fault.
@@ -156,6 +158,12 @@ inline constexpr auto faults = std::to_array<FaultRow>({
      .advice = "a store may answer with an error of its own, such as READONLY or 429. Handle it as "
                "a failed call; or, if your store never does"},
     {Fault::store_restart, "a restart of the store", "restarts of the store"},
+    {.fault = Fault::operation, .name = "an operation", .plural = "operations",
+     .needs = Needs::events,
+     .key = "max_operations", .sentence = "calls of the adapter's operations in a run, at most",
+     .budget = "(operations)",
+     .left_out = "the adapter's operations", .unseen = "no node has offered an operation"},
+    {Fault::outside_change, "a change of the store from outside", "changes from outside"},
 });
 // clang-format on
 
@@ -173,6 +181,7 @@ inline constexpr ByStepVariant<Fault> step_variant_faults = {
 
 inline constexpr std::string_view break_budget = row_of(Fault::broken_connection).budget;
 inline constexpr std::string_view signal_budget = row_of(Fault::signal).budget;
+inline constexpr std::string_view operation_budget = row_of(Fault::operation).budget;
 
 /// One value for each fault.
 template <class Value>

@@ -15,6 +15,7 @@
 #include "explorer/work_clock.h"
 #include "model/kit/condition.h"
 #include "model/kit/fields.h"
+#include "programs/wire/operations.h"
 #include "programs/wire/plain_text.h"
 #include "programs/wire/sites.h"
 
@@ -392,7 +393,12 @@ bool Program::has_event(std::string_view budget) const {
   for (const kit::StepVariant one : kit::step_variants) {
     if (budget == kit::step_variant_texts[one].budget) return has_choices(one);
   }
-  if (budget != kit::break_budget) return has_signals();
+  const auto spends = [&](const std::string& input) {
+    return kit::row_of(fault_of_input(input).value()).budget == budget;
+  };
+  if (budget != kit::break_budget)
+    return answers_.any_of(
+        [&](const Answer& one) { return std::ranges::any_of(one.signals, spends); });
   return std::ranges::any_of(transitions(), [](const Transition* one) {
     return one->server == no_server && !one->answer->inputs.empty();
   });

@@ -262,11 +262,8 @@ class Program {
   [[nodiscard]] bool has_choices(kit::StepVariant step_variant) const {
     return answers_.any_of([&](const Answer& one) { return one.choices[step_variant] > 0; });
   }
-  [[nodiscard]] bool has_signals() const {
-    return answers_.any_of([](const Answer& one) { return !one.signals.empty(); });
-  }
   [[nodiscard]] bool has_in_state(const std::string& member) const;
-  /// Returns whether any answer so far offers the signal or step variant that this budget limits.
+  /// Returns whether any answer so far offers the input or step variant that this budget limits.
   [[nodiscard]] bool has_event(std::string_view budget) const;
   /// Returns whether the service says which calls renew its lease.
   [[nodiscard]] bool reports_renewals() const {

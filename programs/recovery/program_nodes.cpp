@@ -9,7 +9,7 @@
 
 #include "programs/simulation/cluster/cluster.h"
 #include "programs/wire/members.h"
-#include "programs/wire/stop_signals.h"
+#include "programs/wire/operations.h"
 
 namespace scrutineer::node {
 namespace {
@@ -66,7 +66,7 @@ class ProgramNodes final : public recovery::Nodes {
       if (step.kind == kinds.restart) stopped.erase(step.server);
       if (!kinds.is_input(step.kind) || step.server == no_server) continue;
       if (meaning_of(step).step == Step::restart) stopped.erase(step.server);
-      if (is_stop_signal(meaning_of(step).name)) stopped.insert(step.server);
+      if (is_stop(meaning_of(step).name)) stopped.insert(step.server);
     }
     for (ServerId i = 1; i <= fault_free.servers(); ++i) {
       if (!stopped.contains(i)) continue;

@@ -10,6 +10,7 @@
 #include "model/kit/remembered.h"
 #include "model/user_text.h"
 #include "programs/rules/view_fields.h"
+#include "programs/wire/operations.h"
 #include "programs/wire/plain_text.h"
 
 namespace scrutineer::node {
@@ -158,8 +159,8 @@ void Rules::add_input(Meaning meaning, std::string called, std::string_view budg
   input.budget = texts_.emplace_back(budget);
   input.is_crash = meaning.crash_point > 0;
   if (meaning.choice > 0) input.step_variant = meaning.step_variant;
-  input.is_no_help =
-      budget == kit::signal_budget || meaning.step == Step::call || meaning.step == Step::cut;
+  input.is_no_help = budget == kit::signal_budget || budget == kit::operation_budget ||
+                     meaning.step == Step::call || meaning.step == Step::cut;
   input.is_common = meaning.step == Step::tick;
   if (input.is_common) input.chosen = "late";
   input.is_for_all = input.is_common || meaning.is_at_service() || meaning.step == Step::drop ||
@@ -197,7 +198,8 @@ void Rules::list_inputs() {
     for (const auto& [name, points] : words_.inputs) {
       const bool is_sent = is_signal(name, program_->dialect);
       const std::string called = action_name(is_sent ? name.substr(1, name.size() - 2) : name);
-      const std::string_view budget = is_sent ? kit::signal_budget : name;
+      const std::string_view budget =
+          is_sent ? kit::row_of(fault_of_input(name).value()).budget : name;
       if (is_plain) add_input({Step::input, name}, called, budget);
       if (!is_plain) add_variants({Step::input, name}, called, budget, points);
     }

@@ -8,6 +8,7 @@
 
 #include "model/kit/fields.h"
 #include "model/user_text.h"
+#include "programs/wire/operations.h"
 
 namespace scrutineer::node {
 namespace {
@@ -81,7 +82,8 @@ void Vocabulary::add(const Transition& transition, const kit::Bounds& bounds) {
   has_clients |= answer.takes_clients;
   for (const std::string& name : answer.inputs) inputs.emplace(name, 0);
   for (const std::string& name : answer.signals) {
-    if (bounds.has_budget(kit::signal_budget)) inputs.emplace(name, 0);
+    if (bounds.has_budget(kit::row_of(fault_of_input(name).value()).budget))
+      inputs.emplace(name, 0);
   }
   if (has_service && !answer.tokens.empty())
     (is_beginning(transition) ? draws_first : draws_later) = true;

@@ -14,8 +14,7 @@
 #include "programs/simulation/findings/violations.h"
 #include "programs/simulation/findings/wrong_reads.h"
 #include "programs/simulation/runs/figures.h"
-#include "traces/explain/wording.h"
-#include "traces/story/sequel.h"
+#include "programs/simulation/runs/stops.h"
 
 namespace scrutineer::simulation {
 namespace {
@@ -123,7 +122,7 @@ class ProgramSimulator final : public Simulator {
     script.fit(setup_);
     baseline_ =
         script.claim == Script::Claim::violation ? Baseline() : measure_baseline(setup_, {});
-    setup_.leaders_work = baseline_->leaders_work;
+    setup_.habits = baseline_->habits;
     const Context context = context_until({});
     if (!baseline_->obstacle.empty()) return std::nullopt;
     if (script.claim == Script::Claim::short_tenure) return short_tenure_finding(context);
@@ -155,6 +154,10 @@ class ProgramSimulator final : public Simulator {
       if (!tally_.accepted.contains(name))
         latest.push_back(warning(name, "no run has met the accepted cause " + printable(name)));
     }
+    for (const auto& [name, is_called] : operations_) {
+      if (!is_called && setup_.faults_max[Fault::operation] > 0)
+        latest.push_back(notice("", "no run has called the operation " + printable(name)));
+    }
     all.insert(all.begin(), latest.begin(), latest.end());
     renewed_remarks_ = std::ssize(latest);
   }
@@ -170,7 +173,7 @@ class ProgramSimulator final : public Simulator {
       if (baseline.is_refused && setup_.has_sockets) tally_.void_runs.add(baseline.obstacle);
       return;
     }
-    std::tie(setup_.terms, setup_.leaders_work) = std::tie(baseline.terms, baseline.leaders_work);
+    std::tie(setup_.terms, setup_.habits) = std::tie(baseline.terms, baseline.habits);
     // Many bugs have this name. So the team accepts only an overlap that does not get longer.
     tally_.accepts_outages = setup_.terms && request_.accepted.contains(name_of_outage_overlap());
     if (tally_.accepts_outages) setup_.terms->goes_with_session = true;
@@ -182,26 +185,10 @@ class ProgramSimulator final : public Simulator {
     tally_.may_list_three = baseline.may_list_three;
     for (const Failover& one : baseline.failovers) count(one);
     for (const Time one : baseline.replacements) count(Failover{one});
-    if (!baseline.short_tenure) tally_.achieved.insert(steady_leader.name);
-    if (baseline.resigns()) tally_.achieved.insert(cut_off_leader_resigns.name);
     std::optional<Found> found;
     if (setup_.asks_recovery) found = short_tenure_finding(context_until({}));
     if (found) add(*std::move(found));
-    if (const std::string text = baseline.tenure_warning(setup_); !text.empty())
-      add(warning("short tenure", text));
-    if (baseline.lone_tenure) {
-      add(warning(std::string(cut_off_leader_resigns.name),
-                  fmt::format("a leader that is cut off does not resign: it still leads after {}",
-                              setup_.text_of(*baseline.lone_tenure))));
-    }
-    if (!baseline.outsiders.is_empty()) {
-      add(warning("outsiders", fmt::format("even without faults, the cluster stays without {}",
-                                           listed(node_names(baseline.outsiders)))));
-    }
-    if (baseline.vacancy) {
-      add(warning("vacancy", fmt::format("a leader that crashes is not replaced within {}",
-                                         setup_.text_of(*baseline.vacancy))));
-    }
+    add(observations_of(baseline, setup_));
     if (!setup_.asks_recovery || setup_.is_lease) return;
     for (const std::string& text :
          recovery::dropped_goals(baseline.demand, "the leader sends no heartbeats"))
@@ -233,6 +220,12 @@ class ProgramSimulator final : public Simulator {
     if (setup_.terms)
       tally_.figures.merge(measure_costs(setup_, baseline_->election, effort.deadline));
     has_costs_ = true;
+    if (const auto stop = tally_.figures.find("stop_in_outage");
+        stop != tally_.figures.end() && stop->second > grace_seconds) {
+      add(warning("slow stop", fmt::format("while the store is silent, a stop takes more than the "
+                                           "{:g} s after which Kubernetes kills a pod",
+                                           grace_seconds)));
+    }
   }
 
   void measure(Workers& workers, const Effort& effort) {
@@ -295,7 +288,11 @@ class ProgramSimulator final : public Simulator {
     if (!record.void_reason.empty()) tally_.void_runs.add(record.void_reason);
     for (const std::size_t p : record.witnessed) tally_.untested.erase(setup_.watched[p].name);
     count_clients(record);
-    for (const Remark& one : record.remarks) add(one);
+    add(record.observations);
+    for (const auto& [name, is_called] : record.operations) operations_[name] |= is_called;
+    if (!operations_.empty()) expect(Fault::operation);
+    if (record.recovery && record.recovery->vacancy > Time() && !record.conditions.is_harsh())
+      tally_.vacancy.add(setup_.seconds(record.recovery->vacancy));
     for (const std::uint64_t shape : record.shapes) ++known_.shapes[shape];
     known_.runs = tally_.runs;
   }
@@ -334,6 +331,17 @@ class ProgramSimulator final : public Simulator {
   void add(const Remark& remark) {
     if (std::ranges::count(tally_.remarks, remark.topic, &Remark::topic) == 0)
       tally_.remarks.push_back(remark);
+  }
+
+  void add(const Observations& observations) {
+    for (const Remark& one : observations.remarks) {
+      add(one);
+      tally_.achieved.erase(one.topic);
+    }
+    for (const Achievement* one : observations.tested) {
+      if (std::ranges::count(tally_.remarks, one->name, &Remark::topic) == 0)
+        tally_.achieved.insert(one->name);
+    }
   }
 
   // ---- causes
@@ -507,6 +515,7 @@ class ProgramSimulator final : public Simulator {
   bool has_read_after_overwrite_ = false;
   std::string refusal_;  // The program has refused a step of some run.
   std::uint64_t decided_reads_ = 0, undecided_reads_ = 0;  // They count runs with last reads.
+  std::map<std::string, bool> operations_;                 // See `RunRecord::operations`.
   node::BlockSets blocks_;
   Tally tally_;
 };

@@ -73,6 +73,14 @@ struct Grant {
   std::optional<Time> left = {};  // The grant's record states an end.
   ServerSet sessions = {};        // A session of each of these nodes holds or awaits the grant.
   bool is_ambiguous = false;      // Several keys or locks could be the lease.
+  std::string name = {};          // If set, each request about the grant's record has this text.
+};
+
+/// What may happen to a store without a call of any node.
+enum class Change : std::uint8_t {
+  deletion,    // Somebody deletes the grant's record, or revokes its session.
+  compaction,  // The history of changes is dropped.
+  failover,    // A replica takes over, and lacks the writes from the last grant on.
 };
 
 struct Options {
@@ -122,6 +130,9 @@ class Store {
   virtual void close(ConnectionId connection) = 0;
   /// Keeps the data, and forgets all connections and whatever else the real server forgets.
   virtual void restart() = 0;
+  /// Returns false, and does nothing, if this store never has such a change, or has nothing to
+  /// lose.
+  virtual bool change(Change /*change*/) { return false; }
   /// Moves the clock on, to this time since the start. REQUIRES: it is not beyond `next_timer`.
   virtual void advance(Time now) = 0;
   /// Returns when the store next sends something by itself, or when its holder may change.

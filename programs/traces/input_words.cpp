@@ -34,10 +34,12 @@ std::string input_words(const std::string& name) {
   static const RE2 numbered(R"((\w+?)(?:_\d+)?)");
   static const RE2 drawn_wait(R"(jitter_([\d.]+)([a-z]+))");
   static const RE2 signal(R"(\((SIG\w+)\))");
+  static const RE2 operation(R"(\(call (.+)\))");
   std::string part, unit;
   if (RE2::FullMatch(name, drawn_wait, &part, &unit))
     return "draws a random wait of " + part + " " + unit;
   if (RE2::FullMatch(name, signal, &part)) return "gets " + part;
+  if (RE2::FullMatch(name, operation, &part)) return "an operator calls " + part;
   const auto found = RE2::FullMatch(name, numbered, &part) ? words.find(part) : words.end();
   return found == words.end() ? name : std::string(found->second);
 }

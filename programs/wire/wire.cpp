@@ -17,6 +17,7 @@
 #include "model/time_settings.h"
 #include "model/user_text.h"
 #include "programs/wire/json_text.h"
+#include "programs/wire/operations.h"
 #include "programs/wire/plain_text.h"
 #include "programs/wire/reading.h"
 #include "programs/wire/replies.h"
@@ -130,6 +131,10 @@ void read_events(const json& all, const Dialect& dialect, Answer& answer) {
   for (const std::string& name : names_in(all, "signals")) {
     answer.signals.insert(input_of_signal(name));
   }
+  for (const std::string& name : names_in(all, "operations")) {
+    for (std::string& input : inputs_of_operation(name, dialect.servers))
+      answer.signals.insert(std::move(input));
+  }
   for (const json& one : list_in(all, "tokens")) answer.tokens.push_back(token_in(one));
   answer.exit = printable(beginning_of(text_in(all, "exit").value_or(""), 400));
   if (const json& renews = member_of(all, "renews"); renews.is_boolean()) answer.renews = renews;
@@ -170,7 +175,8 @@ void add_events(const Answer& answer, json& part) {
 // A node that has exited has no state or view, and accepts no input.
 void drop_after_exit(json& all, const Dialect& dialect) {
   if (!dialect.has_events || !text_in(all, "exit")) return;
-  for (const char* name : {"state", "view", "inputs", "due", "signals", "clients"}) all.erase(name);
+  for (const char* name : {"state", "view", "inputs", "due", "signals", "operations", "clients"})
+    all.erase(name);
 }
 
 void read_members(const json& all, const Dialect& dialect, Answer& answer) {

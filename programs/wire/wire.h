@@ -193,7 +193,7 @@ struct Answer {
   /// The number of variants of each kind that the step offers.
   kit::ByStepVariant<std::size_t> choices = {};
   std::string bound = {};  // Describes what a bound of the adapter has left out of this step.
-  std::set<std::string> signals = {};  // See `input_of_signal`.
+  std::set<std::string> signals = {};  // The inputs of signals and operations (`operations.h`).
   /// Describes an orderly exit of the node. The answer then has no state or view.
   std::string exit = {};
   std::vector<DrawnToken> tokens = {};

@@ -83,6 +83,13 @@ class Mistakes(unittest.TestCase):
         expect(self.ask("check", "fencing", subquery="true", max_failures=0), 1,
                "VIOLATED: fencing", "has taken its snapshot")
 
+    @only_with_all
+    def test_a_sweep_reaches_the_hour_after_which_a_pool_retires_the_lock(self):
+        PROJECT.take(FAULTS / "old-connection")
+        words = "sweep", "--go", PROJECT.folder
+        expect(run(*words, calls="100k"), 1, "VIOLATED: single_leader", "at 3600")
+        expect(run(*words, *sets(fixed="true"), calls="300k"), 0)
+
     def test_a_pool_hides_that_the_lock_is_gone(self):
         bounds = {"max_breaks": 1, "linger": 3, "max_delay": 0, "max_failures": 1}
         expect(self.ask("check", "lock-on-pool", **bounds), 1, "VIOLATED: single_leader")

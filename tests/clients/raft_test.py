@@ -95,6 +95,13 @@ class Mistakes(unittest.TestCase):
         if RUNS_ALL:
             expect(simulate(300, "--property", "recovers", room=8), 2, "met no violation")
 
+    @only_with_all
+    def test_a_run_takes_a_snapshot_by_itself(self):
+        PROJECT.take(PROJECT.cases / "restore")
+        words = "--servers", 1, "--property", "linearizable"
+        expect(simulate(300, *words), 1, "VIOLATED: linearizable")
+        self.assertIn("met no violation", simulate(300, *words, fixed="true").stdout)
+
     def test_a_draft_finds_a_wrong_bootstrap(self):
         PROJECT.take(PROJECT.cases / "wrong-bootstrap")
         expect(PROJECT.draft(), 0, "a service on hashicorp/raft")

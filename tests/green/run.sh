@@ -9,7 +9,7 @@ here=$(CDPATH='' cd -- "$(dirname -- "$0")" && pwd)
 . "$here/../skipping.sh"
 need_tools go
 case $3 in
-  estimates | gates | redis | simulation | stops | stores | verdicts | work)
+  estimates | gates | operations | redis | simulation | stops | stores | verdicts | work)
     need_tools redis-server && need_python redis
     ;;
   python_option) need_tools redis-server && need_python redis loguru structlog ;;

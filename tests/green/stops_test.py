@@ -13,9 +13,9 @@ class Stops(unittest.TestCase):
     def test_a_sweep_finds_a_lease_that_a_stop_takes_for_ever(self):
         expect(run("sweep", *LEASE, *sets(stop="blanks")), 1, "VIOLATED: recovers", "SIGTERM")
 
-    def test_a_node_that_outlives_its_signal_is_killed_and_restarted(self):
+    def test_a_node_must_end_after_its_signal(self):
         for words in sample(2, [[*WALK, *sets(max_signals=2)], SIMULATE]):
-            for stop, status in ("deletes", 0), ("lingers", 0), ("blanks-lingers", 1):
+            for stop, status in ("deletes", 0), ("lingers", 1), ("blanks-lingers", 1):
                 with self.subTest(command=words[0], stop=stop):
                     expect(run(*words, *LEASE, *sets(stop=stop)), status,
                            "VIOLATED: recovers" if status else "SAMPLED")

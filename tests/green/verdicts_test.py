@@ -37,7 +37,7 @@ class Lease(unittest.TestCase):
 
     def test_correct_code_passes_and_gets_margins(self):
         expect(self.swept, 0, "clock drift: survives 2 s; two leaders at 2.5 s")
-        self.assertLess(len(self.gate.read_text().splitlines()), 25)
+        self.assertLess(len(self.gate.read_text().splitlines()), 28)
 
     def test_its_gate_passes(self):
         expect(gate_with(self.gate, "none"), 0)

@@ -27,6 +27,20 @@ class Http(unittest.TestCase):
                "witnessed: leader_elected")
 
 
+class Operations(unittest.TestCase):
+    CHAIN = ["--java", HERE / "chain"]
+
+    def test_a_lasting_order_of_threads_shows_a_livelock(self):
+        words = ["simulate", *self.CHAIN, "--property", "recovers", "--seed", 1, "--walks", 80,
+                 *sets(lasting_cuts="false")]
+        expect(run(*words), 1, "always runs before its waker", "0 leaders took office")
+        expect(run(*words, *sets(fixed="true")), 0, "SAMPLED")
+
+    def test_a_search_calls_an_operation(self):
+        expect(run("check", *self.CHAIN, "--servers", 2, "--property", "term_monotonic",
+                   *sets(resigns="true", max_operations=1)), 1, "an operator calls resign")
+
+
 class Incident(unittest.TestCase):
     def test_its_suite_passes(self):
         expect(run("suite", INCIDENT / "suite.toml"), 0)

@@ -7,6 +7,7 @@
 
 #include "model/user_text.h"
 #include "programs/wire/json_text.h"
+#include "programs/wire/operations.h"
 #include "programs/wire/plain_text.h"
 
 namespace scrutineer::simulation {
@@ -81,6 +82,13 @@ bool Cluster::is_formed() const {
   });
 }
 
+// Until all nodes have joined, the cluster may depend on any one of them.
+int Cluster::spare_nodes() const {
+  if (setup.is_lease) return setup.servers - 1;
+  return is_formed() || !removed.is_empty() ? std::max(setup.servers - removed.size() - 1, 0) / 2
+                                            : 0;
+}
+
 const Violation* Cluster::first_broken_rule() const {
   const auto found = std::ranges::find(violations, false, &Violation::is_of_clients);
   return found == violations.end() ? nullptr : &*found;
@@ -143,6 +151,7 @@ bool Cluster::take(Step step) {
   step.time = now = std::max(now, step.time);
   if (!setup.is_lease) step.skew = std::max(step.skew, (*this)[step.node].clock - now);
   if (connections) begin_socket_step(step);
+  if (step.kind == Kind::input && node::is_stop(step.input)) stops.begin(*this, step);
   delivery_ = 0;
   if (step.has_message()) {
     const Message& message = messages[step.message];
@@ -164,12 +173,14 @@ bool Cluster::take(Step step) {
     return false;
   }
   steps.push_back(std::move(step));
-  if (overlaps && is_within_bounds_ && !is_over() && overlaps->see(*this)) {
-    violations.push_back(
-        {.property = *setup.overlap_property,
-         .steps = steps.size(),
-         .signature = kit::hash_of_text(overlaps->bug->symptom),
-         .variety = hash_of(faults[Fault::signal] > 0, faults[Fault::failed_call] > 0)});
+  stops.see(*this);
+  if (overlaps && is_within_bounds_ && faults[Fault::outside_change] == 0 && !is_over() &&
+      overlaps->see(*this)) {
+    violations.push_back({.property = *setup.overlap_property,
+                          .steps = steps.size(),
+                          .signature = kit::hash_of_text(overlaps->bug->symptom),
+                          .variety = hash_of(faults[Fault::signal] + faults[Fault::operation] > 0,
+                                             faults[Fault::failed_call] > 0)});
   }
   return true;
 }
@@ -262,6 +273,10 @@ void Cluster::note_request(const Step& step, bool is_held) {
   if (step.kind == Kind::start && steps.size() >= setup.parties()) lose_messages_of(step.node);
   if (step.kind == Kind::start) party.is_stopped = false;
   if (step.kind == Kind::close) party.pending.endings = {};
+  has_had_operation |= node::is_operation(step.input);
+  for (ServerId i = 1; i <= setup.servers && node::changes_members(step.input); ++i) {
+    if (step.input == node::input_of_operation("remove", i)) removed.insert(i);
+  }
   party.has_failed_call |= step.kind == Kind::fail || step.kind == Kind::cut;
   if (!step.has_message()) return;
   Message& message = messages[step.message];
@@ -290,10 +305,12 @@ void Cluster::apply(Step& step, ServerId i, const Reply& reply) {
   Twist& twist = step.twist;
   if (twist.failure != kit::StepVariant::none) {
     const std::string name = fmt::format("\"{}\"", kit::operation_of(twist.failure));
-    if (number_in(member_in(parts_of(reply.faults), name), "faults") < twist.failure_at)
+    parties_[at(i)].writes = number_in(member_in(parts_of(reply.faults), name), "faults");
+    if (parties_[at(i)].writes < twist.failure_at)
       std::tie(twist.failure, twist.failure_at) = std::pair(kit::StepVariant::none, 0U);
   }
-  if (reply.preempted.empty() && reply.exit.empty()) twist.preempt = twist.one_in = 0;
+  if (reply.preempted.empty() && reply.exit.empty())
+    std::tie(twist.preempt, twist.one_in, twist.lets_others_first) = std::tuple(0U, 0U, false);
 
   std::vector<std::string_view> sent = parts_of(reply.send);
   std::string_view disk = reply.disk, crash_point;
@@ -355,6 +372,11 @@ void Cluster::read_outlook(Step& step, Party& party, const Reply& reply) {
   party.due = texts_in(reply.due);
   party.signals = texts_in(reply.signals);
   for (std::string& one : party.signals) one = node::input_of_signal(one);
+  party.operations.clear();
+  for (const std::string& name : texts_in(reply.operations))
+    std::ranges::move(node::inputs_of_operation(name, setup.servers),
+                      std::back_inserter(party.operations));
+  party.running = texts_in(reply.running);
   if (!reply.preempted.empty()) party.preempted[step.id] = number_in(reply.preempted, "preempted");
   if (!party.has_due()) party.pending.overdue = 0;
   for (const std::string_view id : parts_of(reply.gave_up)) {
@@ -458,6 +480,7 @@ void Cluster::go_down(const Step& step, std::string_view disk, bool has_sent) {
   has_lost_state |= party.disk == "null";
   party.next_timer.reset();
   party.preempted.clear();
+  party.running.clear();
   party.spins = {};
   party.waiting.hang_up();
   calls().crash(party.pending);
@@ -483,6 +506,7 @@ void Cluster::show(const Step& step, ServerId i, std::string_view view, bool has
   Party& party = parties_[at(i)];
   const View before = std::exchange(party.view, view.empty() ? party.view : View::of(view));
   if (i != no_server) note_status(i);
+  if (party.view.has_members && steps.size() >= setup.parties()) note_members(i);
   const recovery::NodeStatus& status = party.view.status;
   if (status.term > setup.term_max || status.entries > setup.entries_max || now > setup.time_max)
     leave_bounds();
@@ -495,6 +519,10 @@ void Cluster::note_status(ServerId i) {
       std::exchange(statuses[at(i)], party.is_up ? party.view.status : recovery::NodeStatus());
   if (statuses[at(i)].has_role_and_term_of(before)) return;
   changed_at = now;
+  ++role_changes;
+  const recovery::NodeStatus& status = statuses[at(i)];
+  if (status.role == recovery::Role::candidate && status.members && !status.members->contains(i))
+    standing_outsider = i;
   if (!leads(i)) return;
   party.leads_since = now;
   party.has_led = true;
@@ -503,6 +531,16 @@ void Cluster::note_status(ServerId i) {
   last_leader_ = i;
 }
 
+// Any operation may change the members, and so may the code itself.
+void Cluster::note_members(ServerId i) {
+  has_formed_ = has_formed_ || is_formed();
+  const std::optional<ServerSet>& members = statuses[at(i)].members;
+  for (ServerId j = 1; j <= setup.servers && has_formed_ && leads(i) && members; ++j) {
+    if (!members->contains(j)) removed.insert(j);
+  }
+}
+
+// After a change of the store from outside, no lease can keep its promises.
 void Cluster::watch(const Step& step, const PropertyWatch::Change& change) try {
   Party& party = parties_[at(change.party)];
   const View &before = change.view_before, &after = change.view;
@@ -520,7 +558,8 @@ void Cluster::watch(const Step& step, const PropertyWatch::Change& change) try {
   for (const std::size_t p : watch_.see(change, is_whole)) {
     if (setup.watched[p].kind == PropertyKind::reachable) {
       witnessed.push_back(p);
-    } else if (!overlaps || p != setup.overlap_property) {
+    } else if ((!overlaps || p != setup.overlap_property) &&
+               (has_panic || faults[Fault::outside_change] == 0)) {
       violations.push_back({p, steps.size() + 1, signature, delivery_});
     }
   }

@@ -15,6 +15,7 @@
 #include "programs/simulation/cluster/property_watch.h"
 #include "programs/simulation/cluster/setup.h"
 #include "programs/simulation/cluster/spins.h"
+#include "programs/simulation/cluster/stop_watch.h"
 
 namespace scrutineer::simulation {
 
@@ -41,7 +42,9 @@ struct Party {
   Time clock{};
   std::optional<Time> next_timer;  // This time is on the node's clock.
   std::uint32_t timer_key = 0;
-  std::vector<std::string> inputs, due, signals;
+  std::vector<std::string> inputs, due, signals, operations;
+  std::vector<std::string> running;                  // These operations have not returned.
+  std::uint64_t writes = 0;                          // Only a step with a failed write counts them.
   std::map<std::uint32_t, std::uint64_t> preempted;  // The id of a step maps to its thread.
   std::vector<std::size_t> open_calls;               // These messages are calls to peers.
   node::Pending pending;  // The body of a call to the store is the index of its message.
@@ -174,6 +177,9 @@ class Cluster {
   [[nodiscard]] std::uint64_t sent() const;
   /// Returns whether each node has last shown all servers as its members, or shows no members.
   [[nodiscard]] bool is_formed() const;
+  /// Returns how many nodes may stay down, while each set of members that may be in force still has
+  /// a majority.
+  [[nodiscard]] int spare_nodes() const;
   /// Returns the first violation that is not about clients, or null.
   [[nodiscard]] const Violation* first_broken_rule() const;
   /// Hashes the kind of a message with the role of its receiver.
@@ -191,6 +197,7 @@ class Cluster {
   Steps steps;
   std::optional<Connections> connections;  // Only a simulation with sockets has them.
   std::optional<OverlapWatch> overlaps;    // It judges `single_leader` if the setup has terms.
+  StopWatch stops;
   std::deque<Message> messages;
   std::vector<Event> events;  // A cluster for `Use::run` records none.
   recovery::NodeStatuses statuses;
@@ -206,11 +213,16 @@ class Cluster {
   bool has_panic = false;
   bool has_lost_state = false;  // A node without a disk has gone down.
   std::uint64_t requests = 0, elections = 0, leader_changes = 0;
+  std::uint64_t role_changes = 0;          // A new term counts too.
+  ServerSet removed;                       // These nodes may have left the cluster at some time.
+  ServerId standing_outsider = no_server;  // It has stood for election, and knew it was no member.
+  bool has_had_operation = false;
   int slow_ticks = 0, paused_ticks = 0;  // A call or a due timer has waited for this many ticks.
   int late_ticks = 0;                    // A clock has missed this many ticks.
   TimeFaults time_faults;
   Time longest_timer{};
-  Time changed_at{};  // A role or a term last changed at this time.
+  Time changed_at{};    // A role or a term last changed at this time.
+  Time jump_ends_at{};  // Until then, nodes sleep through a jump of time, and may overlap.
 
  private:
   [[nodiscard]] const node::CallRules& calls() const {
@@ -252,6 +264,7 @@ class Cluster {
   void go_down(const Step& step, std::string_view disk, bool has_sent);
   void show(const Step& step, ServerId i, std::string_view view, bool has_sent);
   void note_status(ServerId i);
+  void note_members(ServerId i);
   void watch(const Step& step, const PropertyWatch::Change& change);
 
   const Deadline deadline_;
@@ -263,10 +276,10 @@ class Cluster {
   std::uint64_t delivery_ = 0;  // The current step delivers a message of this kind.
   ServerId last_leader_ = no_server;
   bool is_within_bounds_ = true;
-  bool has_stopped_node_ = false;
+  bool has_stopped_node_ = false, has_formed_ = false;
   bool is_refreshing_ = false;
-  std::uint32_t seed_ = 0;  // The automatic steps draw from this seed.
-  Time instant_{};
+  std::uint32_t seed_ = 0;          // The automatic steps draw from this seed.
+  Time instant_{}, wakes_at_{};     // At the second time, the leader wakes from a jump.
   std::uint32_t steps_at_now_ = 0;  // This many steps have had the time `instant_`.
 };
 

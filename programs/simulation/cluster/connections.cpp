@@ -186,11 +186,24 @@ std::string Connections::receive(int id) {
 
 // ---- on the way
 
+// Two tries of one call may differ in a random token, but hardly in their size.
+void Connections::note_repeat(ServerId i) {
+  constexpr int repeats_max = 48;
+  Link& link = links_[at(i)];
+  if (now_ > link.repeats_since + 500ms) {
+    link.repeats.clear();
+    link.repeats_since = now_;
+  }
+  if (++link.repeats[link.last_request.size()] == repeats_max && busy_call.empty())
+    busy_call = last_call_of(i);
+}
+
 // A node that retries without a pause would keep time from passing, so its calls slow down.
 void Connections::send_up(Connection& connection, Segment segment, const std::string& label) {
   constexpr int prompt_calls = 64, calls_of_doubling = 16, doublings_max = 10;
   Link& link = links_[at(connection.node)];
   ++link.calls;
+  if (segment.gets_reply) note_repeat(connection.node);
   if (segment.gets_reply && !connection.waits_since) connection.waits_since = now_;
   const int doublings =
       std::clamp((++link.burst - prompt_calls) / calls_of_doubling, 0, doublings_max);
@@ -280,6 +293,12 @@ bool Connections::is_held_up(ServerId i) const {
     return one.second.node == i && one.second.has_node &&
            (std::ranges::any_of(one.second.up, &Segment::is_troubled) ||
             std::ranges::any_of(one.second.down, &Segment::is_troubled));
+  });
+}
+
+bool Connections::is_busy(ServerId i) const {
+  return std::ranges::any_of(all_, [&](const auto& one) {
+    return one.second.node == i && !(one.second.up.empty() && one.second.down.empty());
   });
 }
 
@@ -398,6 +417,7 @@ bool Connections::allows(const Trouble& trouble, ServerId i) const {
     return one.second.node == i && one.second.has_node && one.second.has_store;
   });
   if (trouble.form == Form::restart) return may(Fault::store_restart) && now_ >= down_until_;
+  if (is_from_outside(trouble.form)) return may(Fault::outside_change) && now_ >= down_until_;
   if (trouble.form == Form::rejected) return may(Fault::store_error) && may(Fault::failed_call);
   if (trouble.form == Form::dead) return has_connection && may(Fault::failed_call);
   return trouble.form != Form::reset || (has_connection && may(Fault::broken_connection) &&
@@ -406,7 +426,15 @@ bool Connections::allows(const Trouble& trouble, ServerId i) const {
 
 void Connections::begin(const Trouble& trouble, ServerId i) {
   SCRUTINEER_REQUIRES(allows(trouble, i));
-  const bool restarts = trouble.form == Form::restart;
+  if (is_from_outside(trouble.form)) {
+    if (!store_->change(trouble.form == Form::deletion     ? stores::Change::deletion
+                        : trouble.form == Form::compaction ? stores::Change::compaction
+                                                           : stores::Change::failover))
+      return;
+    ++faults_[Fault::outside_change];
+    if (trouble.form != Form::failover) return collect_outputs();
+  }
+  const bool restarts = trouble.form == Form::restart || trouble.form == Form::failover;
   if (restarts) {
     store_->restart();
     collect_outputs();

@@ -55,7 +55,10 @@ class Connections {
   /// The node's process has ended. Without a disk, it forgets the grants that it has heard of.
   void hang_up(ServerId i, bool has_disk);
   /// A node that waits for its own timer does not spin.
-  void note_timer(ServerId i) { links_[at(i)].burst = 0; }
+  void note_timer(ServerId i) {
+    links_[at(i)].burst = 0;
+    links_[at(i)].repeats.clear();
+  }
 
   /// Returns the store's answer to its last step, as a trace has it.
   [[nodiscard]] std::string answer();
@@ -66,11 +69,16 @@ class Connections {
   /// Returns whether any call of the node has failed or has been held up, or is held up now.
   [[nodiscard]] bool has_had_trouble(ServerId i) const { return links_[at(i)].has_had_trouble; }
   [[nodiscard]] bool is_held_up(ServerId i) const;
+  /// Returns whether anything is on its way from or to the node.
+  [[nodiscard]] bool is_busy(ServerId i) const;
   /// Only a call that has taken effect or has got its answer counts, unless none may fail.
   [[nodiscard]] Time slowest_call_of(ServerId i) const { return links_[at(i)].slowest_call; }
   [[nodiscard]] stores::Grant grant() { return store_->grant(); }
   /// Returns what the latest `arrive` has brought to the store.
   [[nodiscard]] std::string served_call() const;
+  [[nodiscard]] bool has_served(std::string_view text) const {
+    return served_.second.find(text) != text.npos;
+  }
   /// Counts the node's dials and requests.
   [[nodiscard]] std::uint64_t calls_of(ServerId i) const { return links_[at(i)].calls; }
   /// REQUIRES: the node has made a call.
@@ -78,6 +86,7 @@ class Connections {
 
   int slow_calls = 0;
   bool has_written = false;  // The latest `arrive` has changed the store.
+  std::string busy_call;     // If set, a node has repeated this call without a pause.
   std::string first_bytes;   // The newest connection that has carried any has begun with these.
 
  private:
@@ -116,6 +125,8 @@ class Connections {
     Time until{};
     int grant = 0;
     int burst = 0;  // The node has sent this many segments since its last timer.
+    std::map<std::size_t, int> repeats;  // It counts the recent ones of each size.
+    Time repeats_since{};
     bool has_failed_dial = false, has_had_trouble = false;
     Time slowest_call{};
     std::uint64_t calls = 0;
@@ -127,6 +138,7 @@ class Connections {
   void write(Connection& connection, std::string_view bytes);
   void close(Connection& connection, Time delay);
   void send_up(Connection& connection, Segment segment, const std::string& label);
+  void note_repeat(ServerId i);
   void send_down(Connection& connection, Segment segment, const std::string& label);
   void decide(Connection& connection, Segment& segment, bool is_up, const Trouble& trouble,
               Time left);

@@ -28,7 +28,7 @@ bool OverlapWatch::see(Cluster& cluster) {
     nodes_[at(i)].is_waiting = cluster.connections->is_held_up(i);
     if (cluster.leads(i) && i != holder_ && !broken_rule_) test_rules(cluster, i);
   }
-  if (leaders > 1) {
+  if (leaders > 1 && now_ >= cluster.jump_ends_at) {
     judge_overlap(cluster);
   } else {
     overlap_since_.reset();

@@ -118,6 +118,8 @@ Reply Reply::of(std::string_view line) {
                                                        {"replies", &Reply::replies},
                                                        {"spins", &Reply::spins},
                                                        {"sockets", &Reply::sockets},
+                                                       {"operations", &Reply::operations},
+                                                       {"running", &Reply::running},
                                                        {"unsupported", &Reply::unsupported}});
   const std::vector<std::string_view> parts = parts_of(line);
   if (!line.starts_with('{') || !line.ends_with('}') || parts.size() % 2 != 0)

@@ -39,7 +39,7 @@ struct View {
 struct Reply {
   std::string_view view, send, inputs, due, signals, next, timer, longest, now, skipped, gave_up,
       preempted, faults, disk, crash_points, exit, panic, bound, unsupported, clients, replies,
-      spins, sockets;
+      spins, sockets, operations, running;
   std::string_view line;
 
   [[nodiscard]] static Reply of(std::string_view line);

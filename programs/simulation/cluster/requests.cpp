@@ -32,7 +32,8 @@ bool Cluster::allows(const Step& step) const {
     case Kind::crash:
     case Kind::timer: return party.is_up;
     case Kind::input:
-      return party.is_up && (offers(party.inputs) || offers(party.due) || offers(party.signals));
+      return party.is_up && (offers(party.inputs) || offers(party.due) || offers(party.signals) ||
+                             offers(party.operations));
     case Kind::resume: return party.is_up && party.preempted.contains(step.cause);
     case Kind::deliver: return party.is_up && allows_delivery(step.message);
     case Kind::fail: return party.is_up && messages[step.message].is_open;
@@ -171,6 +172,7 @@ std::string Cluster::request_of(const Step& step) {
     fmt::format_to(out, FMT_COMPILE(R"(,"ticks":{})"), step.time / tick_time);
   if (twist.preempt != 0)
     fmt::format_to(out, R"(,"preempt":{},"one_in":{})", twist.preempt, twist.one_in);
+  if (twist.lets_others_first) text += R"(,"others_first":true)";
   if (twist.failure != kit::StepVariant::none)
     fmt::format_to(out, R"(,"fail":"{}","at":{})", kit::operation_of(twist.failure),
                    twist.failure_at);

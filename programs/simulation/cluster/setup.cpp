@@ -40,6 +40,7 @@ FaultCounts limits_of_faults(const Setup& setup, const Request& request) {
     // A restart breaks any number of connections, and fails any number of dials.
     if (std::min(most[Fault::failed_call], most[Fault::broken_connection]) < INT_MAX)
       most[Fault::store_restart] = 0;
+    most[Fault::outside_change] = std::min(most[Fault::store_restart], most[Fault::store_error]);
     return most;
   }
   most[Fault::broken_connection] = 0;

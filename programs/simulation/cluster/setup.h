@@ -39,6 +39,20 @@ struct LeaseTerms {
   [[nodiscard]] Time usual_call() const { return length / 20; }
 };
 
+/// What the code does in runs without faults. Other runs demand as much, and no more.
+struct Habits {
+  struct Stop {
+    bool ends_process = false;  // The process exits, or tries to and hangs.
+    bool sends_release = false, frees_lease = false;
+  };
+
+  /// At these lines, a lease's leader waits for a timer. No standby does, nor a leader that has
+  /// calmly lost its lease. So a node that stays at one of them still does the leader's work.
+  std::set<std::string> leaders_work = {};
+  std::map<std::string, Stop> stops = {};  // The key is the input that stops a node.
+  bool takes_writes = false;               // The input `write` adds an entry to the leader's log.
+};
+
 /// Runs only read it, so any number of threads may share it.
 struct Setup {
   /// The program must outlive the setup.
@@ -65,8 +79,8 @@ struct Setup {
   int slowdown_max = 1;
   std::size_t puts_max = SIZE_MAX, gets_max = SIZE_MAX;
 
-  Lengths longest;                     // The user's bounds allow faults of time of these lengths.
-  std::set<std::string> leaders_work;  // See `Baseline`.
+  Lengths longest;  // The user's bounds allow faults of time of these lengths.
+  Habits habits;
   std::optional<LeaseTerms> terms;  // Only a simulation that allows the limits of a lease has them.
 
   std::vector<WatchedProperty> watched;

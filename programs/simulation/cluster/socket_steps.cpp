@@ -55,7 +55,8 @@ Step Cluster::next_automatic() const {
     for (const std::string& name : party.due) offer(ready, Kind::input, i, 0, name);
     for (std::uint32_t k = 0; k < party.inputs.size(); ++k)
       offer(std::max(party.next_input, ready), Kind::input, i, k, party.inputs[k]);
-    if (leads(i)) offer(party.seen_at + look + usual_latency, Kind::wait, i, 0);
+    if (leads(i))
+      offer(std::max(party.seen_at + look + usual_latency, wakes_at_), Kind::wait, i, 0);
   }
   if (next.kind == Kind::resume) next.cause = next.key;
   next.seed = 1 + static_cast<std::uint32_t>(
@@ -72,6 +73,7 @@ bool Cluster::allows_trouble(const Step& step) const {
   const Party& party = (*this)[step.node];
   const Form form = step.trouble.form;
   if (form == Form::waits) return true;
+  if (form == Form::jump) return leads(step.node) && now >= jump_ends_at;
   if (form != Form::pause && form != Form::drift)
     return connections->allows(step.trouble, step.node);
   // Between two pauses, the node gets to run.
@@ -94,6 +96,15 @@ std::string Cluster::begin_trouble(const Step& step) {
   Trouble trouble = step.trouble;
   if (trouble.form == Form::waits) {
     party.idle_until = now + trouble.length;
+  } else if (trouble.form == Form::jump) {
+    // A lease with a ttl runs out meanwhile, so the leader gets the time to notice that.
+    party.idle_until = wakes_at_ = now + trouble.length;
+    jump_ends_at = wakes_at_ + trouble.delay;
+    for (Party& other : parties_) {
+      if (&other != &party)
+        std::tie(other.idle_until, other.longest[Fault::pause]) =
+            std::tie(jump_ends_at, trouble.length);
+    }
   } else if (trouble.form == Form::pause) {
     party.idle_until = now + (trouble.length = length_within_bounds(step));
     party.longest[Fault::pause] = std::max(party.longest[Fault::pause], trouble.length);
@@ -106,7 +117,8 @@ std::string Cluster::begin_trouble(const Step& step) {
   } else {
     connections->begin(trouble, step.node);
   }
-  const bool is_instant = trouble.form == Form::reset || trouble.form == Form::dead;
+  const bool is_instant =
+      trouble.form == Form::reset || trouble.form == Form::dead || is_from_outside(trouble.form);
   if (!records_ || (trouble.length == Time() && !is_instant)) return "";
   const std::string text = fmt::format(fmt::runtime(row_of(trouble.form).text), step.node);
   return text.empty() || is_instant ? text : text + " for " + setup.text_of(trouble.length);
@@ -192,6 +204,7 @@ void Cluster::take_sockets(const Step& step, const Reply& reply) try {
 
 void Cluster::heal() {
   connections->heal();
+  wakes_at_ = {};
   for (Party& one : parties_) one.idle_until = std::min(one.idle_until, now);
 }
 

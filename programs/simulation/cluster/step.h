@@ -30,6 +30,7 @@ struct Twist {
   std::uint32_t failure_at = 0;
   /// The node crashes inside the step. For a crash, this means that it loses what is not synced.
   bool has_crash_point = false;
+  bool lets_others_first = false;  // It preempts each thread that has woken another one.
 
   bool operator==(const Twist&) const = default;
 };

@@ -27,6 +27,10 @@ struct Trouble {
     pause,
     drift,
     waits,
+    jump,  // No timer fires. The other nodes sleep longer than this one, by the delay.
+    deletion,
+    compaction,
+    failover,
   };
 
   Form form = Form::none;
@@ -62,10 +66,17 @@ inline constexpr auto trouble_rows = std::to_array<TroubleRow>({
     {"pause", "n{} pauses"},
     {"drift", "the clock of n{} stands still"},
     {"waits"},  // The node begins late.
+    {"jump", "no timer of any node fires"},
+    {"deletion", "somebody else deletes the lease, or revokes its session"},
+    {"compaction", "drops its history"},
+    {"failover", "fails over to a replica that lacks the last grant"},
 });
 
 [[nodiscard]] constexpr const TroubleRow& row_of(Trouble::Form form) {
   return trouble_rows.at(static_cast<std::size_t>(form));
+}
+[[nodiscard]] constexpr bool is_from_outside(Trouble::Form form) {
+  return form >= Trouble::Form::deletion;
 }
 [[nodiscard]] constexpr bool is_silence(Trouble::Form form) { return row_of(form).is_silence; }
 [[nodiscard]] constexpr bool affects(Trouble::Form form, bool is_request) {

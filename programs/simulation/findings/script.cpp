@@ -45,6 +45,7 @@ nlohmann::json step_json(const Step& step) {
   if (step.twist.failure_at > 0)
     json[kit::operation_of(step.twist.failure)] = step.twist.failure_at;
   if (step.twist.has_crash_point) json["crash_point"] = true;
+  if (step.twist.lets_others_first) json["others_first"] = true;
   if (step.is_copy) json["copy"] = true;
   if (step.may_stall) json["stall"] = true;
   if (step.is_automatic) json["automatic"] = true;
@@ -92,6 +93,7 @@ Step step_at(const JsonPlace& place, int servers) {
           std::pair(one, static_cast<std::uint32_t>(k));
   }
   step.twist.has_crash_point = flag("crash_point");
+  step.twist.lets_others_first = flag("others_first");
   step.is_copy = flag("copy");
   step.may_stall = flag("stall");
   step.is_automatic = flag("automatic");
@@ -189,6 +191,7 @@ std::string Script::json() const {
                       {"orphans", orphans_max},
                       {"breaks", breaks_max}};
   }
+  if (conditions.lets_others_first) all["others_first"] = true;
   if (terms) all["lease"] = terms_json(*terms);
   for (const Step& step : has_sockets ? scripted_steps(steps) : steps)
     all["steps"].push_back(step_json(step));
@@ -216,6 +219,8 @@ Script Script::of_json(const std::string& text, int servers, bool is_lease) {
   Conditions& conditions = script.conditions;
   conditions.down = servers_at(place.member("down"), servers);
   conditions.is_silent = place.member("silent").boolean();
+  conditions.lets_others_first =
+      !place.member("others_first").is_missing() && place.member("others_first").boolean();
   conditions.cut_node = place.member("cut_node").integer(0, servers);
   conditions.slow_node = place.member("slow_node").integer(0, servers);
   conditions.slowdown = place.member("slowdown").integer(100, 1000);

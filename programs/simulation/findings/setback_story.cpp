@@ -135,6 +135,7 @@ Clue clue_of_spin(const Driver& driver, const recovery::Demand& demand) {
 
 Clue watch_stuck_cluster(const Context& context, Cluster& cluster, const Conditions& conditions,
                          const Recovery& failure) {
+  if (!failure.own_symptom.empty()) return {.sentence = failure.fact};
   const auto driver = fault_free_driver(cluster, context.baseline.election, 1);
   driver->end_faults(conditions);
   (void)watch_leaders(*driver, Patience::short_span / 2);
@@ -146,7 +147,8 @@ Clue watch_stuck_cluster(const Context& context, Cluster& cluster, const Conditi
   if (failure.has_lasting_work) {
     return {.sentence = fmt::format(
                 "After a calm loss of the lease, no thread stays at {}. Here, one does.",
-                listed({context.setup.leaders_work.begin(), context.setup.leaders_work.end()}))};
+                listed({context.setup.habits.leaders_work.begin(),
+                        context.setup.habits.leaders_work.end()}))};
   }
   const Clue resignation = clue_of_resignation(cluster, late);
   if (resignation.site) return resignation;
@@ -166,13 +168,16 @@ std::optional<Found> explained_setback(const Context& context, const Script& scr
   const Tracer tracer(context, cluster, script);
   const Clue clue = watch_stuck_cluster(context, cluster, conditions, failure);
   const std::size_t last = tracer.recording.length();
-  const std::string_view symptom =
-      conditions.is_harsh() ? "no majority hears a leader" : failure.symptom_text();
+  const std::string_view symptom = conditions.is_harsh() && failure.own_symptom.empty()
+                                       ? "no majority hears a leader"
+                                       : failure.symptom_text();
   const bool has_two = failure.has_two_leaders || failure.has_lasting_work;
   Setback setback{
       conditions.down, conditions.is_silent,
       fmt::format("{} in {} of {} runs of {} with real timers", symptom,
-                  has_two || failure.has_spin ? "each" : "any", confirming_runs, failure.span)};
+                  has_two || failure.has_spin || !failure.own_symptom.empty() ? "each" : "any",
+                  confirming_runs, failure.span)};
+  if (failure.is_cut_short && !failure.own_symptom.empty()) setback.claim = symptom;
   setback.has_two_leaders = has_two && !failure.has_spin;
   if (is_last_fatal && last > 0)
     setback.why.push_back(
@@ -187,9 +192,17 @@ std::optional<Found> explained_setback(const Context& context, const Script& scr
   if (found->cause.symptom.empty())
     found->cause.symptom = fmt::format("{}{}", symptom, conditions.qualifier());
   found->cause.signature = failure.stuck_state;
+  if (!failure.own_symptom.empty()) {
+    found->cause.symptom = symptom;
+    found->cause.ignores_line = true;
+    if (!has_two && (failure.late > recovery::Goal::nothing || failure.is_cut_short))
+      found->cause.harm = Harm::broken_rule;
+  }
   if (conditions.cut_node != no_server)
     found->advice =
         fmt::format("if your links never stay cut, say --set {}=false", node::lasting_cuts_key);
+  if (conditions.lets_others_first)
+    found->advice = "if your threads never race, say --set max_preemptions=0";
   if (conditions.slow_node != no_server)
     found->advice = fmt::format("if your timers never differ that much, say --set {}=1",
                                 node::max_slowdown_key);

@@ -46,7 +46,14 @@ class FaultShrinker final : Shrinker {
   bool drop(std::size_t begin, std::size_t end, std::size_t /*also*/) override {
     Steps fewer = script_;
     const auto first = fewer.begin() + static_cast<std::ptrdiff_t>(starts_ + begin);
-    fewer.erase(first, first + static_cast<std::ptrdiff_t>(end - begin));
+    const auto last = first + static_cast<std::ptrdiff_t>(end - begin);
+    // The time of a jump goes with it. Otherwise the run would have to poll through all of it.
+    Time skipped{};
+    for (const Step& one : std::span(first, last))
+      skipped += one.trouble.form == Trouble::Form::jump ? one.trouble.length : Time();
+    for (Step& one : std::span(last, fewer.end()))
+      one.time = std::max(one.time - skipped, first->time);
+    fewer.erase(first, last);
     return adopt(fewer);
   }
 

@@ -64,8 +64,8 @@ void describe_overlap(const OverlapWatch::Bug& bug, FaultCounts faults, Cause& c
   cause.ignores_line = true;
   if (bug.is_under_any_fault) return;
   faults[Fault::failed_call] += faults[Fault::store_restart] + faults[Fault::broken_connection];
-  for (const Fault one : {Fault::signal, Fault::pause, Fault::slow_clock, Fault::failed_call,
-                          Fault::slow_call, Fault::crash, Fault::preemption}) {
+  for (const Fault one : {Fault::signal, Fault::operation, Fault::pause, Fault::slow_clock,
+                          Fault::failed_call, Fault::slow_call, Fault::crash, Fault::preemption}) {
     if (faults[one] == 0) continue;
     cause.symptom += fmt::format(", after {}", kit::row_of(one).name);
     return;

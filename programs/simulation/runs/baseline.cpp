@@ -5,6 +5,10 @@
 
 #include <fmt/format.h>
 
+#include "programs/simulation/runs/rare_events.h"
+#include "programs/simulation/runs/stops.h"
+#include "programs/wire/operations.h"
+
 namespace scrutineer::simulation {
 namespace {
 
@@ -163,13 +167,18 @@ class Measurer {
     result_.demand = {Goal::steady};
     for (int k = 0; k < watches; ++k) with_cluster([&](Driver& driver) { watch_one(driver); });
     if (has_loss_) measure_tenure();
-    if (result_.lone_tenure) result_.leaders_work.clear();
+    if (result_.lone_tenure) result_.habits.leaders_work.clear();
     recovery::Demand& demand = result_.demand;
     if (result_.short_tenure) demand.goal = Goal::majority;
     // Without heartbeats, nothing makes a node follow the leader, or deposes a stale one.
     if (setup_.is_lease || !result_.has_heartbeats) demand.goal = Goal::somebody;
     demand.wants_one_leader = setup_.is_lease || result_.has_heartbeats ||
                               (is_heard_ && !has_loss_) || locked_up_ == watches;
+    for (const std::string& input : stops_) watch_stop(input);
+    Cluster cluster(setup_, deadline_);
+    result_.site_faults = list_site_faults(cluster, result_.election);
+    if (!setup_.is_lease && setup_.servers > 1)
+      result_.elects_alone = elects_alone(setup_, result_.election, deadline_);
     return result_;
   }
 
@@ -238,14 +247,24 @@ class Measurer {
     const Cluster& cluster = driver.cluster;
     if (!await_formed_cluster(driver)) return;
     bool has_all = false, has_commits = false, has_written = false;
+    recovery::NodeStatus at_write;
     const Time late = cluster.now + span_ / 2 * driver.election;
     Tenure tenure = watch_leaders(driver, span_, [&] {
       has_all |= goal_of(driver, false) == Goal::all;
       has_commits |= cluster.now > late && goal_of(driver, true) == Goal::all;
-      if (has_all && !has_written && !cluster.leaders().empty())
-        has_written = driver.write(cluster.leaders()[0]);
+      if (!has_all || cluster.leaders().empty()) return false;
+      const recovery::NodeStatus& status = cluster.statuses[at(cluster.leaders()[0])];
+      if (!has_written) at_write = status, has_written = driver.write(cluster.leaders()[0]);
+      result_.habits.takes_writes |=
+          has_written && status.term == at_write.term && status.entries > at_write.entries;
       return false;
     });
+    result_.longest_timer = std::max(result_.longest_timer, cluster.longest_timer);
+    for (const auto& offered : {cluster[1].signals, cluster[1].operations}) {
+      for (const std::string& input : offered) {
+        if (input == node::stop_signal || input == node::stop_operation) stops_.insert(input);
+      }
+    }
     result_.outsiders = outsiders_of(cluster);
     if (!has_all) result_.demand.goal = Goal::majority;
     result_.demand.has_commits &= has_commits || goal_of(driver, true) == Goal::all;
@@ -267,6 +286,17 @@ class Measurer {
     if (!times.resignation && !cluster.is_over()) result_.lone_tenure = cluster.now - begin;
   }
 
+  void watch_stop(const std::string& input) {
+    Cluster cluster(setup_, deadline_);
+    std::optional<CalmStop> stop =
+        watch_calm_stop(*fault_free_driver(cluster, result_.election, ++seed_), input);
+    if (!stop) return;
+    if (!result_.terms || !result_.terms->names_holder)
+      stop->habit.sends_release = stop->habit.frees_lease = false;
+    result_.habits.stops[input] = stop->habit;
+    if (input == node::stop_operation) result_.threads_after_stop = std::move(stop->waits);
+  }
+
   void note_waits(Cluster& cluster) {
     constexpr std::size_t longest_list = 6;  // A node may cut off a list of this length.
     for (ServerId i = 1; i <= setup_.servers && setup_.is_lease; ++i) {
@@ -276,11 +306,11 @@ class Measurer {
         if (!cluster.leads(i)) {
           places_of_standbys_.insert(place_of_wait(wait));
         } else if (wait.find(" timer") != wait.npos) {
-          result_.leaders_work.insert(place_of_wait(wait));
+          result_.habits.leaders_work.insert(place_of_wait(wait));
         }
       }
     }
-    std::erase_if(result_.leaders_work, [&](const std::string& place) {
+    std::erase_if(result_.habits.leaders_work, [&](const std::string& place) {
       return !knows_all_waits_ || places_of_standbys_.contains(place);
     });
   }
@@ -306,7 +336,7 @@ class Measurer {
   const bool has_server_ = setup_.program.environment().has_connections;
   // The baseline has its own seeds, so that a replay measures the same one.
   std::uint64_t seed_ = 0;
-  std::set<std::string> places_of_standbys_;
+  std::set<std::string> places_of_standbys_, stops_;
   bool knows_all_waits_ = true;
   int span_ = watched_span;
   int locked_up_ = 0;  // This many of the watches have ended with a leader that is locked up.
@@ -386,7 +416,9 @@ bool Baseline::resigns() const {
 }
 
 std::string Baseline::tenure_warning(const Setup& setup) const {
-  if (!short_tenure || setup.is_lease) return "";
+  if (!short_tenure) return "";
+  if (setup.is_lease)
+    return "even without faults, each leader stays for only about " + setup.text_of(*short_tenure);
   return fmt::format(
       "even without faults, each leader is deposed after about {}{}", setup.text_of(*short_tenure),
       has_heartbeats ? ", in spite of its heartbeats" : "; leaders send no heartbeats");

@@ -8,6 +8,7 @@
 #include <string>
 #include <vector>
 
+#include "programs/simulation/runs/call_sites.h"
 #include "programs/simulation/runs/driver.h"
 
 namespace scrutineer::simulation {
@@ -46,9 +47,11 @@ struct Baseline {
   /// If a leader that is cut off does not resign, it was watched for this long.
   std::optional<Time> lone_tenure = {};
   std::vector<Failover> failovers = {};
-  /// At these lines, a lease's leader waits for a timer. No standby does, nor a leader that has
-  /// calmly lost its lease. So a node that stays at one of them still does the leader's work.
-  std::set<std::string> leaders_work = {};
+  Habits habits = {};
+  std::vector<std::string> threads_after_stop = {};  // They still wait after the operation `stop`.
+  std::optional<bool> elects_alone = {};
+  Time longest_timer{};
+  std::vector<SiteFault> site_faults = {};
   std::optional<LeaseTerms> terms = {};  // These complete the terms of the setup, if it has any.
 
   [[nodiscard]] bool resigns() const;

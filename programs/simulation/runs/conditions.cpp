@@ -41,6 +41,7 @@ std::vector<std::string> Conditions::clauses(int servers) const {
   if (cut_node != no_server) all.push_back(cut_text(*this, servers));
   if (slow_node != no_server)
     all.push_back(fmt::format("n{}'s clock stays {:g} times slower", slow_node, slowdown / 100.0));
+  if (lets_others_first) all.emplace_back("a thread that is woken always runs before its waker");
   return all;
 }
 
@@ -51,12 +52,14 @@ std::vector<std::string> Conditions::needs(int servers) const {
     all.push_back(fmt::format("a lasting cut ({})", cut_text(*this, servers)));
   if (slow_node != no_server)
     all.push_back(fmt::format("a clock that stays {:g} times slower", slowdown / 100.0));
+  if (lets_others_first) all.emplace_back("a lasting order of threads");
   return all;
 }
 
 std::string_view Conditions::qualifier() const {
   if (cut_node != no_server) return " while a link stays cut";
   if (slow_node != no_server) return " while a clock stays slow";
+  if (lets_others_first) return " while one order of threads lasts";
   return is_silent ? " while a node stays silent" : "";
 }
 

@@ -16,12 +16,15 @@ struct Conditions : recovery::Scenario {
   ServerId cut_node = no_server;
   ServerId slow_node = no_server;
   int slowdown = 100;  // That node's clock needs this many seconds for a hundred of its own.
+  bool lets_others_first = false;  // A thread that wakes another one always lets it run first.
 
   bool operator==(const Conditions&) const = default;
   [[nodiscard]] static Conditions isolating(ServerId i, int servers);
 
   /// Returns whether even correct code may lack a steady leader.
-  [[nodiscard]] bool is_harsh() const { return cut_node != no_server || slow_node != no_server; }
+  [[nodiscard]] bool is_harsh() const {
+    return cut_node != no_server || slow_node != no_server || lets_others_first;
+  }
   /// Returns clauses such as "n3 stays down" and "n1's clock stays 2 times slower".
   [[nodiscard]] std::vector<std::string> clauses(int servers) const;
   /// Returns the same as needs, such as "a node that stays down".

@@ -5,7 +5,7 @@
 #include "programs/simulation/runs/lease_driver.h"
 #include "programs/simulation/runs/peer_driver.h"
 #include "programs/simulation/runs/socket_driver.h"
-#include "programs/wire/stop_signals.h"
+#include "programs/wire/operations.h"
 
 namespace scrutineer::simulation {
 namespace {
@@ -17,7 +17,7 @@ void count_faults(const Step& step, FaultCounts& counts) {
   if (step.twist.preempt != 0) ++counts[Fault::preemption];
   if (step.twist.failure != kit::StepVariant::none)
     ++counts[kit::step_variant_faults[step.twist.failure]];
-  if (step.input.starts_with("(SIG")) ++counts[Fault::signal];
+  if (const auto fault = node::fault_of_input(step.input)) ++counts[*fault];
   if (step.kind == Kind::cut) ++counts[Fault::broken_connection];
 }
 
@@ -41,10 +41,6 @@ void Driver::end_faults(const Conditions& conditions) {
       (void)take({.kind = Kind::resume, .node = i, .cause = cause});
     (void)take({Kind::start, i});
   }
-  for (const Step& step : cluster.steps) {
-    if (step.kind == Kind::start && step.node != no_server) stopping_.erase(step.node);
-    if (node::is_stop_signal(step.input)) stopping_.insert(step.node);
-  }
 }
 
 void Driver::impose(const Conditions& conditions) {
@@ -55,12 +51,10 @@ void Driver::impose(const Conditions& conditions) {
   }
 }
 
-void Driver::restart_exited(bool is_grace_over) {
+void Driver::restart_exited(bool is_grace_over, ServerSet spared) {
   for (ServerId i = 1; i <= setup.servers; ++i) {
-    if (!cluster[i].is_up) stopping_.erase(i);
-    const bool is_overdue = is_grace_over && stopping_.contains(i);
+    const bool is_overdue = is_grace_over && cluster.stops.is_stopping(i) && !spared.contains(i);
     if (cluster.statuses[at(i)].role != recovery::Role::exited && !is_overdue) continue;
-    stopping_.erase(i);
     cluster.leave_bounds();  // The user's bounds may allow no crash.
     (void)take({Kind::crash, i});
   }
@@ -75,6 +69,8 @@ bool Driver::take(Step step) {
                            : 0;
     if (spent >= most->second) return false;
   }
+  if (const auto fault = node::fault_of_input(step.input); fault && !may(*fault)) return false;
+  if (prepare) prepare(step);
   if (!step.is_automatic) step.seed = chance.seed();
   if (!cluster.take(std::move(step))) return false;
   count_faults(cluster.steps.back(), cluster.faults);
@@ -94,13 +90,18 @@ void Driver::add_failure(Step& step, int of_write, int of_dial) {
 
 void Driver::send_signal(ServerId i) {
   if (!may(Fault::signal) || cluster[i].signals.empty()) return;
-  (void)take({.kind = Kind::input, .node = i, .input = chance.one_of(cluster[i].signals)});
+  (void)give(i, chance.one_of(cluster[i].signals));
 }
 
-bool Driver::stop_by_signal(ServerId i) {
-  const auto signal = std::ranges::find_if(cluster[i].signals, node::is_stop_signal);
-  return signal != cluster[i].signals.end() &&
-         take({.kind = Kind::input, .node = i, .input = *signal});
+// Code that keeps time from passing must not keep the run from ending.
+bool Driver::run_until(Time span, FunctionRef<bool()> is_met) {
+  const Time end = cluster.now + span;
+  const std::size_t steps_max =
+      cluster.steps.size() + setup.depth_max * static_cast<std::size_t>(1 + span / election);
+  while (!is_met()) {
+    if (cluster.steps.size() >= steps_max || !advance(end)) return false;
+  }
+  return true;
 }
 
 // A long lease needs many steps for one handover, so its runs get more.
@@ -135,8 +136,9 @@ std::unique_ptr<Driver> fault_free_driver(Cluster& cluster, Time election, std::
 FaultCounts faults_in(const Cluster& cluster) {
   FaultCounts counts;
   std::map<std::pair<ServerId, ServerId>, std::size_t> latest;
-  for (const Fault one : {Fault::slow_clock, Fault::failed_call, Fault::broken_connection,
-                          Fault::orphan, Fault::store_error, Fault::store_restart}) {
+  for (const Fault one :
+       {Fault::slow_clock, Fault::failed_call, Fault::broken_connection, Fault::orphan,
+        Fault::store_error, Fault::store_restart, Fault::outside_change}) {
     if (cluster.connections) counts[one] = cluster.faults[one];
   }
   counts[Fault::slow_call] = cluster.slow_calls();

@@ -2,6 +2,7 @@
 // (`peer_driver.h`), and leases another (`lease_driver.h`).
 #pragma once
 
+#include <functional>
 #include <memory>
 
 #include "programs/simulation/cluster/cluster.h"
@@ -28,21 +29,29 @@ class Driver {
   /// Adds the conditions to a cluster without faults.
   virtual void impose(const Conditions& conditions);
   /// Ends each node that shows the role `exited`, so that it restarts as after a crash. With
-  /// `is_grace_over`, it also ends the nodes that are still up after a signal to stop.
-  void restart_exited(bool is_grace_over = false);
-  [[nodiscard]] bool has_stopping_node() const { return !stopping_.is_empty(); }
+  /// `is_grace_over`, it also ends the nodes that are still up after a stop, unless they are
+  /// spared.
+  void restart_exited(bool is_grace_over = false, ServerSet spared = {});
   /// Takes at most one step before `end`. Returns false if the time or the run is over.
   virtual bool advance(Time end) = 0;
+  /// Advances for this long, until the condition is met. Returns whether it is.
+  bool run_until(Time span, FunctionRef<bool()> is_met);
+  void run_for(Time span) {
+    (void)run_until(span, [] { return false; });
+  }
   /// Only a lease has these two. The first returns whether the bounds allow the trouble. The second
   /// returns whether a timer of the node is about to fire before `end`, and goes to that moment.
   virtual bool cause(ServerId /*i*/, Trouble /*trouble*/) { return false; }
   virtual bool comes_to_timer(ServerId /*i*/, Time /*end*/) { return false; }
   /// Returns whether a lease's run may have more steps.
   [[nodiscard]] bool may_go_on() const;
-  /// Sends the node a signal to stop, if it listens for one.
-  bool stop_by_signal(ServerId i);
+  /// Gives the node this input, signal or operation, if it offers it and the bounds allow it.
+  bool give(ServerId i, std::string input) {
+    return take({.kind = Step::Kind::input, .node = i, .input = std::move(input)});
+  }
+  void crash(ServerId i);
   /// Gives a client's write to this node, if it takes one.
-  bool write(ServerId i) { return take({.kind = Step::Kind::input, .node = i, .input = "write"}); }
+  bool write(ServerId i) { return give(i, "write"); }
   /// Lets a client read at this node, if it takes one. See `last_reads.h` for `is_last`.
   bool read(ServerId i, bool is_last) {
     return take({is_last ? Step::Kind::last_get : Step::Kind::get, i});
@@ -54,7 +63,8 @@ class Driver {
   const Setup& setup = cluster.setup;
   const Time election;
   Chance chance;
-  bool is_fault_free = false;  // Only `fault_free_driver` sets this.
+  bool is_fault_free = false;          // Only `fault_free_driver` sets this.
+  std::function<void(Step&)> prepare;  // If set, it may add a twist to each step.
 
  protected:
   /// Takes a step now, if it is possible.
@@ -68,7 +78,6 @@ class Driver {
   /// Adds a failed write or dial to the step, with these chances in percent.
   void add_failure(Step& step, int of_write, int of_dial);
   void send_signal(ServerId i);
-  void crash(ServerId i);
   [[nodiscard]] ServerId any_node() { return 1 + chance.below(setup.servers); }
   /// Returns a leader with this chance in percent, and otherwise any node.
   [[nodiscard]] ServerId likely_leader(int odds);
@@ -77,7 +86,6 @@ class Driver {
 
  private:
   Conditions conditions_;
-  ServerSet stopping_;  // `end_faults` finds these nodes.
 };
 
 /// Returns a driver that causes no fault by itself. The cluster may have taken steps already.

@@ -4,6 +4,8 @@
 #include <cmath>
 
 #include "explorer/walks/numbered_runs.h"
+#include "programs/simulation/runs/rare_events.h"
+#include "programs/simulation/runs/stops.h"
 #include "programs/simulation/runs/worst_case.h"
 
 namespace scrutineer::simulation {
@@ -104,39 +106,12 @@ class MarginMeasurer {
   Measurement result_;
 };
 
-// Returns whether the condition was met in time.
-bool run_until(Driver& driver, int elections, FunctionRef<bool()> is_met) {
-  const Time end = driver.cluster.now + elections * driver.election;
-  const std::size_t steps_max =
-      driver.cluster.steps.size() + driver.setup.depth_max * at(elections);
-  while (!is_met() && driver.cluster.steps.size() < steps_max && driver.advance(end)) {
-  }
-  return is_met();
-}
-
-// A stopped node stays down, as in a deployment that replaces it later.
-std::optional<Time> failover_after_stop(Driver& driver) {
-  Cluster& cluster = driver.cluster;
-  driver.start_all();
-  const ServerId leader = await_single_leader(driver);
-  if (leader == no_server || !driver.stop_by_signal(leader)) return std::nullopt;
-  const Time begin = cluster.now;
-  const bool is_replaced = run_until(driver, 4, [&] {
-    const bool has_ended =
-        !cluster[leader].is_up || cluster.statuses[at(leader)].role == recovery::Role::exited;
-    if (has_ended && driver.conditions().down.is_empty())
-      driver.impose({{ServerSet::only(leader)}});
-    return cluster.leader_changes > 0;
-  });
-  return is_replaced ? std::optional(cluster.now - begin) : std::nullopt;
-}
-
 double calls_a_minute(Driver& driver) {
   const Cluster& cluster = driver.cluster;
   driver.start_all();
   (void)await_single_leader(driver);
   const auto [calls, begin] = std::pair(cluster.sent(), cluster.now);
-  (void)run_until(driver, 4, [] { return false; });
+  driver.run_for(4 * driver.election);
   const double minutes = cluster.setup.seconds(std::max(cluster.now - begin, Time(1))) / 60;
   return std::ceil(static_cast<double>(cluster.sent() - calls) / minutes);
 }
@@ -150,8 +125,8 @@ double leaked_threads(Driver& driver) {
   std::int64_t first = 0;
   for (int term = 0; term < first_terms + counted_terms; ++term) {
     (void)driver.cause(1, {Trouble::Form::refused, 2 * driver.election});
-    (void)run_until(driver, 3, [] { return false; });
-    (void)run_until(driver, 3, [&] { return cluster.leads(1); });
+    driver.run_for(3 * driver.election);
+    (void)driver.run_until(3 * driver.election, [&] { return cluster.leads(1); });
     if (term + 1 == first_terms) first = cluster.threads(1);
   }
   const std::int64_t each = std::max<std::int64_t>(cluster.threads(1) - first, 0) / counted_terms;
@@ -161,7 +136,7 @@ double leaked_threads(Driver& driver) {
 }  // namespace
 
 Figures measure_costs(const Setup& setup, Time election, const Deadline& deadline) {
-  constexpr int stops = 8;
+  constexpr int runs = 8;
   const Setup unbounded = setup.demanding({});
   Figures all;
   std::uint64_t seed = 0;
@@ -172,13 +147,30 @@ Figures measure_costs(const Setup& setup, Time election, const Deadline& deadlin
   };
   with_cluster([&](Driver& driver) { all["calls_a_minute"] = calls_a_minute(driver); });
   with_cluster([&](Driver& driver) { all["leaked_threads"] = leaked_threads(driver); });
-  Durations times;
-  for (std::uint64_t k = 0; k < stops && times.count() == k && setup.servers > 1; ++k) {
-    with_cluster([&](Driver& driver) {
-      if (const auto time = failover_after_stop(driver)) times.add(setup.seconds(*time));
+  // The times depend on the moment between two polls, so each figure is the worst of several runs.
+  const auto add_worst = [&](std::string_view name,
+                             FunctionRef<std::optional<Time>(Driver&, int)> time_of) {
+    bool has_time = setup.servers > 1;
+    for (int k = 0; k < runs && has_time; ++k) {
+      with_cluster([&](Driver& driver) {
+        const std::optional<Time> time = time_of(driver, k);
+        has_time = time.has_value();
+        if (time) all[name] = std::max(all[name], setup.seconds(*time));
+      });
+    }
+  };
+  add_worst("failover_after_stop", [](Driver& driver, int) { return failover_after_stop(driver); });
+  if (!setup.habits.stops.empty()) {
+    add_worst("stop",
+              [](Driver& driver, int k) { return time_to_stop(driver, k % 2 == 0, false); });
+    add_worst("stop_in_outage", [](Driver& driver, int k) {
+      return k < 2 ? time_to_stop(driver, k == 0, true) : std::nullopt;
     });
   }
-  if (times.count() > 0) all["failover_after_stop"] = times.worst();
+  if (setup.has_sockets && setup.terms->names_holder) {
+    add_worst("overlap_after_loss",
+              [](Driver& driver, int) { return change_store(driver, Trouble::Form::deletion); });
+  }
   return all;
 }
 

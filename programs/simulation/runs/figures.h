@@ -28,7 +28,7 @@ struct Measurement {
                                           const Request& request, Workers& workers,
                                           const Deadline& deadline);
 
-/// Measures the calls, the threads and the failover after a stop. REQUIRES: the setup has terms.
+/// Measures the calls, the threads, the stops and a lost lease. REQUIRES: the setup has terms.
 [[nodiscard]] Figures measure_costs(const Setup& setup, Time election, const Deadline& deadline);
 
 }  // namespace scrutineer::simulation

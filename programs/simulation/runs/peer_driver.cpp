@@ -58,8 +58,16 @@ bool PeerDriver::fire_timer(ServerId i) {
 bool PeerDriver::take(Step step) {
   const ServerId i = step.node;
   step.skew = clocks_[at(i)].at_time(cluster.now) - cluster.now;
+  if (conditions().lets_others_first && step.kind != Kind::start && step.kind != Kind::crash)
+    step.twist = {.preempt = 1, .one_in = 1, .lets_others_first = true};
   if (!Driver::take(std::move(step))) return false;
   carry_new_messages();
+  if (const Step& last = cluster.steps.back(); last.twist.lets_others_first) {
+    constexpr Time switch_time{10};  // No message is as fast.
+    after(switch_time, [this, i, cause = last.id] {
+      (void)take({.kind = Kind::resume, .node = i, .cause = cause});
+    });
+  }
   if (cluster[i].is_up) return true;
   lose_calls([&](const Message& one) { return one.to == i && !one.is_answered; });
   after(downtime(), [this, i] { (void)take({Kind::start, i}); });

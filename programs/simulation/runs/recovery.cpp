@@ -5,6 +5,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "model/user_text.h"
 #include "traces/text/amounts.h"
 
 namespace scrutineer::simulation {
@@ -18,11 +19,24 @@ constexpr int longest_timers = 3;  // A thorough run lasts this many times its l
 constexpr int longest_backoff = 2048;
 // Each tick takes requests, so the other runs of a long lease wait for fewer elections.
 constexpr int usual_wait_max = 400;
+// So many changes of role without a leader are a livelock, unless they take very long.
+constexpr std::uint64_t changes_of_storm = 2000;
+
+// In textbook Raft, a removed node keeps deposing the leader. And only `members` says who has to
+// follow.
+recovery::Demand eased(recovery::Demand demand, const Cluster& cluster) {
+  if (!cluster.removed.is_empty())
+    demand.goal = std::min(demand.goal, cluster[1].view.has_members ? Goal::all : Goal::somebody);
+  return demand;
+}
 
 class Waiter {
  public:
   Waiter(Driver& driver, const recovery::Demand& demand, const Patience& patience)
-      : driver_(driver), cluster_(driver.cluster), demand_(demand), patience_(patience) {}
+      : driver_(driver),
+        cluster_(driver.cluster),
+        demand_(eased(demand, driver.cluster)),
+        patience_(patience) {}
 
   Recovery run() && {
     const Time election = driver_.election;
@@ -35,7 +49,7 @@ class Waiter {
     if (cluster_.setup.is_lease)
       end = std::max(short_end, std::min(end, begin_ + usual_wait_max * cluster_.setup.tick()));
     if (end > short_end && recovers_by(end)) return result_;
-    if (cluster_.now < end && !cluster_.is_over()) {
+    if (cluster_.now < end && !cluster_.is_over() && !result_.is_cut_short) {
       result_.inconclusive_reason = fmt::format("a run with real timers takes {} steps for {}",
                                                 count_text(requests_of_recovery), elapsed());
     }
@@ -45,9 +59,9 @@ class Waiter {
     }
     if (cluster_.is_over())
       result_.inconclusive_reason = cluster_.has_panic ? "a node panics" : cluster_.void_reason;
-    result_.span = cluster_.setup.text_of(end - begin_);
-    if (result_.has_failed() && !result_.has_spin && !demand_.wants_one_leader &&
-        result_.meets(demand_)) {
+    result_.span = result_.is_cut_short ? elapsed() : cluster_.setup.text_of(end - begin_);
+    if (result_.has_failed() && !result_.has_spin && result_.own_symptom.empty() &&
+        !demand_.wants_one_leader && result_.meets(demand_)) {
       result_.is_recovered = true;
       result_.has_lasting_overlap = result_.has_two_leaders;
     }
@@ -60,7 +74,8 @@ class Waiter {
     return cluster_.setup.text_of(cluster_.now - begin_);
   }
   [[nodiscard]] bool goes_on() const {
-    return !cluster_.is_over() && cluster_.requests < last_request_ && !is_blocked_;
+    return !cluster_.is_over() && cluster_.requests < last_request_ && !is_blocked_ &&
+           !result_.is_cut_short;
   }
   [[nodiscard]] Time thorough_end() const {
     if (cluster_.setup.is_lease)
@@ -86,9 +101,9 @@ class Waiter {
   }
 
   [[nodiscard]] bool has_former_worker() const {
-    const std::set<std::string>& work = cluster_.setup.leaders_work;
+    const std::set<std::string>& work = cluster_.setup.habits.leaders_work;
     for (ServerId i = 1; i <= cluster_.setup.servers && !work.empty(); ++i) {
-      if (!cluster_[i].has_led || cluster_.leads(i)) continue;
+      if (!cluster_[i].has_led || cluster_.leads(i) || away_.contains(i)) continue;
       for (const std::string& wait : cluster_.waits(i)) {
         if (work.contains(place_of_wait(wait))) return true;
       }
@@ -96,14 +111,77 @@ class Waiter {
     return false;
   }
 
+  void note_vacancy() {
+    if (std::ranges::any_of(cluster_.statuses, &recovery::NodeStatus::leads)) {
+      if (vacant_since_)
+        result_.vacancy = std::max(result_.vacancy, cluster_.now - vacant_since_->first);
+      return vacant_since_.reset();
+    }
+    if (!vacant_since_) vacant_since_ = {cluster_.now, cluster_.role_changes};
+    result_.is_cut_short |=
+        cluster_.role_changes > vacant_since_->second + changes_of_storm &&
+        cluster_.now < vacant_since_->first + Patience().span * driver_.election;
+  }
+
+  // A stop may wait for a node that is down, so only a whole cluster judges it. There, a stopped
+  // node lives on if the others can do without it.
+  Unfinished look_at_stops() {
+    Unfinished first = cluster_.stops.left_lease;
+    result_.is_cut_short |= !first.symptom.empty();
+    ServerSet stopped;
+    spared_.clear();
+    for (ServerId i = 1; i <= cluster_.setup.servers && is_whole_; ++i) {
+      if (!cluster_.stops.is_judged(i)) continue;
+      stopped.insert(i);
+      Unfinished own = cluster_.stops.unfinished(cluster_, i);
+      if (!own.symptom.empty()) spared_.insert(i);
+      if (first.symptom.empty()) first = std::move(own);
+    }
+    if (is_whole_)
+      away_ = stopped.size() <= cluster_.spare_nodes() ? spared_ = stopped : ServerSet();
+    return first;
+  }
+
+  // An operation that has failed may leave a leader that refuses all writes.
+  Unfinished look_at_operations() {
+    if (!cluster_.has_had_operation || !is_whole_ || !spared_.is_empty()) return {};
+    for (ServerId i = 1; i <= cluster_.setup.servers; ++i) {
+      if (!cluster_[i].running.empty() && !cluster_.stops.is_stopping(i))
+        return {"an operation never returns",
+                fmt::format("That is {} at n{}.", printable(cluster_[i].running[0]), i)};
+    }
+    if (!cluster_.setup.habits.takes_writes || has_taken_write_) return {};
+    const ServerId i = cluster_.leaders().at(0);
+    const recovery::NodeStatus now = cluster_.statuses[at(i)];
+    has_taken_write_ =
+        now.term == at_write_.term && now.entries > at_write_.entries && next_write_ > Time();
+    if (has_taken_write_) return {};
+    if (cluster_.now >= next_write_) {
+      std::tie(at_write_, next_write_) = std::pair(now, cluster_.now + driver_.election);
+      has_taken_write_ = !driver_.write(i) || cluster_.statuses[at(i)].entries > now.entries;
+    }
+    if (has_taken_write_) return {};
+    return {"the leader never takes a write again",
+            fmt::format("n{} leads, but its log no longer grows.", i)};
+  }
+
   // Returns whether the demand is met now.
   bool look() {
+    note_vacancy();
+    Unfinished unfinished = look_at_stops();
+    const bool is_led = look_at_leaders();
+    if (is_led && unfinished.symptom.empty()) unfinished = look_at_operations();
+    std::tie(result_.own_symptom, result_.fact) = std::tie(unfinished.symptom, unfinished.sentence);
+    return is_led && unfinished.symptom.empty();
+  }
+
+  bool look_at_leaders() {
     const bool spins = spinning_node(driver_, demand_) != no_server;
     result_.has_spin = result_.has_spin && spins;
     if (conditions_.is_harsh()) return is_leader_heard();
     const auto leaders = std::ranges::count_if(cluster_.statuses, &recovery::NodeStatus::leads);
-    Goal met = recovery::goal_met(cluster_.statuses, cluster_.setup.servers, conditions_.down,
-                                  demand_.has_commits);
+    Goal met =
+        recovery::goal_met(cluster_.statuses, cluster_.setup.servers, away_, demand_.has_commits);
     if (met == Goal::all && cluster_.now >= steady_at()) met = Goal::steady;
     // A node that leads just after the faults may hold a lease that nobody can renew or take.
     if (cluster_.setup.is_lease && cluster_.now < begin_ + 2 * driver_.election) return false;
@@ -139,9 +217,10 @@ class Waiter {
       late_messages_ = cluster_.messages.size();
       late_term_ = cluster_.top_term();
       while (!(result_.is_recovered = look()) && cluster_.now < until && goes_on()) {
-        driver_.restart_exited(cluster_.now >= end_of_grace_);
+        driver_.restart_exited(cluster_.now >= end_of_grace_, spared_);
         Time next = cluster_.now < steady_at() ? std::min(steady_at(), until) : until;
-        if (driver_.has_stopping_node()) next = std::min(next, end_of_grace_);
+        if (cluster_.now < end_of_grace_ && cluster_.stops.has_any())
+          next = std::min(next, end_of_grace_);
         is_blocked_ = !driver_.advance(next) && cluster_.now < next;
       }
       if (result_.is_recovered) return true;
@@ -150,6 +229,7 @@ class Waiter {
   }
 
   [[nodiscard]] std::uint64_t stuck_state() const {
+    if (!result_.own_symptom.empty()) return kit::hash_of_text(result_.own_symptom);
     if (result_.has_spin) {
       const Spins& spins = cluster_[spinning_node(driver_, demand_)].spins;
       return kit::hash_of_text(spins.harmful(!demand_.wants_one_leader)->place);
@@ -190,7 +270,7 @@ class Waiter {
   Driver& driver_;
   Cluster& cluster_;
   const Conditions& conditions_ = driver_.conditions();
-  const recovery::Demand& demand_;
+  const recovery::Demand demand_;
   const Patience& patience_;
   const Time begin_ = cluster_.now;
   // A node gets this long to end after a signal. Its cleanup may be slow, so a failure counts only
@@ -202,6 +282,13 @@ class Waiter {
   std::size_t late_messages_ = 0;
   std::uint64_t late_term_ = 0;
   std::optional<std::uint64_t> written_in_;
+  const bool is_whole_ = conditions_ == Conditions();
+  ServerSet away_ = conditions_.down;  // These nodes need not follow the leader.
+  ServerSet spared_;                   // These stopped nodes are not killed.
+  std::optional<std::pair<Time, std::uint64_t>> vacant_since_;  // It has `Cluster::role_changes`.
+  recovery::NodeStatus at_write_;
+  Time next_write_{};
+  bool has_taken_write_ = false;
   bool is_blocked_ = false;  // The driver cannot let time pass.
   Recovery result_;
 };

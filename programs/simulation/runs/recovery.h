@@ -32,6 +32,9 @@ struct Recovery : recovery::RunOutcome {
   /// Hashes the roles and the kinds of message of a cluster that has not recovered.
   std::uint64_t stuck_state = 0;
   bool has_lasting_overlap = false;  // Two nodes lead for ever, and the demand allows that.
+  std::string fact = {};             // It says more about `own_symptom`.
+  bool is_cut_short = false;         // The run has failed, however long it might go on.
+  Time vacancy{};                    // No node has led for this long in a row.
 
   [[nodiscard]] bool has_failed() const { return !is_recovered && inconclusive_reason.empty(); }
 };

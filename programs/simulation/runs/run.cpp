@@ -6,8 +6,10 @@
 
 #include "programs/simulation/runs/lease_driver.h"
 #include "programs/simulation/runs/peer_faults.h"
+#include "programs/simulation/runs/rare_events.h"
 #include "programs/simulation/runs/socket_faults.h"
 #include "programs/simulation/runs/worst_case.h"
+#include "programs/wire/operations.h"
 #include "traces/explain/wording.h"
 
 namespace scrutineer::simulation {
@@ -18,6 +20,8 @@ namespace {
 constexpr std::uint64_t runs_of_cycle = 16, first_runs = 128;
 constexpr std::uint64_t failover_run = 3;
 constexpr std::uint64_t worst_case_cycle = 4;  // With sockets, one run of so many is a worst case.
+constexpr std::uint64_t site_cycle = 4;  // After the first cycle, one of so many tries a call site.
+constexpr std::uint64_t rare_run = 7, far_run = 15;
 
 bool has_only_lasting_faults(std::uint64_t number) {
   return number % (number < first_runs ? 2 : runs_of_cycle) == 1;
@@ -67,6 +71,7 @@ class Runner {
   Conditions cause_trouble(std::uint64_t number) {
     const bool has_outages = setup_.has_sockets || (setup_.asks_recovery && setup_.is_lease);
     if (has_outages && number < forms_) return cause_outage(number);
+    if (const std::optional<Conditions> conditions = cause_rare_event(number)) return *conditions;
     if (number % runs_of_cycle == failover_run && !baseline_.replacements.empty()) {
       const auto driver = new_driver();
       driver->start_all();
@@ -88,6 +93,48 @@ class Runner {
     result_.steps_with_faults = cluster_.steps.size();
     result_.last_reads = take_last_reads(*new_driver(), Wait::usual).result;
     return {};
+  }
+
+  // Returns nothing if this run has no such event.
+  std::optional<Conditions> cause_rare_event(std::uint64_t number) {
+    const std::uint64_t cycle = number / runs_of_cycle, turn = number % runs_of_cycle;
+    const std::uint64_t site = (number - runs_of_cycle) / site_cycle;
+    const auto may = [&](Fault fault) { return setup_.faults_max[fault] > 0; };
+    Conditions conditions;
+    if (cycle > 0 && number % site_cycle == 1 && site < baseline_.site_faults.size()) {
+      cause_site_fault(cluster_, baseline_.election, baseline_.site_faults[site]);
+    } else if (turn == far_run && far_time(cycle) > Time()) {
+      jump_to(*new_driver(), far_time(cycle));
+    } else if (turn == rare_run && setup_.has_sockets && setup_.terms &&
+               setup_.terms->names_holder && may(Fault::outside_change)) {
+      using enum Trouble::Form;
+      (void)change_store(*new_driver(), std::array{compaction, deletion, failover}.at(cycle % 3));
+    } else if (turn == rare_run && cycle % 2 == 0 && !setup_.is_lease && setup_.asks_recovery &&
+               may(Fault::preemption) && may(Fault::lost_message)) {
+      fail_first_elections(*new_driver());
+      conditions.lets_others_first = cluster_.spare_nodes() > 0;
+    } else {
+      return std::nullopt;
+    }
+    return conditions;
+  }
+
+  // Returns 0 if no run should jump. A jump is a long pause, and a property that reads the store
+  // would have to see each tick of it. A pool may retire a connection after an hour without any
+  // timer, and a lock goes with that connection.
+  [[nodiscard]] Time far_time(std::uint64_t cycle) const {
+    constexpr int elections_of_run = 50;
+    const bool may_pause =
+        setup_.faults_max[Fault::pause] > 0 && setup_.longest[Fault::pause] == Time::max();
+    if (!may_pause || setup_.time_max < std::chrono::hours(2) ||
+        (setup_.is_lease && (!setup_.has_sockets || !setup_.terms || setup_.reads_store)))
+      return {};
+    const bool has_far_timer =
+        baseline_.longest_timer > (setup_.is_lease ? 10 : elections_of_run) * baseline_.election;
+    const bool has_pool = setup_.terms && setup_.terms->goes_with_session &&
+                          setup_.program.environment().has_connections;
+    if (has_pool && (!has_far_timer || cycle % 2 == 1)) return std::chrono::hours(1);
+    return has_far_timer ? baseline_.longest_timer : Time();
   }
 
   // An overlap that a fault of time excuses would hide a bug. So most runs with terms have only the
@@ -128,7 +175,7 @@ class Runner {
         cluster_.now + (chance_.percent(50) ? Time() : chance_.up_to(2 * baseline_.election));
     while (cluster_.steps.size() < setup_.depth_max && driver->advance(end)) {
     }
-    const bool has_silent_node = spare_nodes() > 0 && chance_.percent(25);
+    const bool has_silent_node = cluster_.spare_nodes() > 0 && chance_.percent(25);
     return has_silent_node ? Conditions{{ServerSet::only(victim({})), true}} : harsh_conditions({});
   }
 
@@ -160,7 +207,7 @@ class Runner {
         cause_peer_faults(cluster_, baseline_.election, chance_.seed(), known_, avoided);
     result_.shapes = outcome.shapes;
     if (!outcome.mutual_wait.empty())
-      result_.remarks.push_back(warning("mutual wait", outcome.mutual_wait));
+      result_.observations.remarks.push_back(warning("mutual wait", outcome.mutual_wait));
     return outcome.pair;
   }
 
@@ -189,12 +236,6 @@ class Runner {
            (!may_recover() || !cluster_.clients.history.is_linearizable() || chance_.percent(40));
   }
 
-  // Until all nodes have joined, the cluster may depend on any one of them.
-  [[nodiscard]] int spare_nodes() const {
-    if (setup_.is_lease) return setup_.servers - 1;
-    return cluster_.is_formed() ? (setup_.servers - 1) / 2 : 0;
-  }
-
   // A cluster is most easily stuck without its leader, or with only the nodes of a rare shape.
   [[nodiscard]] ServerId victim(ServerSet spared) {
     std::vector<ServerId> all;
@@ -207,7 +248,7 @@ class Runner {
   [[nodiscard]] ServerSet draw_down(ServerSet spared) {
     ServerSet down;
     if (!chance_.percent(spared.is_empty() ? 60 : 85)) return down;
-    for (int k = 0; k < spare_nodes() && (k == 0 || chance_.percent(70)); ++k) {
+    for (int k = 0; k < cluster_.spare_nodes() && (k == 0 || chance_.percent(70)); ++k) {
       const ServerId i = victim(spared);
       down.insert(i);
       spared.insert(i);
@@ -218,7 +259,7 @@ class Runner {
   // A deposed leader keeps traces of its office, such as open calls or a stopped timer, and a view
   // shows none of them. Any other node could hide that by winning the election.
   [[nodiscard]] ServerSet deposed_majority() const {
-    const int majority = setup_.servers - spare_nodes();
+    const int majority = setup_.servers - cluster_.spare_nodes();
     ServerSet deposed;
     for (ServerId i = 1; i <= setup_.servers && deposed.size() < majority; ++i) {
       if (cluster_[i].has_led && !cluster_.leads(i)) deposed.insert(i);
@@ -233,7 +274,7 @@ class Runner {
 
   [[nodiscard]] Conditions harsh_conditions(ServerSet spared) {
     const Fault fault = chance_.percent(50) ? Fault::slow_clock : Fault::lasting_cut;
-    if (setup_.is_lease || spare_nodes() == 0 || setup_.faults_max[fault] == 0)
+    if (setup_.is_lease || cluster_.spare_nodes() == 0 || setup_.faults_max[fault] == 0)
       return usual_conditions(spared);
     Conditions conditions;
     if (fault == Fault::slow_clock) {
@@ -254,8 +295,8 @@ class Runner {
   }
 
   void recover(const Conditions& conditions) {
-    if (conditions.down.size() > spare_nodes()) return;
-    if (conditions.is_harsh())
+    if (conditions.down.size() > cluster_.spare_nodes()) return;
+    if (conditions.is_harsh() && !conditions.lets_others_first)
       ++cluster_.faults[conditions.cut_node == no_server ? Fault::slow_clock : Fault::lasting_cut];
     result_.conditions = conditions;
     const bool is_damaged = cluster_.is_damaged();
@@ -271,10 +312,12 @@ class Runner {
     if (is_damaged && !(recovery.has_failed() && recovery.has_two_leaders))
       return result_.recovery.reset();
     if (recovery.has_lasting_overlap) {
-      result_.remarks.push_back(
+      result_.observations.remarks.push_back(
           warning("lasting overlap",
                   "after a fault, two nodes can lead for ever, since leaders never send anything"));
     }
+    if (recovery.is_recovered && !conditions.is_harsh())
+      observe_followers(*driver, result_.observations);
     if (recovery.is_recovered && conditions.is_harsh() && !is_brief &&
         baseline_.demand.goal == recovery::Goal::steady)
       remark_on_harsh(*driver);
@@ -286,7 +329,7 @@ class Runner {
     const Time begin = cluster_.now;
     const Tenure tenure = watch_leaders(driver, Patience::short_span);
     const auto remark = [&](const char* topic, const char* text) {
-      Remark& one = result_.remarks.emplace_back(warning(
+      Remark& one = result_.observations.remarks.emplace_back(warning(
           topic, fmt::format("while {}, {}", listed(conditions.clauses(setup_.servers)), text)));
       one.kind = Remark::Kind::caveat;
     };
@@ -298,6 +341,17 @@ class Runner {
     for (ServerId j = 1; j <= setup_.servers; ++j)
       is_deaf &= j == i || conditions.cut.contains(j, i);
     if (is_deaf) remark("deaf leader", "it stays leader; textbook Raft does that too");
+  }
+
+  void note_operations() {
+    const auto name_in = [](const std::string& input) {
+      const std::size_t begin = input.find(' ') + 1;
+      return input.substr(begin, input.find_first_of(" )", begin) - begin);
+    };
+    for (const std::string& input : cluster_[1].operations) result_.operations[name_in(input)];
+    for (const Step& step : cluster_.steps) {
+      if (node::is_operation(step.input)) result_.operations[name_in(step.input)] = true;
+    }
   }
 
   RunRecord finish() && {
@@ -316,6 +370,8 @@ class Runner {
     if (cluster_.overlaps) result_.session_overlap = cluster_.overlaps->session_overlap;
     for (ServerId i = 1; i <= setup_.servers; ++i)
       result_.has_listener |= !cluster_[i].signals.empty();
+    note_operations();
+    observe_run(cluster_, result_.observations);
     result_.violations = cluster_.violations;
     result_.witnessed = cluster_.witnessed;
     result_.is_refused = cluster_.is_refused;
@@ -343,13 +399,6 @@ class Runner {
 RunRecord take_run(const Setup& setup, const Baseline& baseline, const Knowledge& known,
                    std::uint64_t seed, std::uint64_t number, const Deadline& deadline) {
   return Runner(setup, baseline, known, hash_of(seed, number), deadline).run(number);
-}
-
-Remark warning(std::string topic, std::string text) {
-  Remark remark = notice(std::string(recovers_name), std::move(text));
-  remark.kind = Remark::Kind::warning;
-  remark.topic = std::move(topic);
-  return remark;
 }
 
 }  // namespace scrutineer::simulation

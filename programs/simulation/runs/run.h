@@ -8,6 +8,7 @@
 #include "programs/simulation/runs/knowledge.h"
 #include "programs/simulation/runs/last_reads.h"
 #include "programs/simulation/runs/recovery.h"
+#include "programs/simulation/runs/warnings.h"
 
 namespace scrutineer::simulation {
 
@@ -20,11 +21,12 @@ struct RunRecord {
   bool is_refused = false;  // See `Cluster::is_refused`.
   std::vector<Violation> violations;
   std::vector<std::size_t> witnessed;
-  std::vector<Remark> remarks;
+  Observations observations;
   Failover failover;
-  Time session_overlap{};          // See `OverlapWatch`.
-  bool has_listener = false;       // A node listens for a signal.
-  std::set<std::uint64_t> shapes;  // See `Knowledge::shapes`.
+  Time session_overlap{};                  // See `OverlapWatch`.
+  bool has_listener = false;               // A node listens for a signal.
+  std::map<std::string, bool> operations;  // The nodes offer these. It says which were called.
+  std::set<std::uint64_t> shapes;          // See `Knowledge::shapes`.
 
   std::uint64_t writes = 0, reads = 0;  // These operations of clients have succeeded.
   node::Trials trials;
@@ -41,8 +43,5 @@ struct RunRecord {
 [[nodiscard]] RunRecord take_run(const Setup& setup, const Baseline& baseline,
                                  const Knowledge& known, std::uint64_t seed, std::uint64_t number,
                                  const Deadline& deadline);
-
-/// Returns a remark that even a strict suite accepts. Each topic is reported once.
-[[nodiscard]] Remark warning(std::string topic, std::string text);
 
 }  // namespace scrutineer::simulation

@@ -1,5 +1,7 @@
 #include "programs/simulation/runs/workload.h"
 
+#include "programs/wire/operations.h"
+
 namespace scrutineer::simulation {
 
 using Kind = Step::Kind;
@@ -14,8 +16,38 @@ void Workload::maybe_add(int odds, Kind kind, ServerId i, Steps& steps) {
     steps.push_back({kind, i});
 }
 
+// A stop ends a node's part in the run, so it is rarer than the others.
+void Workload::maybe_operate(int odds, ServerId i, Steps& steps) {
+  constexpr int operations_max = 8;
+  const std::vector<std::string>& offered = cluster_[i].operations;
+  if (offered.empty() || operations_ == operations_max || !operators_chance_.percent(odds)) return;
+  std::string input = operators_chance_.one_of(offered);
+  if (node::changes_members(input)) input = cluster_.leads(i) ? change_of_members() : "";
+  if (input.empty() || (input == node::stop_operation && operators_chance_.percent(60))) return;
+  ++operations_;
+  steps.push_back({.kind = Kind::input, .node = i, .input = std::move(input)});
+}
+
+// The operator begins with a whole cluster, and always leaves two members.
+std::string Workload::change_of_members() {
+  const int servers = cluster_.setup.servers;
+  const ServerId j = 1 + operators_chance_.below(servers);
+  if (removed_.is_empty() && !cluster_.is_formed()) return "";
+  if (!removed_.contains(j) && removed_.size() + 2 < servers) {
+    removed_.insert(j);
+    return node::input_of_operation("remove", j);
+  }
+  for (ServerId k = 1; k <= servers; ++k) {
+    if (removed_.contains(k))
+      return node::input_of_operation(operators_chance_.percent(75) ? "add" : "remove", k);
+  }
+  return "";
+}
+
 Steps Workload::routine() {
   Steps steps;
+  for (ServerId i = 1; i <= cluster_.setup.servers; ++i)
+    maybe_operate(cluster_.leads(i) ? operation_odds_ : operation_odds_ / 5, i, steps);
   for (const ServerId i : cluster_.leaders()) {
     maybe_add(30, Kind::get, i, steps);
     maybe_add(70, Kind::put, i, steps);
@@ -29,6 +61,7 @@ Steps Workload::routine() {
 Steps Workload::after_step(ServerId i, const recovery::NodeStatus& before) {
   Steps steps;
   const std::vector<ServerId> leaders = cluster_.leaders();
+  if (cluster_.statuses[at(i)].role != before.role) maybe_operate(2 * operation_odds_, i, steps);
   if (cluster_.leads(i) && !before.leads()) {
     maybe_add(80, Kind::get, i, steps);
     maybe_add(leaders.size() > 1 ? 90 : 50, Kind::put, i, steps);

@@ -111,6 +111,21 @@ class EtcdStore final : public Store {
     data_.keys.restart();
   }
 
+  // An election watches its session, and not its key. So an operator revokes the session.
+  bool change(Change change) override {
+    Keys& keys = data_.keys;
+    if (change == Change::compaction)
+      return std::exchange(keys.compacted, keys.revision()) < keys.revision();
+    const ServerId holder = data_.grant().holder;
+    const auto lease = std::ranges::find_if(keys.leases, [&](const auto& one) {
+      return one.second.node == holder && !keys.keys_of(one.first).empty();
+    });
+    if (change != Change::deletion || lease == keys.leases.end()) return false;
+    (void)data_.serve("LeaseRevoke", {{"ID", lease->first}}, no_server, 0);
+    send_events();
+    return true;
+  }
+
   void advance(Time now) override {
     for (const auto& [id, one] : data_.keys.leases) {
       if (explains_ && one.end <= now)

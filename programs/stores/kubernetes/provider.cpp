@@ -39,6 +39,7 @@ class ApiServer final : public Store {
   void serve(const Call& call) override { server_.serve(call, effects); }
   void close(ConnectionId connection) override { server_.close(connection); }
   void restart() override { server_.restart(); }
+  bool change(stores::Change change) override { return server_.change(change, effects); }
   void advance(Time now) override { server_.advance(now, effects); }
   std::optional<Time> next_timer() override { return server_.next_timer(); }
 

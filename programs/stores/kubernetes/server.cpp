@@ -85,7 +85,7 @@ const Stored* Server::held_lock() const {
 Grant Server::grant() const {
   const Stored* const lock = held_lock();
   if (lock == nullptr) return {};
-  Grant grant{lock->writer};
+  Grant grant{.holder = lock->writer, .name = lock_.resource.plural + '/' + lock_.name};
   if (const json& seconds = member_at(lock->object, {"spec", "leaseDurationSeconds"});
       seconds.is_number())
     grant.left = lock->renewed + std::chrono::seconds(seconds.get<int>()) - objects_.now;
@@ -234,6 +234,7 @@ void Server::publish(Effects& effects) {
       effects.written.push_back(resource.kind + ' ' + change.target.space + '/' +
                                 change.target.name);
     has_written_lease_ = has_written_lease_ || resource.is_one_of("Lease");
+    if (change.after && !change.after->holder.empty()) lock_ = change.target;
     history_.add(change, effects);
   }
 }
@@ -247,6 +248,15 @@ void Server::note_rejection(const Rejection& rejection, Effects& effects) {
       "the API server rejects each Lease that is written; so does a real one, and no node can "
       "lead: {}",
       demand_on_times));
+}
+
+// A restart already drops the history, and the server's etcd loses no write.
+bool Server::change(stores::Change change, Effects& effects) {
+  if (change != stores::Change::deletion || !objects_.all().contains(lock_.key())) return false;
+  objects_.caller = no_server;
+  (void)objects_.remove(lock_, {});
+  publish(effects);
+  return true;
 }
 
 void Server::advance(Time now, Effects& effects) {

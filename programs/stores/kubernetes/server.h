@@ -18,6 +18,7 @@ class Server {
   void serve(const Call& call, Effects& effects);
   void close(ConnectionId connection) { history_.close(connection); }
   void restart() { history_.restart(objects_.revision()); }
+  bool change(stores::Change change, Effects& effects);
   void advance(Time now, Effects& effects);
   [[nodiscard]] std::optional<Time> next_timer() const;
 
@@ -32,6 +33,7 @@ class Server {
   Resources resources_;
   Objects objects_;
   History history_;
+  Target lock_;  // This object has last got a holder.
   unsigned overloads_ = 0;
   int bad_times_ = 0;
   bool has_written_lease_ = false;

@@ -54,8 +54,10 @@ ServerId Keyspace::holder() const { return lease() == nullptr ? no_server : leas
 stores::Grant Keyspace::grant() const {
   stores::Grant grant{holder()};
   if (lease() != nullptr && lease()->left) grant.left = std::chrono::milliseconds(*lease()->left);
-  grant.is_ambiguous =
-      std::ranges::count_if(keys, [&](auto& one) { return may_be_lease(one); }) > 1;
+  for (const auto& one : keys) {
+    if (may_be_lease(one))
+      grant.is_ambiguous |= !std::exchange(grant.name, one.first.first).empty();
+  }
   return grant;
 }
 

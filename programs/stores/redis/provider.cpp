@@ -64,6 +64,7 @@ class RedisStore final : public stores::Store {
   }
   void close(stores::ConnectionId connection) override { sessions_->close(connection); }
   void restart() override { sessions_->restart(); }
+  bool change(stores::Change change) override { return sessions_->change(change); }
   std::optional<stores::Time> next_timer() override { return sessions_->next_timer(); }
 
  private:

@@ -62,6 +62,21 @@ void Sessions::restart() {
   restarted_at_ = now_;
 }
 
+bool Sessions::change(stores::Change change) {
+  const std::string name = keyspace_.grant().name;
+  if (change == stores::Change::compaction || keyspace_.holder() == no_server) return false;
+  if (change == stores::Change::failover) {
+    server_->restore(keyspace_.keys = replica_);
+    return true;
+  }
+  for (const int number : databases_)
+    server_->ask({{"SELECT", std::to_string(number)}, {"DEL", name}});
+  server_->ask({{"PING"}});
+  (void)keyspace_.apply({no_server, 0, {}}, server_->written_keys(keyspace_.keys, databases_));
+  collect();
+  return true;
+}
+
 void Sessions::close(ConnectionId id) {
   const auto ended = sessions_.extract(id);
   // The server might notice a closed socket only after the next request.
@@ -164,6 +179,7 @@ void Sessions::note_keys(Session& session, const Request& request, stores::Outpu
   for (const auto& [key, value] : written)  // The calls of a search name a key in the same way.
     effects_.written.push_back(nlohmann::json(escaped(key.first)).dump());
   has_written_ |= !written.empty();
+  if (!written.empty() && keyspace_.holder() == no_server) replica_ = keyspace_.keys;
   const bool may_read_lease = do_scripts_name_lease_ && (name == "EVALSHA" || name == "FCALL");
   const int grant =
       keyspace_.apply({request.node, request.grant, commands, may_read_lease}, written).grant;

@@ -20,6 +20,7 @@ class Sessions {
   void serve(const stores::Call& call);
   void close(stores::ConnectionId id);
   void restart();
+  bool change(stores::Change change);
   void advance(stores::Time now);
   [[nodiscard]] std::optional<stores::Time> next_timer() const;
 
@@ -53,6 +54,7 @@ class Sessions {
   bool explains_;
   stores::Time now_{}, restarted_at_{};
   std::map<stores::ConnectionId, Session> sessions_;
+  Keys replica_;  // It has the keys as they were before the last grant.
   std::set<int> databases_ = {0};
   std::string address_;
   bool has_written_ = false, do_scripts_name_lease_ = false;

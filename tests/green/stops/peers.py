@@ -51,7 +51,6 @@ class Node:
                 self.tell_all("Beat")
             elif is_quiet and not self.is_stopped and self.enter(self.term + 1, "candidate"):
                 self.tell_all("Ask")
-        threading.Event().wait()
 
     def receive(self, src, message):
         kind, term = message["type"], message["term"]

@@ -1,0 +1,26 @@
+// The first halves of runs with an event that random faults never cause.
+#pragma once
+
+#include <optional>
+
+#include "programs/simulation/runs/driver.h"
+
+namespace scrutineer::simulation {
+
+// A driver must be fault-free, and its cluster without steps. The functions throw what it throws.
+
+/// Lets the clocks jump to just before this time since the start, and runs on beyond it.
+void jump_to(Driver& driver, Time far);
+
+/// Changes the store from outside while a node leads. Returns how long two nodes then lead, or
+/// nothing if the store has no such change.
+std::optional<Time> change_store(Driver& driver, Trouble::Form form);
+
+/// Loses all messages for a while, so that recovery begins with several candidates.
+void fail_first_elections(Driver& driver);
+
+/// Returns whether a cluster of one elects its node, or nothing if the adapter cannot make one.
+[[nodiscard]] std::optional<bool> elects_alone(const Setup& setup, Time election,
+                                               const Deadline& deadline);
+
+}  // namespace scrutineer::simulation

@@ -1,0 +1,3 @@
+module example.com/stepdown
+
+go 1.19
