@@ -186,7 +186,7 @@ class Drafts(unittest.TestCase):
     def test_a_leader_with_a_session_may_resign(self):
         self.project("sessions")
         self.draft()
-        bounds = "--servers", 2, *sets(max_delay=0, max_failures=1)
+        bounds = "--servers", 2, *sets(max_delay=0, max_failures=1, max_operations=1)
         expect(self.check(*bounds), 1, "VIOLATED: single_leader", "resign")
         if RUNS_ALL:
             self.change("elector.go", "// the bug: it still leads", "e.leads = false")

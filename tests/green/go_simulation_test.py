@@ -179,7 +179,8 @@ class Simulation(unittest.TestCase):
     def test_a_write_may_fail_or_be_cut_by_a_crash(self) -> None:
         node = self.node("files", power_loss=True)
         self.assertEqual(node.start()["signals"], ["SIGTERM"])
-        self.assertNotIn("faults", node.ask("input", name="(SIGTERM)", fail="write", at=9))
+        answer = node.ask("input", name="(SIGTERM)", fail="write", at=9)
+        self.assertEqual(answer["faults"], {"write": 2, "dial": 0})
         fetched = node.ask("wait", may_crash=True)
         self.assertEqual([one["disk"] for one in [fetched, *fetched["crash_points"]]],
                          [None, {"(files)": {"vote": ""}}, {"(files)": {"vote": "n1"}}])

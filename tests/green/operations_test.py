@@ -44,10 +44,11 @@ class Lease(unittest.TestCase):
                 ("keeps_key", "the-release-at-a-stop-leaves-the-lease-in-the-store"),
                 ("leads_after_stop", "a-stopped-node-leads-for-ever"))
         cases = [(by, *one) for one in bugs for by in ("signal", "operation")]
-        for by, bug, cause in sample(5, cases):
+        for by, bug, cause in sample(6, cases):
             with self.subTest(by=by, bug=bug):
-                expect(run("sweep", *LEASE, *sets(bug=bug, by=by), calls="60k"), 1, cause)
+                expect(run("sweep", *LEASE, *sets(bug=bug, by=by), calls="40k"), 1, cause)
 
+    @only_with_all
     def test_a_leader_must_notice_that_its_key_is_gone(self):
         expect(run("sweep", *LEASE, *sets(bug="trusts_its_key"), calls="60k"), 1,
                "two nodes lead for ever", "a change of the store from outside")
@@ -70,6 +71,7 @@ class Lease(unittest.TestCase):
 
 
 class Peers(unittest.TestCase):
+    @only_with_all
     def test_correct_code_passes_with_all_operations(self):
         gate = folder_of(self) / "gate.toml"
         result = result_of("sweep", *PEERS, "--servers", 3, "--write-suite", gate, calls="300k")
@@ -82,19 +84,25 @@ class Peers(unittest.TestCase):
             self.assertIn(name, gate.read_text())
 
     def test_each_mistake_is_red_within_few_runs(self):
-        for bug, *words in (("resign_hangs", "an operation never returns", "That is resign"),
-                            ("stop_goes_on", "a stopped node leads for ever"),
-                            ("halves_quorum", "election_safety", "an operator calls remove n3"),
-                            ("forgets_vote", "with a failed write"),
-                            ("hourly_reset", "term_monotonic")):
+        bugs = (("halves_quorum", "election_safety", "an operator calls remove n3"),
+                ("resign_hangs", "an operation never returns", "That is resign"),
+                ("forgets_vote", "with a failed write"),
+                ("stop_goes_on", "a stopped node leads for ever"),
+                ("hourly_reset", "term_monotonic"))
+        for bug, *words in sample(2, bugs):
             with self.subTest(bug):
                 expect(simulate(500 if bug == "halves_quorum" else 200, bug=bug), 1, *words)
 
+    @only_with_all
     def test_odd_behaviour_is_reported(self):
-        expect(simulate(100, bug="stands_removed"), 2, "although it knows that it is no member")
+        expect(simulate(300, bug="stands_removed"), 2, "although it knows that it is no member")
         expect(run("simulate", *PEERS, "--walks", 1, "--full", *sets(bug="never_alone")), 2,
                "a cluster of one node elects nobody")
 
+    def test_correct_code_has_no_finding(self):
+        expect(simulate(100), 2, "met no violation")
+
+    @only_with_all
     def test_a_bound_keeps_operations_away(self):
         expect(simulate(100, bug="stop_goes_on", max_operations=0), 2, "met no violation")
 

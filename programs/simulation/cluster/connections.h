@@ -76,9 +76,7 @@ class Connections {
   [[nodiscard]] stores::Grant grant() { return store_->grant(); }
   /// Returns what the latest `arrive` has brought to the store.
   [[nodiscard]] std::string served_call() const;
-  [[nodiscard]] bool has_served(std::string_view text) const {
-    return served_.second.find(text) != text.npos;
-  }
+  [[nodiscard]] std::string_view served_bytes() const { return served_.second; }
   /// Counts the node's dials and requests.
   [[nodiscard]] std::uint64_t calls_of(ServerId i) const { return links_[at(i)].calls; }
   /// REQUIRES: the node has made a call.

@@ -59,7 +59,11 @@ void StopWatch::begin(Cluster& cluster, const Step& step) {
 
 void StopWatch::see(Cluster& cluster) {
   const Step& step = cluster.steps.back();
-  if (step.kind == Kind::arrive && cluster.has_written()) written_at_[at(step.node)] = cluster.now;
+  if (step.kind == Kind::arrive) {
+    if (cluster.has_written()) written_at_[at(step.node)] = cluster.now;
+    is_new_call_ =
+        calls_.insert(std::hash<std::string_view>()(cluster.connections->served_bytes())).second;
+  }
   for (ServerId i = 1; i <= cluster.setup.servers; ++i) {
     if (!cluster[i].is_up) nodes_[at(i)] = {};
     std::optional<Holding>& holding = holdings_[at(i)];
@@ -88,9 +92,10 @@ bool StopWatch::follow(Cluster& cluster, ServerId i, Holding& holding) {
       has_freed_lease = true;
       return false;
     }
-    // A call that renews the lease is no release, and neither is the read before it.
-    if (is_own && was_held && !grant.name.empty() && connections.has_served(grant.name)) {
-      has_sent_release = !was_sent_before && end <= holding.end + usual_latency * 4;
+    // A release neither renews the lease, nor repeats one of the node's polls.
+    if (is_own && was_held && !grant.name.empty() &&
+        connections.served_bytes().find(grant.name) != std::string_view::npos) {
+      has_sent_release = !was_sent_before && is_new_call_ && end <= holding.end + usual_latency * 4;
       holding.may_release |= !was_sent_before;
     }
     if (holding.holds) holding.end = end;

@@ -7,6 +7,7 @@
 #include <algorithm>
 #include <array>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 
@@ -65,6 +66,8 @@ class StopWatch {
   std::array<Stop, servers_max + 1> nodes_;
   std::array<std::optional<Holding>, servers_max + 1> holdings_;
   std::array<Time, servers_max + 1> written_at_{};
+  std::set<std::size_t> calls_;  // It has a hash of each request that has reached the store.
+  bool is_new_call_ = false;
 };
 
 }  // namespace scrutineer::simulation

@@ -121,7 +121,7 @@ class Faults(Case):
                          {"seen": [2.5]})
 
     def test_a_write_fails_if_the_step_has_it(self):
-        self.assertEqual(self.node.simulate("stores", fail="write", at=3).keys(), {"view", "send"})
+        self.assertEqual(self.node.simulate("stores", fail="write", at=3)["faults"], {"write": 2})
         answer = self.node.simulate("stores", fail="write", at=2)
         self.assertIn("OSError", answer["exit"])
         self.assertEqual((answer["faults"], list(answer["disk"])), ({"write": 2}, ["at"]))
