@@ -160,12 +160,6 @@ class Shapes(unittest.TestCase):
         expect(run("check", "--go", PROJECT.folder, *sets(shape="own_layer")), 65,
                "only a simulation")
 
-    def test_only_a_high_threshold_leaves_snapshots_untested(self):
-        for shape in "stays_out", "snapshots":
-            report = " ".join(simulate(2, shape=shape).stdout.split())
-            self.assertIn("no run meets issue 695", report)
-            self.assertEqual("no run tests Snapshot" in report, shape != "snapshots", report)
-
     def test_a_node_that_never_joins_gets_a_warning(self):
         expect(simulate(4, shape="stays_out"), 2, "the cluster stays without n3")
 

@@ -15,6 +15,7 @@ case $3 in
     server=$("$here/../newest/provide.sh" "$2/toolchains" redis-server) || [ $? -eq 77 ]
     [ ! -x "$server" ] || PATH=$(dirname "$server"):$PATH
     ;;
+  museum) need_tools redis-server && need_package python3-venv ;;
   etcd_server) need_tools etcd && need_python etcd etcd3 etcd3gw ;;
   etcd*) need_tools etcd ;;
   postgres_python | postgres_sockets) need_package postgresql && need_python psycopg psycopg-pool psycopg2 asyncpg ;;
@@ -29,6 +30,7 @@ pinned=$here/${3%%_*}
   pinned=$here/../../examples/go/${3%%_*}
 case $3 in
   raft) pinned=$here/../../examples/go/kv ;;
+  museum) pinned=$here/kubernetes ;;
   grpc) pinned=$here/grpc ;;
   postgres*) pinned=$here/postgres ;;
 esac
