@@ -20,9 +20,7 @@ var leads, isEnding atomic.Bool
 
 func main() {
 	name, _ := os.Hostname()
-	// Without a timeout, a late reply makes a node leader after its Lease has run out.
-	config := rest.Config{Host: "https://kubernetes", Timeout: 5 * time.Second}
-	client := kubernetes.NewForConfigOrDie(&config)
+	client := kubernetes.NewForConfigOrDie(&rest.Config{Host: "https://kubernetes"})
 	election, cancel := context.WithCancel(context.Background())
 	signals := make(chan os.Signal, 1)
 	signal.Notify(signals, syscall.SIGTERM)
