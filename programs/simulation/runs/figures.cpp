@@ -34,22 +34,27 @@ class MarginMeasurer {
         name_(figure_rows.at(k).name),
         deadline_(deadline) {}
 
-  Measurement run() && {
+  /// The lease may break at the `suspect` length, even if it survives longer ones.
+  Measurement run(std::optional<Time> suspect) && {
     if (request_.kept.contains(name_))
       (void)first_overlap(setup_.time_of(request_.kept.at(name_)), 0);
-    if (request_.seeks_margins) seek();
+    if (request_.seeks_margins) seek(suspect);
     return std::move(result_);
   }
 
  private:
   // A bisection with few runs gives an upper bound. Many runs then confirm it, or lower it.
-  void seek() {
+  void seek(std::optional<Time> suspect) {
     const Time longest = std::min(2 * election_, drift_max * setup_.tick());
     const auto top = longest / step_;
+    constexpr int runs_at_suspect = 32;
     auto low = Time::rep{0}, high = top + 1;
     while (high - low > 1) {
       const auto middle = (low + high) / 2;
       (has_overlap(middle * step_, 0) || has_overlap(middle * step_, 1) ? high : low) = middle;
+    }
+    for (int k = 0; k < runs_at_suspect && suspect && *suspect / step_ < high; ++k) {
+      if (has_overlap(*suspect, k)) high = *suspect / step_;
     }
     // A gate takes fewer runs, so that it seldom finds what the sweep has missed.
     constexpr int spare_runs = 8;
@@ -178,15 +183,25 @@ Measurement measure_margins(const Setup& setup, const Baseline& baseline, const 
                             Workers& workers, const Deadline& deadline) {
   SCRUTINEER_REQUIRES(setup.terms.has_value());
   std::array<Measurement, faults_of_time.size()> parts;
-  NumberedRuns batch(parts.size());
-  (void)batch.take(workers, [&](std::size_t k) {
+  const auto measure = [&](std::size_t k, std::optional<Time> suspect) {
     if (setup.overlap_property && setup.servers > 1)
-      parts.at(k) = MarginMeasurer(setup, baseline.election, request, k, deadline).run();
+      parts.at(k) = MarginMeasurer(setup, baseline.election, request, k, deadline).run(suspect);
+  };
+  // A late reply delays a leader's deadline as a slow clock does. But a still later one only fails,
+  // so a bisection may miss the few lengths that do harm.
+  static_assert(faults_of_time[0] == Fault::slow_call && faults_of_time[2] == Fault::slow_clock);
+  NumberedRuns batch(2);
+  (void)batch.take(workers, [&](std::size_t k) {
+    measure(k + 1, {});
+    if (k == 0) return false;
+    const Figures& drift = parts[2].overlaps_at;
+    measure(0, drift.empty() ? std::nullopt : std::optional(setup.time_of(drift.begin()->second)));
     return false;
   });
+  batch.rethrow(0);
+  batch.rethrow(1);
   Measurement all;
   for (std::size_t k = 0; k < parts.size(); ++k) {
-    batch.rethrow(k);
     all.figures.merge(parts.at(k).figures);
     all.overlaps_at.merge(parts.at(k).overlaps_at);
     std::ranges::move(parts.at(k).overlaps, std::back_inserter(all.overlaps));
