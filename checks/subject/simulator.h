@@ -31,6 +31,8 @@ inline constexpr Achievement cut_off_leader_resigns = {
     "cut_off_leader_resigns", "a leader that is cut off no longer resigns"};
 inline constexpr Achievement one_node_elects = {"one_node_elects",
                                                 "a cluster of one node no longer elects it"};
+inline constexpr Achievement survives_lost_call = {
+    "survives_lost_call", "one call without an answer now deposes a leader"};
 inline constexpr Achievement no_busy_loop = {"no_busy_loop",
                                              "a node now calls the store without a pause"};
 inline constexpr Achievement stop_frees_lease = {"stop_frees_lease",
@@ -42,8 +44,9 @@ inline constexpr Achievement followers_name_leader = {"followers_name_leader",
 inline constexpr Achievement only_members_stand = {
     "only_members_stand", "a node that is no member now stands for election"};
 inline constexpr std::array achievements = {
-    &steady_leader,    &cut_off_leader_resigns, &one_node_elects,       &no_busy_loop,
-    &stop_frees_lease, &stop_ends_threads,      &followers_name_leader, &only_members_stand};
+    &steady_leader,         &cut_off_leader_resigns, &one_node_elects,
+    &no_busy_loop,          &stop_frees_lease,       &stop_ends_threads,
+    &followers_name_leader, &only_members_stand,     &survives_lost_call};
 
 /// A figure of a lease, which a sweep measures and a gate keeps.
 struct Figure {

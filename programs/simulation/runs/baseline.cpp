@@ -179,6 +179,10 @@ class Measurer {
     result_.site_faults = list_site_faults(cluster, result_.election);
     if (!setup_.is_lease && setup_.servers > 1)
       result_.elects_alone = elects_alone(setup_, result_.election, deadline_);
+    // A leader whose lease goes with its session must give up when that session is silent.
+    if (setup_.has_sockets && result_.terms && !result_.terms->goes_with_session &&
+        !result_.short_tenure && setup_.faults_max[Fault::failed_call] > 0)
+      result_.survives_lost_call = survives_one_lost_call(setup_, result_.election, deadline_);
     return result_;
   }
 

@@ -49,7 +49,7 @@ struct Baseline {
   std::vector<Failover> failovers = {};
   Habits habits = {};
   std::vector<std::string> threads_after_stop = {};  // They still wait after the operation `stop`.
-  std::optional<bool> elects_alone = {};
+  std::optional<bool> elects_alone = {}, survives_lost_call = {};
   Time longest_timer{};
   std::vector<SiteFault> site_faults = {};
   std::optional<LeaseTerms> terms = {};  // These complete the terms of the setup, if it has any.

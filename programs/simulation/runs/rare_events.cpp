@@ -66,4 +66,26 @@ std::optional<bool> elects_alone(const Setup& setup, Time election, const Deadli
   return std::nullopt;  // Its list of nodes is fixed.
 }
 
+std::optional<bool> survives_one_lost_call(const Setup& setup, Time election,
+                                           const Deadline& deadline) {
+  const Setup unbounded = setup.demanding({});
+  Cluster cluster(unbounded, deadline);
+  const auto driver = fault_free_driver(cluster, election, 1);
+  driver->start_all();
+  const ServerId leader = await_single_leader(*driver);
+  if (leader == no_server) return std::nullopt;
+  Connections& connections = cluster.connections.value();
+  const std::string name = connections.grant().name;
+  std::uint64_t calls = connections.calls_of(leader);
+  const auto has_called = [&] {
+    return std::exchange(calls, connections.calls_of(leader)) < calls &&
+           connections.last_call_of(leader).find(name) != std::string::npos;
+  };
+  if (!driver->run_until(election, has_called) ||
+      !driver->cause(leader, {Trouble::Form::slow_request, {}, 10 * election}))
+    return std::nullopt;
+  // A node that has lost the lease may win it again at once, or lead on beside its successor.
+  return !driver->run_until(2 * election, [&] { return cluster.leaders() != std::vector{leader}; });
+}
+
 }  // namespace scrutineer::simulation
