@@ -73,6 +73,8 @@ if(re2_needs)
 endif()
 find_path(SECCOMP_INCLUDE_DIR seccomp.h REQUIRED)
 find_library(SECCOMP_LIBRARY seccomp REQUIRED)  # It is shared, since its licence is the LGPL.
+find_path(YAML_INCLUDE_DIR yaml-cpp/yaml.h REQUIRED)
+find_library(YAML_LIBRARY NAMES libyaml-cpp.a yaml-cpp REQUIRED)
 find_path(ZLIB_INCLUDE_DIR zlib.h REQUIRED)
 find_library(ZLIB_LIBRARY NAMES libz.a z REQUIRED)
 find_path(ZSTD_INCLUDE_DIR zstd.h REQUIRED)
@@ -192,7 +194,7 @@ target_include_directories(scrutineer_needs INTERFACE ${PROJECT_SOURCE_DIR})
 target_include_directories(scrutineer_needs SYSTEM INTERFACE
   ${CLI11_INCLUDE_DIR} ${EDIT_INCLUDE_DIR} ${LUA_INCLUDE_DIR} ${PEGTL_INCLUDE_DIR}
   ${RE2_INCLUDE_DIR} ${SECCOMP_INCLUDE_DIR} ${TOMLPLUSPLUS_INCLUDE_DIR} ${ZLIB_INCLUDE_DIR}
-  ${PROTOZERO_INCLUDE_DIR} ${ZSTD_INCLUDE_DIR})
+  ${PROTOZERO_INCLUDE_DIR} ${YAML_INCLUDE_DIR} ${ZSTD_INCLUDE_DIR})
 target_compile_definitions(scrutineer_needs INTERFACE SCRUTINEER_VERSION="${PROJECT_VERSION}")
 target_link_libraries(scrutineer_needs INTERFACE
   Boost::headers TBB::tbb fmt::fmt nlohmann_json::nlohmann_json scrutineer_warnings)
@@ -369,7 +371,7 @@ target_compile_definitions(scrutineer_library PUBLIC SCRUTINEER_VERSION="${PROJE
 target_link_libraries(scrutineer_library
   PUBLIC Boost::headers TBB::tbb fmt::fmt
   PRIVATE ${LUA_LIBRARY} ${RE2_LIBRARY} ${SECCOMP_LIBRARY} ${ZLIB_LIBRARY} ${ZSTD_LIBRARY}
-          ${CMAKE_DL_LIBS})
+          ${YAML_LIBRARY} ${CMAKE_DL_LIBS})
 
 # ---- the program; all but main() is a library of its own, so that tests can call it, and programs
 # for protocols of their own

@@ -37,8 +37,8 @@ set(CPACK_DEBIAN_PACKAGE_SHLIBDEPS ON)
 # What a check of Go or Python runs, and what a model in C++ is built with.
 set(CPACK_DEBIAN_PACKAGE_RECOMMENDS "golang-go, python3, python3-greenlet")
 set(CPACK_DEBIAN_PACKAGE_SUGGESTS "libboost-dev, libtbb-dev, libfmt-dev, liblua5.4-dev, \
-libedit-dev, libre2-dev, libseccomp-dev, libzstd-dev, zlib1g-dev, postgresql, redis-server, \
-openjdk-25-jdk-headless, maven")
+libedit-dev, libre2-dev, libseccomp-dev, libzstd-dev, zlib1g-dev, libyaml-cpp-dev, postgresql, \
+redis-server, openjdk-25-jdk-headless, maven")
 include(CPack)
 
 add_custom_target(scrutineer_dist

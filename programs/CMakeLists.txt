@@ -28,7 +28,7 @@ target_sources(scrutineer_kubernetes PRIVATE
   stores/kubernetes/calls.cpp stores/kubernetes/encoding.cpp stores/kubernetes/history.cpp
   stores/kubernetes/objects.cpp stores/kubernetes/patches.cpp stores/kubernetes/provider.cpp
   stores/kubernetes/resources.cpp stores/kubernetes/selector.cpp stores/kubernetes/server.cpp
-  stores/kubernetes/validation.cpp)
+  stores/kubernetes/manifests.cpp stores/kubernetes/validation.cpp)
 
 target_sources(scrutineer_postgres PRIVATE
   stores/postgres/connection.cpp stores/postgres/contents.cpp stores/postgres/database.cpp stores/postgres/engine.cpp

@@ -69,6 +69,19 @@ std::vector<UnrunCode> unrun_code(const Coverage& coverage) {
   return all;
 }
 
+// Without objects an operator elects, but its leader never writes.
+bool is_idle_operator(const Coverage& coverage) {
+  bool has_reconciler = false;
+  for (const CoveredFile& file : coverage.files) {
+    for (const CodeBlock& block : file.blocks) {
+      if (!block.function.ends_with(".Reconcile")) continue;
+      if (block.has_run) return false;
+      has_reconciler = true;
+    }
+  }
+  return has_reconciler;
+}
+
 std::string go_profile(const Coverage& coverage) {
   std::string text = "mode: set\n";
   for (const CoveredFile& file : coverage.files) {
@@ -132,6 +145,10 @@ std::string coverage_text(const SharedCoverage& coverage, std::size_t indent, st
   std::string text = fmt::format("{:<{}}{} of {} of your code ran{}{} ({} %)\n", "coverage", indent,
                                  count_text(ran), count_text(all, "block", "blocks"),
                                  searches.empty() ? "" : " in ", searches, 100 * ran / all);
+  if (is_idle_operator(*coverage)) {
+    text += fmt::format("{:<{}}no reconcile ever ran; name objects in the adapter's Objects\n",
+                        "warning", indent);
+  }
   const char* const label = searches.empty() ? "never ran" : "they missed";
   std::vector<UnrunCode> unrun = unrun_code(*coverage);
   // A closure splits the function around it, but "all of main" is said once.

@@ -147,7 +147,10 @@ const std::vector<PropertyRow> own_rows = {
     {.name = "election_safety", .harm = Harm::two_leaders, .default_for = DefaultFor::peers,
      .holds = [](const Facts& now) { return now.most_leaders_of_a_term() <= 1; }},
     {.name = without_terms, .harm = Harm::two_leaders, .default_for = DefaultFor::leases,
-     .holds = [](const Facts& now) { return raft::count_leaders(now) <= 1; }},
+     .holds = [](const Facts& now) {
+       const auto leaders = raft::count_leaders(now);
+       return leaders == 0 || (leaders == 1 && now.store(late_write) == 0);
+     }},
     {.name = "leader_has_quorum", .counts_majority = true, .holds = raft::have_leaders_quorums},
     {.name = "term_monotonic", .reads = {"up", "announced"}, .default_for = DefaultFor::peers,
      .judges_nodes_alone = true, .holds_on_step = keeps_ballots<raft::lowers_term>},

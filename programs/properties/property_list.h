@@ -31,6 +31,8 @@ inline constexpr std::string_view no_lost_write = "no_lost_write";
 
 /// The member of the store's view that `fencing` reads.
 inline constexpr std::string_view write_term = "write_term";
+/// A simulation adds this member to the store's view when that accepts a former leader's write.
+inline constexpr const char* late_write = "late_write";
 /// This member counts the sessions that clients have revoked in their last tick, until that is
 /// over.
 inline constexpr std::string_view late_revocations = "revoked";

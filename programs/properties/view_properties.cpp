@@ -49,7 +49,7 @@ class SearchedFacts final : public Facts {
   }
   [[nodiscard]] std::uint64_t start(ServerId i) const override { return count(i, places_.start); }
   [[nodiscard]] std::int64_t store(std::string_view member) const override {
-    return number_at_store(rules_, state_.service[0], member);
+    return rules_.words().has_service ? number_at_store(rules_, state_.service[0], member) : 0;
   }
   // If the bounds allow no operation, the rules have no history.
   [[nodiscard]] RegisterFlags clients() const override {

@@ -10,7 +10,7 @@ namespace scrutineer::stores {
 
 std::unique_ptr<Provider> provider_of(std::string_view name, const std::filesystem::path& folder) {
   if (name == "redis") return redis::make_provider();
-  if (name == "kubernetes") return kubernetes::make_provider();
+  if (name == "kubernetes") return kubernetes::make_provider(folder);
   if (name == "etcd") return etcd::make_provider();
   SCRUTINEER_REQUIRES(name == "postgres");
   return postgres::make_provider(folder);

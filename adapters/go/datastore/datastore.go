@@ -29,6 +29,8 @@ type Options struct {
 
 	Migrations, Schema string
 	View               string
+
+	Objects []string
 }
 
 // HasFencing reports whether the options switch on the property `fencing`.
@@ -126,6 +128,8 @@ func (o Options) check(client Client) error {
 			"View with the columns term and write_term")
 	case !client.TakesSQL && o.Migrations+o.Schema+o.View != "":
 		return errors.New("only sim.UsePostgres has Migrations, a Schema and a View")
+	case client.Name != "Kubernetes" && o.Objects != nil:
+		return errors.New("only sim.UseKubernetes has Objects")
 	case o.Tick < 0 || o.Tick%time.Millisecond != 0 || o.Tick > time.Minute:
 		return fmt.Errorf("the Tick is %v; accepted: whole milliseconds, up to a minute", o.Tick)
 	case o.Memory < 0 || o.Memory%o.Tick != 0 || o.Memory > time.Hour:

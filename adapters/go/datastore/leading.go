@@ -31,13 +31,14 @@ func noteBeginning(callback any, fact string) {
 	}
 }
 
-// Leads reports whether a goroutine of Lead, or one of its descendants, is still running.
+// Leads reports whether a goroutine of Lead, or one of its descendants, is still running, or
+// whether any goroutine is inside the leader's work.
 func Leads() bool {
 	if !active.CallsLead {
 		sched.Refuse("sim.Leads knows only client-go's callback; give the view your own flag")
 	}
 	for _, g := range sched.Goroutines() {
-		if g.Leads {
+		if g.Leads || g.Works > 0 {
 			return true
 		}
 	}

@@ -15,6 +15,7 @@ import (
 	"scrutineer/rewriter/load"
 	"scrutineer/rewriter/patch"
 	"scrutineer/rewriter/try"
+	"scrutineer/rewriter/workspace"
 )
 
 // Each further package costs a compilation, so these limits keep init quick.
@@ -23,11 +24,15 @@ const packagesMax, providersMax = 5, 3
 // A Loader reads and type-checks the package in a folder, as if it also imported the others.
 type Loader func(typedDir string, others []string) *load.Project
 
+// An Opener returns the workspace of a folder.
+type Opener func(typedDir string) *workspace.Workspace
+
 // A request holds what the user has asked for.
 type request struct {
 	typedDir string
 	project  *survey.Project
 	load     Loader
+	open     Opener
 	store    string // A trial has shown that a client without a patch calls this store.
 }
 
@@ -78,14 +83,18 @@ func hasAdapter(folder string) bool {
 // next package if one does not load, has no election, or leaves much of that to its callers.
 //
 // The words may name the election, and may have store=STORE.
-func Search(typedDir string, words []string, loader Loader) Answer {
-	r, name := &request{typedDir: typedDir, project: survey.Read(typedDir), load: loader}, ""
+func Search(typedDir string, words []string, opener Opener, loader Loader) Answer {
+	r := &request{typedDir: typedDir, project: survey.Read(typedDir), open: opener, load: loader}
+	name := ""
 	for _, word := range words {
 		if strings.HasPrefix(word, "store=") {
 			r.store = strings.TrimPrefix(word, "store=")
 		} else {
 			name = word
 		}
+	}
+	if programs := r.operators(name); programs != nil {
+		return r.answerForOperator(programs)
 	}
 	var chosen *attempt
 	var failures []string

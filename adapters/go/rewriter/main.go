@@ -54,7 +54,7 @@ func run() {
 	}
 	verb, answer := os.Args[3], any(nil)
 	if verb == "draft" {
-		answer = draft.Search(os.Args[4], os.Args[5:], loaderForDrafts())
+		answer = draft.Search(os.Args[4], os.Args[5:], openForDraft, loadForDraft)
 	} else {
 		answer = program(verb)
 	}
@@ -79,7 +79,9 @@ func program(verb string) (path string) {
 	}
 	err := build("")
 	if err != nil && p.NamesClient && !kind.HasWholeClients {
-		if kind.HasWholeClients = true; build(err.Error()) == nil {
+		if kind.HasWholeClients = true; p.IsOperator {
+			err = build("")
+		} else if build(err.Error()) == nil {
 			return path
 		}
 	}
@@ -87,17 +89,20 @@ func program(verb string) (path string) {
 	return path
 }
 
-func loaderForDrafts() draft.Loader {
-	opened := map[string]*workspace.Workspace{} // A second Open would wait for our own lock.
-	return func(folder string, others []string) *load.Project {
-		if opened[folder] == nil {
-			opened[folder] = workspace.Open(os.Args[1], os.Args[2], folder, workspace.Kind{})
-		}
-		p := load.NewProject(opened[folder])
-		p.IsForDraft = true
-		readAnd(p, others, func() { pipeline.Prepare(p) })
-		return p
+var opened = map[string]*workspace.Workspace{} // A second Open would wait for our own lock.
+
+func openForDraft(folder string) *workspace.Workspace {
+	if opened[folder] == nil {
+		opened[folder] = workspace.Open(os.Args[1], os.Args[2], folder, workspace.Kind{})
 	}
+	return opened[folder]
+}
+
+func loadForDraft(folder string, others []string) *load.Project {
+	p := load.NewProject(openForDraft(folder))
+	p.IsForDraft = true
+	readAnd(p, others, func() { pipeline.Prepare(p) })
+	return p
 }
 
 // readAnd reads the project with the packages in the other folders, and then builds it.

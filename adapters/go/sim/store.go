@@ -25,6 +25,10 @@ type StoreOptions struct {
 	// View is a SELECT of one row, whose columns become the store's view. The columns `term` and
 	// `write_term` switch on the property `fencing`.
 	View string
+
+	// Only UseKubernetes has Objects. It names files and folders of YAML or JSON, relative to the
+	// adapter. Their objects exist from the start, and keep changing during a run.
+	Objects []string
 }
 
 // UseKubernetes simulates the API server for client-go's Leases. Call it before Main.
@@ -46,7 +50,8 @@ func UseStore(options StoreOptions) Store {
 }
 
 // Leads gives a view its "role" after UseKubernetes. A node leads from OnStartedLeading until the
-// callback, its context and all goroutines that it has started have ended.
+// callback, its context and all goroutines that it has started have ended. With
+// controller-runtime, it leads while the manager runs anything that needs the election.
 func Leads() bool { return datastore.Leads() }
 
 // Pick returns one of the names, and the search tries each. No time passes meanwhile, unless the

@@ -221,7 +221,9 @@ class Cluster {
   int late_ticks = 0;                    // A clock has missed this many ticks.
   TimeFaults time_faults;
   Time longest_timer{};
-  Time changed_at{};    // A role or a term last changed at this time.
+  Time changed_at{};  // A role or a term last changed at this time.
+  /// The store's last step has accepted a write of this former leader, while another node leads.
+  ServerId late_writer = no_server;
   Time jump_ends_at{};  // Until then, nodes sleep through a jump of time, and may overlap.
 
  private:

@@ -6,6 +6,7 @@
 #include <boost/algorithm/hex.hpp>
 #include <nlohmann/json.hpp>
 
+#include "programs/properties/property_list.h"
 #include "programs/simulation/cluster/reply.h"
 #include "programs/traces/lease_story.h"
 #include "programs/wire/json_text.h"
@@ -61,7 +62,8 @@ bool Connections::spend(Fault fault) {
 
 // ---- the node's end
 
-void Connections::post(ServerId i, std::string_view sockets) try {
+void Connections::post(ServerId i, std::string_view sockets, bool leads) try {
+  links_[at(i)].leads = leads;
   for (const std::string_view text : node::parts_of(sockets)) {
     const std::vector<std::string_view> members = node::parts_of(text);
     const auto member = [&](std::string_view name) { return node::member_in(members, name); };
@@ -212,6 +214,7 @@ void Connections::send_up(Connection& connection, Segment segment, const std::st
   if (delay > setup_.tick() / 100) ++slow_calls;
   std::tie(segment.sent, segment.due) = std::pair(now_, now_ + usual_latency + delay);
   segment.number = ++last_packet_;
+  segment.is_of_leader = link.leads;
   if (explains_)
     traffic_.sent.push_back({segment.number, connection.node, label, 0, segment.is_greeting});
   decide(connection, connection.up.emplace_back(std::move(segment)), true, link.trouble,
@@ -363,6 +366,7 @@ void Connections::arrive(int id, bool may_stall) {
     const Time stall_time = std::max(std::min(most, setup_.tick() / 2), 8 * usual_latency);
     store_->serve({id, connection.node, connection.address, bytes, segment.grant,
                    segment.is_rejected && may_reject, may_stall, stall_time});
+    if (store_->effects.is_work && segment.is_of_leader) writing_leader = connection.node;
     if (!connection.has_node && segment.is_troubled) ++faults_[Fault::orphan];
   }
   collect_outputs();
@@ -396,15 +400,16 @@ void Connections::collect_outputs() {
   }
   if (std::exchange(effects.has_rejected, false))
     ++faults_[Fault::store_error], ++faults_[Fault::failed_call];
-  has_written = !effects.written.empty();
+  has_written = !std::exchange(effects.is_work, false) && !effects.written.empty();
   setup_.program.pool().store_writes.note(std::exchange(effects.written, {}));
   store_timer_ = store_->next_timer();
   forget_ended();
 }
 
-std::string Connections::answer() {
+std::string Connections::answer(bool is_late_write) {
   viewed_at_ = now_;
   nlohmann::json answer = {{"view", store_->view()}};
+  if (is_late_write) answer["view"][node::late_write] = 1;
   if (explains_) answer["note"] = std::exchange(store_->effects.notes, {});
   return node::text_of_json(answer);
 }

@@ -40,7 +40,7 @@ class Connections {
   void for_each_due(FunctionRef<void(const Due&)> visit) const;
 
   /// Takes the member `sockets` of a node's answer.
-  void post(ServerId i, std::string_view sockets);
+  void post(ServerId i, std::string_view sockets, bool leads);
   /// The first segment on its way to the store arrives there, or breaks the connection.
   void arrive(int connection, bool may_stall);
   /// Returns the beginning of the request that hands the node what has reached it.
@@ -61,7 +61,7 @@ class Connections {
   }
 
   /// Returns the store's answer to its last step, as a trace has it.
-  [[nodiscard]] std::string answer();
+  [[nodiscard]] std::string answer(bool is_late_write);
   /// Returns what has happened since the last call. Only `explains` records that.
   [[nodiscard]] node::Traffic take_traffic() { return std::exchange(traffic_, {}); }
 
@@ -83,9 +83,11 @@ class Connections {
   [[nodiscard]] std::string last_call_of(ServerId i) const;
 
   int slow_calls = 0;
-  bool has_written = false;  // The latest `arrive` has changed the store.
-  std::string busy_call;     // If set, a node has repeated this call without a pause.
-  std::string first_bytes;   // The newest connection that has carried any has begun with these.
+  bool has_written = false;  // The latest `arrive` has changed the store, but is no work.
+  /// If it is work, which a leader has sent, this is that node. See `Effects::is_work`.
+  ServerId writing_leader = no_server;
+  std::string busy_call;    // If set, a node has repeated this call without a pause.
+  std::string first_bytes;  // The newest connection that has carried any has begun with these.
 
  private:
   struct Segment {
@@ -100,6 +102,7 @@ class Connections {
     Time due{}, sent{};
     bool is_troubled = false;
     bool is_rejected = false;
+    bool is_of_leader = false;
     /// When the segment is due, the connection ends with this event instead.
     std::optional<Kind> failure = {};
   };
@@ -125,7 +128,7 @@ class Connections {
     int burst = 0;  // The node has sent this many segments since its last timer.
     std::map<std::size_t, int> repeats;  // It counts the recent ones of each size.
     Time repeats_since{};
-    bool has_failed_dial = false, has_had_trouble = false;
+    bool has_failed_dial = false, has_had_trouble = false, leads = false;
     Time slowest_call{};
     std::uint64_t calls = 0;
     int last_connection = 0;

@@ -14,6 +14,10 @@ bool has_due_timer(const Cluster& cluster, ServerId i) {
   return !party.due.empty() || (party.next_timer && *party.next_timer + party.lag <= cluster.now);
 }
 
+bool is_late_write(const Cluster& cluster) {
+  return cluster.late_writer != no_server && cluster.steps.back().kind == Step::Kind::arrive;
+}
+
 }  // namespace
 
 bool OverlapWatch::see(Cluster& cluster) {
@@ -21,7 +25,7 @@ bool OverlapWatch::see(Cluster& cluster) {
   pass_time(cluster);
   if (knows_holder_ && cluster.steps.back().is_at_store()) read_grant(cluster);
   if (grant_end_ && *grant_end_ <= now_) holder_ = no_server;
-  int leaders = 0;
+  int leaders = is_late_write(cluster) ? 1 : 0;
   for (ServerId i = 1; i <= cluster.setup.servers; ++i) {
     leaders += cluster.leads(i) ? 1 : 0;
     if (!knows_holder_) continue;
@@ -114,7 +118,11 @@ void OverlapWatch::judge_overlap(const Cluster& cluster) {
   std::vector<ServerId> suspects = cluster.leaders();
   // A timer that is due at the end of the lease fires first.
   const auto may_resign = [&](ServerId i) { return i != newcomer_ && has_due_timer(cluster, i); };
-  if (now_ == *overlap_since_ && std::ranges::any_of(suspects, may_resign)) return;
+  if (is_late_write(cluster)) {
+    suspects.push_back(cluster.late_writer);
+  } else if (now_ == *overlap_since_ && std::ranges::any_of(suspects, may_resign)) {
+    return;
+  }
   has_overlapped_ = true;
   std::erase(suspects, holder_);
   if (std::ranges::any_of(suspects, [&](ServerId i) { return has_excuse_of_time(cluster, i); }))

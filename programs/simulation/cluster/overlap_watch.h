@@ -4,6 +4,9 @@
 // goes with a session ends before its node can know. Such an overlap is a limit. Any other one is a
 // bug. So is each overlap of a run in which a node breaks a rule of grants: it leads without ever
 // having had one, does not stop in time, or takes away the live grant of another node.
+//
+// A node also counts as a leader at the moment when the store accepts a write that it has sent as
+// one.
 #pragma once
 
 #include <array>

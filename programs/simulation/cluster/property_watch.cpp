@@ -38,6 +38,7 @@ bool reads_history(const Property<kit::Cluster>& property, const node::Rules& ru
 }  // namespace
 
 std::int64_t Snapshot::store(std::string_view member) const {
+  if (views[0] == nullptr) return 0;
   const std::string_view text =
       node::member_in(node::parts_of(of(no_server).text), fmt::format(R"("{}")", member));
   std::int64_t number = 0;

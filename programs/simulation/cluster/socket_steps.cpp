@@ -132,8 +132,11 @@ void Cluster::take_at_store(Step& step) try {
   if (step.kind == Kind::arrive) connections->arrive(static_cast<int>(step.key), step.may_stall);
   if (step.kind == Kind::expire || step.kind == Kind::trouble) connections->expire();
   if (step.kind == Kind::trouble) event = begin_trouble(step);
-  if (!records_ && !setup.reads_store && step.kind != Kind::start) return;
-  Event own{steps.size(), no_server, "", connections->answer()};
+  const ServerId writer = std::exchange(connections->writing_leader, no_server);
+  const bool is_late = writer != no_server && !leads(writer) && !leaders().empty();
+  const bool was_late = std::exchange(late_writer, is_late ? writer : no_server) != no_server;
+  if (!records_ && !setup.reads_store && step.kind != Kind::start && !is_late && !was_late) return;
+  Event own{steps.size(), no_server, "", connections->answer(is_late)};
   if (records_) own.traffic = connections->take_traffic();
   own.traffic.event = std::move(event);
   const Reply reply = Reply::of(own.answer);
@@ -185,13 +188,13 @@ void Cluster::begin_socket_step(Step& step) {
 
 // A crash inside the step comes before TCP has sent anything.
 void Cluster::take_sockets(const Step& step, const Reply& reply) try {
-  if (!step.twist.has_crash_point || node::parts_of(reply.crash_points).empty())
-    connections->post(step.node, reply.sockets);
-  if (records_) events.back().traffic = connections->take_traffic();
   const View& before = (*this)[step.node].view;
-  if (reply.view.empty() || reply.view == before.text) return;
-  if (!setup.has_users_property && View::of(reply.view).status.leads() == before.status.leads())
-    return;
+  const bool is_same = reply.view.empty() || reply.view == before.text;
+  const bool will_lead = is_same ? before.status.leads() : View::of(reply.view).status.leads();
+  if (!step.twist.has_crash_point || node::parts_of(reply.crash_points).empty())
+    connections->post(step.node, reply.sockets, will_lead);
+  if (records_) events.back().traffic = connections->take_traffic();
+  if (is_same || (!setup.has_users_property && will_lead == before.status.leads())) return;
   const std::size_t own = events.size() - 1;
   refresh_views(step.node);
   if (!records_) return;

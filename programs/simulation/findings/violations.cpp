@@ -127,6 +127,13 @@ TracedViolation trace_violation(const Context& context, const Steps& steps, std:
   std::vector<std::string> conclusions;
   if (!is_judged || !cluster.overlaps->bug->is_under_any_fault)
     conclusions = length_of_overlap(context, cluster, property);
+  if (cluster.late_writer != no_server && cluster.leaders().size() == 1) {
+    conclusions.push_back(
+        fmt::format("At {}, the store accepts {}. n{} has sent that as leader, but n{} has already "
+                    "begun its work.",
+                    context.setup.text_of(cluster.now), cluster.connections->served_call(),
+                    cluster.late_writer, cluster.leaders()[0]));
+  }
   if (is_judged) conclusions.push_back(cluster.overlaps->bug->sentence);
   std::optional<Found> found = tracer.of_violation(context.setup.watched[property], conclusions);
   if (found && is_judged) describe_overlap(*cluster.overlaps->bug, tracer.faults, found->cause);

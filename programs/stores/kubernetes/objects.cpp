@@ -82,6 +82,15 @@ void Objects::put(const Target& target, json object) {
   write(whole, std::move(object));
 }
 
+void Objects::edit(const Target& target) {
+  if (!find(target)) return;
+  Stored next = get(target);
+  json& metadata = next.object["metadata"];
+  metadata["annotations"]["scrutineer/edit"] = std::to_string(revision_);
+  if (metadata.contains("generation")) metadata["generation"] = metadata.value("generation", 0) + 1;
+  commit(target, std::move(next));
+}
+
 json Objects::create(Target target, json object) {
   normalise(target.resource, object);
   json& metadata = object["metadata"];

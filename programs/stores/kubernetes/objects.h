@@ -36,6 +36,10 @@ class Objects {
   /// Adds an object that exists at the start, with its status.
   void put(const Target& target, json object);
 
+  /// Stands for a user's edit of the spec, whose meaning we do not know: only an annotation and the
+  /// generation change. Does nothing if the object is gone.
+  void edit(const Target& target);
+
   [[nodiscard]] const Stored& get(const Target& target) const;
   /// The object brings its name.
   json create(Target target, json object);

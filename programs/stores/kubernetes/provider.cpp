@@ -1,5 +1,7 @@
 #include "programs/stores/kubernetes/provider.h"
 
+#include <mutex>
+
 #include <fmt/format.h>
 
 #include "model/kit/condition.h"
@@ -12,10 +14,10 @@ namespace {
 
 class ApiServer final : public Store {
  public:
-  explicit ApiServer(const Options& options)
+  ApiServer(const Options& options, const json& own, std::span<const Manifest> manifests)
       : has_sockets_(options.use == Options::Use::sockets),
         calls_(options),
-        server_(json::parse(options.greeting).at("kubernetes"), options.explains) {}
+        server_(own, manifests, options.explains) {}
 
   json view() override {
     if (!has_sockets_) return calls_.view();
@@ -51,25 +53,45 @@ class ApiServer final : public Store {
 
 class ApiServers final : public Provider {
  public:
+  explicit ApiServers(std::filesystem::path folder) : folder_(std::move(folder)) {}
+
   std::unique_ptr<Store> start(const Options& options) override try {
-    return std::make_unique<ApiServer>(options);
+    const json own = json::parse(options.greeting).at("kubernetes");
+    return std::make_unique<ApiServer>(options, own, manifests_in(member_at(own, {"files"})));
   } catch (const json::exception& error) {
     throw kit::Refusal(
         fmt::format(R"(the node program's answer to hello is wrong: {}; accepted: "kubernetes": )"
-                    R"({{"objects": {{PATH: OBJECT}}, "epoch": NUMBER}})",
+                    R"({{"objects": {{PATH: OBJECT}}, "files": [PATH], "epoch": NUMBER}})",
                     printable(error.what())));
   }
 
   std::vector<std::string> assumptions(const Options& options) override {
     std::vector<std::string> all = {"only the nodes change objects, and no read is stale"};
+    if (json::parse(options.greeting).at("kubernetes").contains("files"))
+      all[0] = "no controller of Kubernetes runs, no webhook is called, and no read is stale";
     if (options.use == Options::Use::search)
       all.emplace_back("a stale version is refused, except that an orphan's may be accepted");
     return all;
   }
+
+ private:
+  // A definition may have megabytes, so it is read only once.
+  const std::vector<Manifest>& manifests_in(const json& files) {
+    const std::lock_guard lock(mutex_);
+    const std::string key = files.dump();
+    if (!manifests_.contains(key)) manifests_.emplace(key, read_manifests(folder_, files));
+    return manifests_[key];
+  }
+
+  std::filesystem::path folder_;
+  std::mutex mutex_;
+  std::map<std::string, std::vector<Manifest>> manifests_;
 };
 
 }  // namespace
 
-std::unique_ptr<Provider> make_provider() { return std::make_unique<ApiServers>(); }
+std::unique_ptr<Provider> make_provider(const std::filesystem::path& folder) {
+  return std::make_unique<ApiServers>(folder);
+}
 
 }  // namespace scrutineer::stores::kubernetes

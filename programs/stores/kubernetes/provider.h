@@ -6,6 +6,7 @@
 
 namespace scrutineer::stores::kubernetes {
 
-[[nodiscard]] std::unique_ptr<Provider> make_provider();
+/// The paths of the files with objects begin at `folder`.
+[[nodiscard]] std::unique_ptr<Provider> make_provider(const std::filesystem::path& folder);
 
 }  // namespace scrutineer::stores::kubernetes

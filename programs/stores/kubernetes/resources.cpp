@@ -116,10 +116,11 @@ json Rejection::status() const {
   return all;
 }
 
-const Resource* Resources::find(std::string_view api, std::string_view plural) const {
+const Resource* Resources::find(std::string_view api, std::string_view name,
+                                std::string Resource::* member) const {
   for (const std::vector<Resource>* list : {&built_in_resources(), &custom_}) {
     for (const Resource& one : *list) {
-      if (one.plural == plural && one.api == api) return &one;
+      if (one.*member == name && one.api == api) return &one;
     }
   }
   return nullptr;
@@ -140,6 +141,11 @@ std::optional<Target> Resources::target_of(std::string_view path) const {
                         ? *known
                         : Resource{core + api, plural, "", !target.space.empty(), false, true};
   return target;
+}
+
+std::optional<Resource> Resources::of_kind(std::string_view api, std::string_view kind) const {
+  const Resource* const found = find(api, kind, &Resource::kind);
+  return found == nullptr ? std::nullopt : std::optional(*found);
 }
 
 void Resources::add(const Resource& resource) {

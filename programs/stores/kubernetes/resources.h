@@ -58,6 +58,7 @@ class Resources {
  public:
   /// Returns nothing if the path names no objects. An unknown resource counts as a custom one.
   [[nodiscard]] std::optional<Target> target_of(std::string_view path) const;
+  [[nodiscard]] std::optional<Resource> of_kind(std::string_view api, std::string_view kind) const;
   /// Makes a custom resource known, unless it is already.
   void add(const Resource& resource);
   /// Adds what a CustomResourceDefinition defines.
@@ -66,7 +67,8 @@ class Resources {
   [[nodiscard]] json discovery(std::string_view path) const;
 
  private:
-  [[nodiscard]] const Resource* find(std::string_view api, std::string_view plural) const;
+  [[nodiscard]] const Resource* find(std::string_view api, std::string_view name,
+                                     std::string Resource::* member = &Resource::plural) const;
 
   std::vector<Resource> custom_;
 };

@@ -49,7 +49,7 @@ void require_readable(const json& object, const json& patch) {
 
 }  // namespace
 
-Server::Server(const json& options, bool explains)
+Server::Server(const json& options, std::span<const Manifest> manifests, bool explains)
     : epoch_(std::chrono::seconds(options.value("epoch", std::int64_t{1'800'000'000}))),
       explains_(explains) {
   objects_.now = epoch_;
@@ -68,7 +68,41 @@ Server::Server(const json& options, bool explains)
     }
     publish(ignored);
   }
+  for (const Manifest& one : manifests) {
+    add(one);
+    publish(ignored);
+  }
   has_written_lease_ = false;
+}
+
+void Server::add(const Manifest& manifest) try {
+  const json& object = manifest.object;
+  const std::string api = text_at(object, {"apiVersion"}), kind = text_at(object, {"kind"});
+  const std::optional<Resource> resource = resources_.of_kind(api, kind);
+  if (!resource) {
+    throw Rejection::bad_request(fmt::format(
+        "the API server has no kind '{}' in '{}'; also name the file that defines it", kind, api));
+  }
+  Target target{*resource, "", text_at(object, {"metadata", "name"})};
+  if (target.name.empty()) target.name = text_at(object, {"metadata", "generateName"}) + "1";
+  if (resource->is_namespaced) target.space = text_at(object, {"metadata", "namespace"});
+  if (resource->is_namespaced && target.space.empty()) target.space = "default";
+  objects_.put(target, object);
+  if (!resource->is_one_of("CustomResourceDefinition Lease Namespace")) edited_.push_back(target);
+} catch (const Rejection& rejection) {
+  throw kit::Refusal(fmt::format("an object in {} is wrong: {}", printable(manifest.file),
+                                 printable(rejection.what())));
+}
+
+// An edit comes with a node's call and needs no timer. So it costs nothing while the clocks jump,
+// and its reconcile is under way during the next calls about the lease.
+void Server::edit_next_object(Effects& effects) {
+  constexpr std::chrono::seconds pause{3};
+  if (edited_.empty() || objects_.now < next_edit_) return;
+  next_edit_ = objects_.now + pause;
+  const Target& target = edited_[edits_++ % edited_.size()];
+  objects_.edit(target);
+  for (const Change& change : std::exchange(objects_.changes, {})) history_.add(change, effects);
 }
 
 const Stored* Server::held_lock() const {
@@ -139,6 +173,7 @@ void Server::serve(const Call& call, Effects& effects) {
   output.closes = !request.keeps_alive;
   effects.outputs.push_back(std::move(output));
   publish(effects);
+  if (target && target->key() == lock_.key()) edit_next_object(effects);
 }
 
 Output Server::answer(const http::Request& request, Target target) {
@@ -235,6 +270,9 @@ void Server::publish(Effects& effects) {
                                 change.target.name);
     has_written_lease_ = has_written_lease_ || resource.is_one_of("Lease");
     if (change.after && !change.after->holder.empty()) lock_ = change.target;
+    const auto is_lock = [](const Version& one) { return one && !one->holder.empty(); };
+    effects.is_work |= !lock_.name.empty() && !resource.is_one_of("Lease Event") &&
+                       !is_lock(change.before) && !is_lock(change.after);
     history_.add(change, effects);
   }
 }

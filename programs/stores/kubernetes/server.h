@@ -1,7 +1,10 @@
 // The API server of Kubernetes, as a whole client sees it over HTTP.
 #pragma once
 
+#include <span>
+
 #include "programs/stores/kubernetes/history.h"
+#include "programs/stores/kubernetes/manifests.h"
 
 namespace scrutineer::stores::kubernetes {
 
@@ -9,7 +12,7 @@ namespace scrutineer::stores::kubernetes {
 class Server {
  public:
   /// `options` is the member "kubernetes" of the answer to hello.
-  Server(const json& options, bool explains);
+  Server(const json& options, std::span<const Manifest> manifests, bool explains);
 
   /// Returns the first lock that has a holder, or null.
   [[nodiscard]] const Stored* held_lock() const;
@@ -23,6 +26,8 @@ class Server {
   [[nodiscard]] std::optional<Time> next_timer() const;
 
  private:
+  void add(const Manifest& manifest);
+  void edit_next_object(Effects& effects);
   [[nodiscard]] Output answer(const http::Request& request, Target target);
   [[nodiscard]] Output list(const http::Request& request, const Target& target, const json& body);
   void publish(Effects& effects);
@@ -33,7 +38,10 @@ class Server {
   Resources resources_;
   Objects objects_;
   History history_;
-  Target lock_;  // This object has last got a holder.
+  Target lock_;                 // This object has last got a holder.
+  std::vector<Target> edited_;  // Somebody edits these objects in turn.
+  std::size_t edits_ = 0;
+  Time next_edit_{};
   unsigned overloads_ = 0;
   int bad_times_ = 0;
   bool has_written_lease_ = false;

@@ -18,6 +18,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation"
 
 	"scrutineer/datastore"
+	"scrutineer/jsonbuf"
 	"scrutineer/node"
 	"scrutineer/program"
 	"scrutineer/random"
@@ -36,6 +37,7 @@ func init() {
 		Name:       "Kubernetes",
 		NewBackend: func() datastore.Backend { return trialStore{} },
 		Prepare:    prepare,
+		Describe:   describe,
 		Remembers:  true,
 		CallsLead:  true,
 		Reads:      []string{"Get"},
@@ -61,6 +63,13 @@ func prepare(options datastore.Options) {
 		sched.Refuse("a Lease of Kubernetes has no fencing; leave out Lease and Protected")
 	}
 	node.IsInContainer = true
+}
+
+func describe(options datastore.Options) jsonbuf.Object {
+	if options.Objects == nil {
+		return jsonbuf.Object{}
+	}
+	return jsonbuf.Object{"files": options.Objects}
 }
 
 // Leases is the client for the Leases of one namespace.

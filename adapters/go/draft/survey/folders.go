@@ -5,6 +5,7 @@ package survey
 import (
 	"go/ast"
 	"go/token"
+	"os"
 	"path"
 	"path/filepath"
 	"regexp"
@@ -151,6 +152,19 @@ func (p *Project) ProgramsThatCall(library, function string) (all []*Folder) {
 	}
 	sort.SliceStable(all, func(i, j int) bool { return rank(all[i]) < rank(all[j]) })
 	return all
+}
+
+// SourceOf returns the text of a program's files, with those of the project's packages that it needs.
+func (p *Project) SourceOf(program *Folder) string {
+	imported, text := map[*Folder]bool{}, strings.Builder{}
+	p.addImports(program, imported)
+	for _, name := range p.FilesWith(".go") {
+		if !strings.HasSuffix(name, "_test.go") && imported[p.folderAt(filepath.Dir(name))] {
+			content, _ := os.ReadFile(name) // The build reports a file that it cannot read.
+			text.Write(content)
+		}
+	}
+	return text.String()
 }
 
 // isServerOf reports whether a program sets up the server through which the election's peers talk.

@@ -51,6 +51,8 @@ type Project struct {
 	NamesClient bool
 	// NoSearch says why the build with patched clients has failed, if this one replaces it.
 	NoSearch string
+	// IsOperator is set if the code makes a manager of controller-runtime, on our API server.
+	IsOperator bool
 	// IsForDraft is set if the package is read to draft its adapter.
 	IsForDraft bool
 
@@ -110,6 +112,9 @@ func (p *Project) ReadPackages(all []*ListedPackage) {
 	p.layOut(all)
 	named := append(p.namedPackages(advice.RewriteDirective, requests), p.Remedies.Rewritten...)
 	loggers.Declared = p.namedPackages(loggerDirective, requests)
+	if requests.stores["Kubernetes"] {
+		p.noteOperator(root)
+	}
 	if requests.viewsRaft {
 		p.chooseRaft(requests.stores)
 	} else if p.HasWholeClients {
@@ -203,7 +208,9 @@ func (p *Project) add(one *ListedPackage, isRewritten bool) {
 		return
 	}
 	source := &SourcePackage{ListedPackage: one, ShortFolder: filepath.Base(one.Dir) + "/"}
-	if p.Client.Name == patch.Raft.Name && p.Client.Patches[one.Path] != nil {
+	if p.IsOperator && p.IsWholeClient(one) { // No name may depend on the project's other packages.
+		source.ShortFolder = one.Path[strings.Index(one.Path, "/")+1:] + "/"
+	} else if p.Client.Name == patch.Raft.Name && p.Client.Patches[one.Path] != nil {
 		source.ShortFolder = strings.TrimPrefix(one.Path, "github.com/") + "/" // It may be "v2@v2.3.1/".
 	}
 	for _, other := range p.Packages {

@@ -75,7 +75,7 @@ func (p *Project) trim(one *ListedPackage) (isChanged bool) {
 			isChanged = true
 			continue
 		} else if c.StubReason != nil && c.StubReason(one.Path, f.Name) != "" {
-			stub := patch.Stub{Reason: c.StubReason(one.Path, f.Name),
+			stub := patch.Stub{Reason: c.StubReason(one.Path, f.Name), KeptMethods: c.KeptMethods,
 				KeepsOnlyTypes: isUnused && c.IsRemovable(one.Path, f.Name)}
 			f.Text, isChanged = p.stubbedText(one, f, stub), true
 		}

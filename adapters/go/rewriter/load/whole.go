@@ -17,16 +17,8 @@ import (
 // chooseWholeClient sets p.Client. If the code imports none of the store's known libraries, each
 // module that dials counts as its client.
 func (p *Project) chooseWholeClient(stores map[string]bool, root *ListedPackage) {
-	var own strings.Builder
-	for _, one := range p.Listed {
-		if !one.Standard && isOwn(one, root) {
-			for _, f := range one.readGoFiles() {
-				own.WriteString(f.Text)
-			}
-		}
-	}
 	for _, name := range lists.SortedKeys(stores) {
-		if c := patch.Whole(name, own.String()); c != nil {
+		if c := patch.Whole(name, p.ownCode(root), p.IsOperator); c != nil {
 			p.Client = *c
 		}
 	}
@@ -47,6 +39,40 @@ func (p *Project) chooseWholeClient(stores map[string]bool, root *ListedPackage)
 		p.AddCompilerFlags(pattern, "-N -l")
 	}
 	p.prepareClient()
+}
+
+var (
+	makesManager = regexp.MustCompile(`\.NewManager\(|manager\.New\(`)
+	namesObjects = regexp.MustCompile(`StoreOptions\{[^}]*Objects:`)
+)
+
+// noteOperator sets p.IsOperator, and then fails unless the build has whole clients. A service may
+// have a manager beside an elector of its own, which a search can run.
+func (p *Project) noteOperator(root *ListedPackage) {
+	if p.Listed[patch.Manager] == nil {
+		return
+	}
+	own := p.ownCode(root)
+	if !namesObjects.MatchString(own) &&
+		(!makesManager.MatchString(own) || strings.Contains(own, `/tools/leaderelection"`)) {
+		return
+	}
+	p.IsOperator, p.NamesClient = true, true
+	if p.NoSearch = "no search runs the caches of controller-runtime's manager"; !p.HasWholeClients {
+		try.Fail("%s", p.NoSearch)
+	}
+}
+
+func (p *Project) ownCode(root *ListedPackage) string {
+	var own strings.Builder
+	for _, one := range p.Listed {
+		if !one.Standard && isOwn(one, root) {
+			for _, f := range one.readGoFiles() {
+				own.WriteString(f.Text)
+			}
+		}
+	}
+	return own.String()
 }
 
 // IsWholeClient reports whether the package is rewritten as a part of a whole client.

@@ -40,7 +40,7 @@ func kubernetesClient() *Client {
 		Dropped: []string{clientGo + "tools/leaderelection/leasecandidate.go"},
 		Rewritten: []string{clientGo + "tools/leaderelection/...", clientGo + "util/retry",
 			machinery + "util/wait", "k8s.io/utils/clock", clientGo + "util/workqueue",
-			machinery + "util/clock", "sigs.k8s.io/controller-runtime/pkg/manager/signals"},
+			machinery + "util/clock", Manager + "/signals"},
 		Patches: kubernetesPatches,
 		Refused: map[string]string{
 			leaseTypes + ".AcquireTime": notStored, resourceLock + ".AcquireTime": notStored,

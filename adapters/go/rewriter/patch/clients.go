@@ -69,6 +69,8 @@ type Client struct {
 	NotRewritten []string
 	// StubReason returns the Stub.Reason for a file, or "" if the file keeps its function bodies.
 	StubReason func(importPath, file string) string
+	// KeptMethods names the methods that keep their bodies in a stubbed file.
+	KeptMethods string
 	// IsRemovable reports whether a stubbed file may lose its functions altogether. It loses them
 	// only if all importers of its package are in Generated.
 	IsRemovable func(importPath, file string) bool

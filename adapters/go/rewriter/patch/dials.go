@@ -31,8 +31,7 @@ var dialers = map[string]dialer{
 	"github.com/hashicorp/consul/api":   {"(*Client).doRequest", "Consul", ""},
 	"github.com/go-zookeeper/zk":        {"Connect", "ZooKeeper", ""},
 	"github.com/samuel/go-zookeeper/zk": {"Connect", "ZooKeeper", ""},
-
-	"sigs.k8s.io/controller-runtime/pkg/manager": {"New", "Kubernetes for its cache", ""},
+	Manager:                             {"New", "Kubernetes", "Kubernetes"},
 }
 
 // refusalStatement returns a panic that the runtime recognises as a refusal. It adds the import

@@ -20,6 +20,7 @@ import (
 type Stub struct {
 	Reason         string // The file's functions refuse to run with this message.
 	KeepsOnlyTypes bool   // No code uses the file's functions and variables, so they are removed.
+	KeptMethods    string // The methods with these names keep their bodies.
 }
 
 type stubber struct {
@@ -63,9 +64,11 @@ func embedsGeneric(spec *ast.TypeSpec) bool {
 
 // refuseCalls replaces each function's body by a refusal, unless the file's initialisation needs
 // it.
-func (s *stubber) refuseCalls(parsed *ast.File, why string) {
+func (s *stubber) refuseCalls(parsed *ast.File, stub Stub) {
 	for _, one := range query.FunctionsIn(parsed) {
-		s.functions[query.DeclaredName(one)] = one
+		if !query.HasName(stub.KeptMethods, one.Name.Name) {
+			s.functions[query.DeclaredName(one)] = one
+		}
 	}
 	ast.Inspect(parsed, func(n ast.Node) bool {
 		function, isFunction := n.(*ast.FuncDecl)
@@ -76,9 +79,14 @@ func (s *stubber) refuseCalls(parsed *ast.File, why string) {
 		}
 		return !isFunction
 	})
+	for _, one := range query.FunctionsIn(parsed) {
+		if query.HasName(stub.KeptMethods, one.Name.Name) {
+			ast.Inspect(one.Body, s.keepCalled)
+		}
+	}
 	for _, one := range s.functions {
 		if s.edits[one.Body] = emptyClient(one); s.edits[one.Body] == "" {
-			s.edits[one.Body] = "{ " + refusalStatement(why, parsed, s.edits) + " }"
+			s.edits[one.Body] = "{ " + refusalStatement(stub.Reason, parsed, s.edits) + " }"
 		}
 	}
 }
@@ -116,7 +124,7 @@ func (stub Stub) Apply(f File, nameOfPackage func(importPath string) string) str
 	if stub.KeepsOnlyTypes {
 		s.keepTypes(parsed)
 	} else {
-		s.refuseCalls(parsed, stub.Reason)
+		s.refuseCalls(parsed, stub)
 	}
 	s.dropUnusedImports(parsed, nameOfPackage)
 	return edited(f.Text, s.edits)

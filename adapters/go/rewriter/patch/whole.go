@@ -14,7 +14,7 @@ import (
 
 // Whole returns the description of a store's clients, or nil. `ownCode` is the text of the user's
 // packages.
-func Whole(store, ownCode string) *Client {
+func Whole(store, ownCode string, isOperator bool) *Client {
 	c := &Client{Name: store, Patches: map[string][]Patch{}}
 	switch store {
 	case "Redis":
@@ -38,7 +38,9 @@ func Whole(store, ownCode string) *Client {
 		c.Patches[puddle] = puddlePatches[:1]
 		c.Patches[CopyOfSQL] = []Patch{scanContextPatch}
 	case "Kubernetes":
-		c = wholeKubernetes(ownCode)
+		if c = wholeKubernetes(ownCode); isOperator {
+			c.addManager()
+		}
 	default:
 		return nil
 	}
@@ -54,6 +56,11 @@ func IsRedisLock(importPath string) bool { return importpath.MatchesAny(importPa
 
 var usesWatches = regexp.MustCompile(`\.Watch\(|client-go/(informers|tools/(cache|watch))`)
 
+var watchers = []string{machinery + "watch", machinery + "util/cache", "k8s.io/utils/trace",
+	clientGo + "informers", clientGo + "tools/cache/...", clientGo + "tools/pager",
+	clientGo + "tools/watch", clientGo + "dynamic/dynamicinformer",
+	clientGo + "metadata/metadatainformer"}
+
 // wholeKubernetes keeps the stubs of all resources that the code does not mention, so that both
 // builds share most of their compiled packages. Its patches only give the node a cluster, drop
 // events, and tell sim.Leads and the reports what the elector does.
@@ -63,9 +70,7 @@ func wholeKubernetes(ownCode string) *Client {
 	c.Rewritten = append(c.Rewritten, clientGo+"rest", clientGo+"transport",
 		clientGo+"util/flowcontrol", clientGo+"util/connrotation")
 	if usesWatches.MatchString(ownCode) {
-		c.Rewritten = append(c.Rewritten, machinery+"watch", machinery+"util/cache",
-			"k8s.io/utils/trace", clientGo+"informers", clientGo+"tools/cache/...",
-			clientGo+"tools/pager", clientGo+"tools/watch")
+		c.Rewritten = append(c.Rewritten, watchers...)
 	}
 	patches := map[string][]Patch{clientGo + "tools/leaderelection": {
 		{File: "kubernetes/whole/leaderelection.go", Replaces: "NewLeaderElector"},

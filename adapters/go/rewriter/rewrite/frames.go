@@ -81,13 +81,17 @@ func (r *rewriter) site(at token.Pos, variables []types.Object, more string,
 		add("("+one.label+")", one.text, false)
 	}
 	where := r.ShortPlace(r.source, at)
+	order := r.siteCount + 1
+	if r.IsOperator && r.IsWholeClient(r.source.ListedPackage) {
+		order = 1 // Projects share the compiled library only if its text is the same in all.
+	}
 	r.siteCount++
 	if r.sitesPerLine[where]++; r.sitesPerLine[where] > 1 {
 		more += fmt.Sprintf(", Name: %q", fmt.Sprint(where, "#", r.sitesPerLine[where]))
 	}
 	r.sites = append(r.sites, fmt.Sprintf(
 		"{Where: %q, Order: %d, Key: %d, Names: []__program.Name{%s}%s}",
-		where, r.siteCount, r.siteKey(at), strings.Join(names, ", "), more))
+		where, order, r.siteKey(at), strings.Join(names, ", "), more))
 	return strings.Join(arguments, ", ")
 }
 
@@ -114,6 +118,9 @@ func (r *rewriter) siteKey(at token.Pos) uint32 {
 	}
 	file := r.Fset.File(at)
 	name += " " + string(leadingName.FindSubmatch(r.Texts[file][file.Offset(at):])[1])
+	if r.IsOperator {
+		name = r.source.Path + name
+	}
 	r.sitesPerName[name]++
 	hash := fnv.New32a()
 	fmt.Fprint(hash, name, " ", r.sitesPerName[name])

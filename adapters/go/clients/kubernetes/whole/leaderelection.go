@@ -17,6 +17,11 @@ func NewLeaderElector(config LeaderElectionConfig) (*LeaderElector, error) {
 	return real_NewLeaderElector(config)
 }
 
+// SimNewElector serves controller-runtime, whose runnables show who leads.
+func SimNewElector(config LeaderElectionConfig) (*LeaderElector, error) {
+	return real_NewLeaderElector(config)
+}
+
 func simNoteRelease() {
 	trail.Say("ReleaseOnCancel makes client-go try to free the Lease, and it does not wait " +
 		"for the leader's work to stop first")

@@ -1,0 +1,166 @@
+// This file drafts the adapter of an operator on controller-runtime. Its own main runs, and the
+// runtime knows what the leader's work is, so the draft needs no types and no compilation.
+
+package draft
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"regexp"
+	"sort"
+	"strings"
+
+	"scrutineer/draft/survey"
+	"scrutineer/lists"
+	"scrutineer/rewriter/patch"
+	"scrutineer/rewriter/try"
+	"scrutineer/rewriter/workspace"
+)
+
+var (
+	electsByItself = regexp.MustCompile(`leaderelection\.(RunOrDie|NewLeaderElector)\(`)
+	electionFlag   = regexp.MustCompile(`Bool\w*\([^"\n]*\s*"([\w.-]*leader[-_.]?elect(?:ion)?)"`)
+	deployedFlag   = regexp.MustCompile(`- "?--([\w.-]*leader-?elect(?:ion)?)\b[^-]`)
+	// A Deployment gives its Pod's name and namespace to these variables.
+	podVariable = regexp.MustCompile(`- name: "?(\w+)"?\s+valueFrom:\s+fieldRef:\s+` +
+		`(?:apiVersion: v1\s+)?fieldPath: "?metadata\.(name|namespace)\b`)
+	kindOfObject = regexp.MustCompile(`(?m)^kind: *"?(\w+)`)
+	definedKind  = regexp.MustCompile(`(?m)^  names:\s*\n(?:    .*\n)*?    kind: *"?(\w+)`)
+)
+
+// operators returns the programs that leave their election to a manager, the likeliest first.
+func (r *request) operators(name string) (all []*survey.Folder) {
+	named, _ := r.project.Find(name)
+	for _, one := range append(r.project.ProgramsThatCall(patch.ControllerRuntime, "NewManager"),
+		r.project.ProgramsThatCall(patch.Manager, "New")...) {
+		source := r.project.SourceOf(one)
+		if (name == "" || one == named) && !lists.Has(all, one) &&
+			strings.Contains(source, "LeaderElection") && !electsByItself.MatchString(source) {
+			all = append(all, one)
+		}
+	}
+	return all
+}
+
+func (r *request) answerForOperator(programs []*survey.Folder) Answer {
+	chosen := programs[0]
+	for _, one := range programs {
+		if hasAdapter(one.Dir) {
+			chosen = one
+		}
+	}
+	folder := r.typed(chosen.Dir)
+	a := Answer{Path: filepath.Join(folder, adapterFile), Editor: editorSettings(r.open(folder)),
+		Candidates: []Candidate{}, Drafts: []Variant{}}
+	if hasAdapter(chosen.Dir) {
+		return a
+	}
+	for _, one := range programs {
+		a.Candidates = append(a.Candidates, r.candidateAt(one.Dir, "a manager of controller-runtime"))
+	}
+	a.Drafts = append(a.Drafts, variantOf(r.operatorText(chosen)))
+	return a
+}
+
+type manifest struct{ path, text string }
+
+// manifests returns the project's YAML files. Kubebuilder's own folders come first.
+func (r *request) manifests() (all []manifest) {
+	for _, name := range append(r.project.FilesWith(".yaml"), r.project.FilesWith(".yml")...) {
+		content, _ := os.ReadFile(name) // A file that cannot be read has no objects.
+		all = append(all, manifest{name, strings.ReplaceAll(string(content), "\r", "")})
+	}
+	rank := func(m manifest) int {
+		return len(m.path) - pointsIf(matches(`.*/config/(crd/bases|samples)/.*`, m.path), 1000)
+	}
+	sort.SliceStable(all, func(i, j int) bool { return rank(all[i]) < rank(all[j]) })
+	return all
+}
+
+var templateLine = regexp.MustCompile(`(?m)^\s*([\w-]+: *"?|- )?\{\{`)
+
+// objectFiles returns a file that defines each custom kind, and then one with a sample of each.
+func objectFiles(all []manifest) (files []string) {
+	isDefined, hasSample := map[string]bool{}, map[string]bool{}
+	for _, one := range all {
+		for _, match := range definedKind.FindAllStringSubmatch(one.text, -1) {
+			if !isDefined[match[1]] && strings.Contains(one.text, "kind: CustomResourceDefinition") &&
+				!strings.Contains(one.path, "/templates/") {
+				isDefined[match[1]], files = true, lists.WithLast(files, one.path)
+			}
+		}
+	}
+	for _, one := range all {
+		for _, match := range kindOfObject.FindAllStringSubmatch(one.text, -1) {
+			if isDefined[match[1]] && !hasSample[match[1]] && !templateLine.MatchString(one.text) {
+				hasSample[match[1]], files = true, lists.WithLast(files, one.path)
+			}
+		}
+	}
+	return files
+}
+
+// deployment returns the statements that give a node its flags and variables.
+func deployment(source string, all []manifest) string {
+	flag, variables := electionFlag.FindStringSubmatch(source), map[string]string{}
+	for _, one := range all {
+		if flag == nil {
+			flag = deployedFlag.FindStringSubmatch(one.text)
+		}
+		for _, match := range podVariable.FindAllStringSubmatch(one.text, -1) {
+			if strings.Contains(source, `"`+match[1]+`"`) {
+				variables[match[1]] = match[2]
+			}
+		}
+	}
+	text := ofStart.untilTried("the manager elects without a flag") +
+		"\n// Add the flags and the variables of your deployment here.\nos.Args = []string{\"manager\"}\n"
+	if flag != nil {
+		text = fmt.Sprintf("%s\n// Add the flags and the variables of your deployment here.\n"+
+			"os.Args = []string{\"manager\", %q}\n", ofStart.guess("your deployment switches the "+
+			"election on with --%s, and keeps the default times", flag[1]), "--"+flag[1])
+	}
+	for _, name := range lists.SortedKeys(variables) {
+		if variables[name] == "name" {
+			text += fmt.Sprintf("if host, err := os.Hostname(); err == nil {\nos.Setenv(%q, host)\n}\n",
+				name)
+		} else {
+			text += fmt.Sprintf("os.Setenv(%q, \"default\")\n", name)
+		}
+	}
+	return text
+}
+
+func (r *request) operatorText(program *survey.Folder) string {
+	all, objects := r.manifests(), ""
+	for _, one := range objectFiles(all) {
+		objects += fmt.Sprintf("%q,\n", try.Must(filepath.Rel(program.Dir, one)))
+	}
+	return fmt.Sprintf(`//go:build %s
+
+package main
+
+import (
+"os"
+
+"scrutineer/sim"
+)
+
+func scrutineer() {
+// These files have the definitions and the objects that the operator reconciles.
+sim.UseKubernetes(sim.StoreOptions{Objects: []string{
+%s}})
+// An operator exits when it loses its Lease or cannot start, and Kubernetes restarts it.
+sim.MayExit()
+sim.BeforeInit(func(h sim.Host) {
+%s})
+sim.Main(%q, func(h sim.Host) sim.Node {
+go main()
+// A node leads while its manager runs a controller or a runnable that needs the election.
+return sim.Node{View: func() sim.Object { return sim.Object{"role": sim.Role(sim.Leads())} }}
+})
+}
+`, workspace.BuildTag, objects, deployment(r.project.SourceOf(program), all),
+		filepath.Base(r.project.Dir))
+}
