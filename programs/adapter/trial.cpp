@@ -89,6 +89,7 @@ class TrialRun {
   // With a wrong list of peers, each node leads alone. That shows only after its own timeout.
   [[nodiscard]] bool is_settled() const {
     return election_ && cluster_.sent() > 0 && cluster_.now >= 3 * election_->time &&
+           (!cluster_.connections || cluster_.now >= election_->time + std::chrono::seconds(1)) &&
            cluster_.requests >= election_->requests + requests_after_election;
   }
 
@@ -99,6 +100,8 @@ class TrialRun {
       return {is_silent ? Stage::refused : Stage::refused_late, cluster_.void_reason};
     if (!cluster_.void_reason.empty())
       return {Stage::unheard, cluster_.void_reason, {}, {link, "peers", "start"}};
+    if (election_ && cluster_.now < 10 * setup_.tick() && !cluster_.crash_loop().empty())
+      return {Stage::panicked, cluster_.crash_loop(), {}, {"start", link}};
     for (ServerId i = 1; i <= setup_.servers; ++i) {
       if (cluster_[i].panic.empty()) continue;
       return {is_silent ? Stage::silent : Stage::panicked,

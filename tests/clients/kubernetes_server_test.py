@@ -8,7 +8,7 @@ import unittest
 import kubernetes_calls
 from driver import STORE_PROGRAM
 from kubernetes_requests import RECORDED_SEEDS, Sequence, Server, lines_of, real_server
-from running import only_with_all
+from running import folder_of, only_with_all
 
 LEASES = "/apis/coordination.k8s.io/v1/namespaces/default/leases"
 RECORD = "control-plane.alpha.kubernetes.io/leader"
@@ -19,6 +19,11 @@ IN_PROTOBUF = [True] * 6 + [
 FIRST_CALLS = ["34", "1", ["v1"], [{"groupVersion": "coordination.k8s.io/v1", "version": "v1"}],
                "v1", "endpoints Endpoints True 8", "nodes Node False 8", "leases Lease True 8",
                "locks/status Lock True 3", 201, 400, 400, 400]
+OBJECTS = pathlib.Path(__file__).with_name("kubernetes") / "objects.yaml"
+CHORES = "/apis/example.org/v1/namespaces/default/chores"
+DEFAULTED = {"count": 3, "limits": {"cpu": "1"}, "steps": [{"tries": 2}, {"tries": 5}],
+             "byName": {"a": {"runs": True, "tries": 1}, "b": {"runs": True, "tries": 7}},
+             "version": "1.10", "share": 0.5, "mode": "fast"}
 
 
 @contextlib.contextmanager
@@ -79,6 +84,53 @@ def calls_in_protobuf(server):
     watch = send("GET", LEASES + "?watch=1&resourceVersion=0&fieldSelector=metadata.name%3Dbytes")
     event = watch.read(int.from_bytes(watch.read(4)))
     return [*seen, watch.headers["Content-Type"], event.startswith(field(1, "ADDED"))]
+
+
+def defaulted_spec(server):
+    """Returns the spec of the sample in objects.yaml, as the server shows it."""
+    return server.ask("GET", CHORES + "/first")[1]["spec"]
+
+
+class Files(unittest.TestCase):
+    def served(self, text):
+        file = folder_of(self) / "objects.yaml"
+        file.write_bytes(text)
+        port, command = self.enterContext(our_server(files=[str(file.parent)]))
+        server = Server(port)
+        self.addCleanup(server.link.close)
+        return server, command
+
+    def test_a_sample_gets_its_defaults_however_it_is_saved(self):
+        text = OBJECTS.read_bytes()
+        for saved in text, b"\xef\xbb\xbf" + text.replace(b"\n", b"\r\n"):
+            self.assertEqual(defaulted_spec(self.served(saved)[0]), DEFAULTED)
+
+    def test_a_sample_is_edited_while_nodes_poll_their_lease(self):
+        server, command = self.served(OBJECTS.read_bytes())
+        server.ask("POST", LEASES, {"metadata": {"name": "a"}, "spec": {"holderIdentity": "n1"}})
+        generations = []
+        for _ in range(5):
+            server.ask("GET", LEASES + "/a")
+            generations.append(server.ask("GET", CHORES + "/first")[1]["metadata"]["generation"])
+            command("advance 2000000")
+        self.assertEqual(generations, [2, 2, 3, 3, 4])
+        self.assertEqual(defaulted_spec(server), DEFAULTED)
+
+    @only_with_all
+    def test_a_real_server_adds_the_same_defaults(self):
+        kubernetes_calls.provide_server(self)
+        real = real_server(*self.enterContext(kubernetes_calls.api_server())[1:])
+        self.addCleanup(real.link.close)
+        paths = "/apis/apiextensions.k8s.io/v1/customresourcedefinitions", CHORES
+        for path, text in zip(paths, OBJECTS.read_bytes().split(b"---\n")):
+            status = 404
+            while status == 404:  # The server needs a moment to serve a new kind.
+                real.link.request("POST", path, text, {"Authorization": "Bearer test",
+                                                       "Content-Type": "application/yaml"})
+                reply = real.link.getresponse()
+                status, body = reply.status, reply.read()
+            self.assertEqual(status, 201, body)
+        self.assertEqual(defaulted_spec(real), DEFAULTED)
 
 
 class ApiServer(unittest.TestCase):

@@ -9,7 +9,7 @@ import sys
 import unittest
 
 from client_project import CACHE
-from running import expect, run
+from running import ROOT, expect, run
 
 CASES = pathlib.Path(__file__).resolve().parent / "museum"
 # With ReleaseOnCancel, client-go tries to free its Lease before it reports the loss.
@@ -22,6 +22,8 @@ IN_READ = "recovers/a-stop-leaves-the-lease-behind"
 def modules_of(library, version):
     if library == "client-go":
         return [f"k8s.io/{one} v{version}" for one in ("api", "apimachinery", "client-go")]
+    if library == "controller-runtime":
+        return [f"sigs.k8s.io/controller-runtime v{version}"]
     if library == "raft":
         return [f"github.com/hashicorp/raft v{version}",
                 "github.com/hashicorp/raft-boltdb v0.0.0-20220329195025-15018e9b97e0"]
@@ -33,6 +35,8 @@ def project_with(library, version):
     folder = CACHE / "museum" / library
     shutil.rmtree(folder, ignore_errors=True)
     shutil.copytree(CASES / library, folder, ignore=shutil.ignore_patterns(f"v[!{version[0]}].go"))
+    if library == "controller-runtime":
+        shutil.copytree(ROOT / "examples/go/operator", folder, dirs_exist_ok=True)
     required = "\n".join(modules_of(library, version))
     (folder / "go.mod").write_text(f"module museum\n\ngo 1.21\n\nrequire (\n{required}\n)\n")
     subprocess.run(["go", "list", "-mod=mod", "-deps", "."], cwd=folder, check=True,
@@ -72,6 +76,12 @@ class Go(unittest.TestCase):
 
     def test_client_go_500bfe00c(self):
         self.pair("client-go", "0.33.13", "0.34.0", IN_WRITE, [LATE_LOSS, TAKES_AWAY])
+
+    def test_controller_runtime_d0c20b43(self):
+        self.pair("controller-runtime", "0.17.2", "0.17.3", "a-node-leads-without-the-lease")
+
+    def test_controller_runtime_5bf58741(self):
+        self.pair("controller-runtime", "0.19.2", "0.19.3", "one call without an answer now deposes")
 
     def test_raft_656e6c0(self):
         self.pair("raft", "1.3.2", "1.3.3", "no member now stands for election")

@@ -31,6 +31,7 @@ pinned=$here/${3%%_*}
 case $3 in
   raft) pinned=$here/../../examples/go/kv ;;
   museum) pinned=$here/kubernetes ;;
+  operator) pinned=$here/../../examples/go/operator ;;
   grpc) pinned=$here/grpc ;;
   postgres*) pinned=$here/postgres ;;
 esac

@@ -9,6 +9,7 @@ import (
 	"path/filepath"
 	"regexp"
 	"sort"
+	"strconv"
 	"strings"
 
 	"scrutineer/draft/survey"
@@ -101,6 +102,18 @@ func objectFiles(all []manifest) (files []string) {
 	return files
 }
 
+// subcommands returns the words that a container gets before its flags, if this flag is among those.
+func subcommands(flag string, all []manifest) []string {
+	words := regexp.MustCompile(`args:\s+((?:- [a-z][\w-]*\s+)*)(?:- "?--.*\s+)*?- "?--` +
+		regexp.QuoteMeta(flag))
+	for _, one := range all {
+		if match := words.FindStringSubmatch(one.text); match != nil {
+			return strings.Fields(strings.ReplaceAll(match[1], "- ", ""))
+		}
+	}
+	return nil
+}
+
 // deployment returns the statements that give a node its flags and variables.
 func deployment(source string, all []manifest) string {
 	flag, variables := electionFlag.FindStringSubmatch(source), map[string]string{}
@@ -114,13 +127,16 @@ func deployment(source string, all []manifest) string {
 			}
 		}
 	}
-	text := ofStart.untilTried("the manager elects without a flag") +
-		"\n// Add the flags and the variables of your deployment here.\nos.Args = []string{\"manager\"}\n"
+	words, guess := []string{`"manager"`}, ofStart.untilTried("the manager elects without a flag")
 	if flag != nil {
-		text = fmt.Sprintf("%s\n// Add the flags and the variables of your deployment here.\n"+
-			"os.Args = []string{\"manager\", %q}\n", ofStart.guess("your deployment switches the "+
-			"election on with --%s, and keeps the default times", flag[1]), "--"+flag[1])
+		for _, word := range append(subcommands(flag[1], all), "--"+flag[1]) {
+			words = append(words, strconv.Quote(word))
+		}
+		guess = ofStart.guess("your deployment switches the election on with --%s, and keeps the "+
+			"default times", flag[1])
 	}
+	text := fmt.Sprintf("%s\n// Add the flags and the variables of your deployment here.\n"+
+		"os.Args = []string{%s}\n", guess, commas(words))
 	for _, name := range lists.SortedKeys(variables) {
 		if variables[name] == "name" {
 			text += fmt.Sprintf("if host, err := os.Hostname(); err == nil {\nos.Setenv(%q, host)\n}\n",

@@ -9,6 +9,7 @@ import (
 	"net"
 	"os"
 	"strconv"
+	"strings"
 	"syscall"
 	"time"
 
@@ -30,6 +31,14 @@ type storeSockets struct {
 
 // IsStore reports whether a dial to this address reaches the store.
 func IsStore(address string) bool { return program.Build.HasWholeClients && !IsNode(address) }
+
+// StorePrefix, if set, begins the store's address. Nobody listens at any other one.
+var StorePrefix string
+
+// IsNobody reports whether each dial to this address of the store's network is refused.
+func IsNobody(address string) bool {
+	return IsStore(address) && !strings.HasPrefix(address, StorePrefix)
+}
 
 func (s *Stream) isToStore() bool { return s.peer == storeIndex }
 
@@ -72,6 +81,9 @@ func ConnectToStore(ctx context.Context, address string, keepAlive time.Duration
 		Remote: &net.TCPAddr{IP: net.ParseIP(host), Port: port}, isDialling: true}
 	if s.Remote.IP == nil {
 		s.Remote.IP = StoreIP
+	}
+	if IsNobody(address) {
+		return s, os.NewSyscallError("connect", syscall.ECONNREFUSED)
 	}
 	// A client may give up on a slow store without any error of a socket.
 	node.Current.HasStartMetFailure = !live.starter.HasEnded()

@@ -400,6 +400,13 @@ void Cluster::hear_replies(ServerId i, const std::vector<node::ClientReply>& rep
   throw kit::Refusal(fault.what());
 }
 
+std::string Cluster::crash_loop() const {
+  for (ServerId i = 1; i <= setup.servers; ++i) {
+    if (!connections || (*this)[i].last_exit.empty()) return "";
+  }
+  return "even without faults, each node exits: " + (*this)[1].last_exit;
+}
+
 void Cluster::post(const Step& step, std::string_view text) {
   const std::vector<std::string_view> members = parts_of(text);
   const auto number = [&](std::string_view name) {

@@ -141,6 +141,9 @@ class Cluster {
   [[nodiscard]] const Party& operator[](ServerId i) const { return parties_[at(i)]; }
   [[nodiscard]] bool leads(ServerId i) const { return statuses[at(i)].leads(); }
   [[nodiscard]] std::vector<ServerId> leaders() const;
+  /// Returns a sentence if each node with a whole client has exited, or else "". Early in a run
+  /// without faults, that means that the adapter lacks something.
+  [[nodiscard]] std::string crash_loop() const;
   [[nodiscard]] std::uint64_t top_term() const;
   [[nodiscard]] bool is_within_bounds() const { return is_within_bounds_; }
   /// Returns whether `events` and `steps` have all that has happened.

@@ -178,6 +178,7 @@ std::string Connections::receive(int id) {
            connection.down[0].kind == kind && connection.down[0].due <= now_ &&
            !connection.down[0].failure);
   if (kind == Segment::Kind::open) link.has_failed_dial = false;
+  if (kind == Segment::Kind::data && link.unconfirmed == id) link.unconfirmed = 0;
   connection.has_node = kind <= Segment::Kind::data;
   std::string request =
       fmt::format(R"({{"type":"socket","socket":{},"event":"{}","data":"{}")", connection.socket,
@@ -366,10 +367,23 @@ void Connections::arrive(int id, bool may_stall) {
     const Time stall_time = std::max(std::min(most, setup_.tick() / 2), 8 * usual_latency);
     store_->serve({id, connection.node, connection.address, bytes, segment.grant,
                    segment.is_rejected && may_reject, may_stall, stall_time});
-    if (store_->effects.is_work && segment.is_of_leader) writing_leader = connection.node;
+    note_effects(connection, segment);
     if (!connection.has_node && segment.is_troubled) ++faults_[Fault::orphan];
   }
   collect_outputs();
+}
+
+// If a renewal loses its reply, its repetition may change nothing. The node then hears late of the
+// first one, exactly as after a slow reply.
+void Connections::note_effects(const Connection& connection, const Segment& request) {
+  stores::Effects& effects = store_->effects;
+  Link& link = links_[at(connection.node)];
+  if (effects.is_work && request.is_of_leader) writing_leader = connection.node;
+  has_seen_work |= effects.is_work;
+  if (std::exchange(effects.is_repeat, false) && std::exchange(link.unconfirmed, 0) != 0)
+    link.slowest_call = std::max(link.slowest_call, now_ - link.written_at);
+  if (!effects.is_work && !effects.written.empty())
+    std::tie(link.unconfirmed, link.written_at) = std::pair(connection.id, now_);
 }
 
 std::string Connections::served_call() const {
@@ -400,7 +414,8 @@ void Connections::collect_outputs() {
   }
   if (std::exchange(effects.has_rejected, false))
     ++faults_[Fault::store_error], ++faults_[Fault::failed_call];
-  has_written = !std::exchange(effects.is_work, false) && !effects.written.empty();
+  if (std::exchange(effects.is_work, false)) effects.written.clear();
+  has_written = !effects.written.empty();
   setup_.program.pool().store_writes.note(std::exchange(effects.written, {}));
   store_timer_ = store_->next_timer();
   forget_ended();

@@ -86,6 +86,7 @@ class Connections {
   bool has_written = false;  // The latest `arrive` has changed the store, but is no work.
   /// If it is work, which a leader has sent, this is that node. See `Effects::is_work`.
   ServerId writing_leader = no_server;
+  bool has_seen_work = false;
   std::string busy_call;    // If set, a node has repeated this call without a pause.
   std::string first_bytes;  // The newest connection that has carried any has begun with these.
 
@@ -130,6 +131,9 @@ class Connections {
     Time repeats_since{};
     bool has_failed_dial = false, has_had_trouble = false, leads = false;
     Time slowest_call{};
+    int unconfirmed =
+        0;  // The node's last write has come on this connection, and has no reply yet.
+    Time written_at{};
     std::uint64_t calls = 0;
     int last_connection = 0;
     std::string last_request;
@@ -140,6 +144,7 @@ class Connections {
   void close(Connection& connection, Time delay);
   void send_up(Connection& connection, Segment segment, const std::string& label);
   void note_repeat(ServerId i);
+  void note_effects(const Connection& connection, const Segment& request);
   void send_down(Connection& connection, Segment segment, const std::string& label);
   void decide(Connection& connection, Segment& segment, bool is_up, const Trouble& trouble,
               Time left);

@@ -142,7 +142,8 @@ void OverlapWatch::judge_overlap(const Cluster& cluster) {
   for (const ServerId i : suspects) {
     if (const std::string& call = nodes_[at(i)].release; !call.empty()) {
       bug = {"a leader frees its lease before it stops",
-             fmt::format("n{} frees its lease while it still leads, with {}.", i, call)};
+             fmt::format("n{} frees its lease while {}, with {}.", i,
+                         cluster.leads(i) ? "it still leads" : "that write is on its way", call)};
     }
   }
 }

@@ -166,6 +166,7 @@ class Measurer {
     if (!result_.obstacle.empty() || measure == Measure::election) return result_;
     result_.demand = {Goal::steady};
     for (int k = 0; k < watches; ++k) with_cluster([&](Driver& driver) { watch_one(driver); });
+    if (!result_.obstacle.empty()) return result_;
     if (has_loss_) measure_tenure();
     if (result_.lone_tenure) result_.habits.leaders_work.clear();
     recovery::Demand& demand = result_.demand;
@@ -212,6 +213,7 @@ class Measurer {
       with_cluster([&](Driver& driver) {
         const Cluster& cluster = driver.cluster;
         const std::optional<Time> first = await_leader(driver);
+        if (!cluster.crash_loop().empty()) why = cluster.crash_loop();
         if (!cluster.void_reason.empty()) why = cluster.void_reason;
         result_.is_refused |= cluster.is_refused;
         if (!first) {
@@ -263,6 +265,8 @@ class Measurer {
           has_written && status.term == at_write.term && status.entries > at_write.entries;
       return false;
     });
+    if (tenure.losses > 0 && tenure.time_in_office / tenure.losses < setup_.tick())
+      result_.obstacle = cluster.crash_loop();
     result_.longest_timer = std::max(result_.longest_timer, cluster.longest_timer);
     for (const auto& offered : {cluster[1].signals, cluster[1].operations}) {
       for (const std::string& input : offered) {

@@ -66,6 +66,7 @@ class MarginMeasurer {
     result_.figures[name_] = setup_.seconds((high - 1) * step_);
     if (high <= top) result_.overlaps_at[name_] = setup_.seconds(high * step_);
     result_.overlaps.clear();
+    if (void_runs_ * 2 > runs_) result_ = {};  // A run that ends early survives nothing.
   }
 
   // Returns a length up to `margin` that breaks the lease. A call that is slower than its timeout
@@ -92,6 +93,8 @@ class MarginMeasurer {
     Cluster cluster(*setup, deadline_);
     cause_worst_case(cluster, election_, hash_of(request_.seed, fault_, length.count(), number),
                      lengths);
+    ++runs_;
+    if (!cluster.void_reason.empty()) ++void_runs_;
     const auto found = std::ranges::find(cluster.violations, setup->overlap_property.value(),
                                          &Violation::property);
     if (found == cluster.violations.end() ||
@@ -108,6 +111,7 @@ class MarginMeasurer {
   const std::string_view name_;
   const Deadline& deadline_;
   const Time step_ = step_of_margins(setup_, election_);
+  int runs_ = 0, void_runs_ = 0;
   Measurement result_;
 };
 

@@ -1,6 +1,7 @@
 #include "programs/simulation/runs/worst_case.h"
 
 #include "programs/simulation/runs/driver.h"
+#include "programs/wire/operations.h"
 
 namespace scrutineer::simulation {
 namespace {
@@ -20,6 +21,9 @@ class WorstCase {
       run_for(2 * election_, [&] { return cluster_.leads(leader); });
       run_for(chance_.up_to(election_), [] { return false; });
     }
+    if (delay_ > Time() && cluster_.connections && cluster_.connections->has_seen_work &&
+        chance_.percent(30))
+      return delay_work();
     if (delay_ > Time() && chance_.percent(30)) {
       const Form form = chance_.percent(50) ? Form::slow_request : Form::slow_reply;
       (void)driver_.cause(leader, {form, for_good, delay_});
@@ -37,6 +41,22 @@ class WorstCase {
     const std::size_t known = cluster_.steps.size();
     run_for(election_ + delay_,
             [&] { return cluster_.steps.size() > known && cluster_.has_written(); });
+  }
+
+  // Only one write is slow, and its leader then stops.
+  void delay_work() {
+    Connections& connections = cluster_.connections.value();
+    const std::string name = connections.grant().name;
+    std::uint64_t calls = connections.calls_of(leader);
+    run_for(election_, [&] {
+      if (std::exchange(calls, connections.calls_of(leader)) == calls) return false;
+      const std::string call = connections.last_call_of(leader);
+      return call.starts_with('P') && call.find(name) == call.npos;  // It is a PUT, POST or PATCH.
+    });
+    (void)driver_.cause(leader, {Form::slow_request, {}, delay_});
+    if (!driver_.give(leader, std::string(node::stop_signal))) driver_.crash(leader);
+    for (ServerId i = 2; i <= setup_.servers; ++i) (void)driver_.cause(i, {Form::waits});
+    run_for(delay_ + setup_.tick(), [] { return false; });
   }
 
   // Some rivals must see a lease stand still for its whole length, so they begin at once.

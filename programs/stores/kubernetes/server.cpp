@@ -162,6 +162,8 @@ void Server::serve(const Call& call, Effects& effects) {
       return history_.watch(call.connection, request, *target, objects_, effects);
     } else {
       output = answer(request, *target);
+      effects.is_repeat =
+          request.method == "PUT" && target->key() == lock_.key() && objects_.changes.empty();
     }
   } catch (const Rejection& rejection) {
     note_rejection(rejection, effects);

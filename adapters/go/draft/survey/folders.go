@@ -36,7 +36,7 @@ var (
 	storeImport    = regexp.MustCompile(`redis|redsync|etcd.*client|client-go|sql|pgx|consul`)
 	serverImport   = regexp.MustCompile(`^(net/http|google.golang.org/grpc)$`)
 	listening      = regexp.MustCompile(`^Listen(AndServe|TCP)?$`)
-	clientFolder   = regexp.MustCompile(`cli|ctl$|tool`)
+	clientFolder   = regexp.MustCompile(`cli|ctl($|-)|tool`)
 	signsOfName    = map[string][]int{}
 )
 

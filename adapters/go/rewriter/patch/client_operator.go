@@ -62,12 +62,15 @@ var managerPatches = map[string][]Patch{
 		first("(*DefaultServer).StartedChecker", "if true { return healthz.Ping }")},
 	ofOperators + "certwatcher": {first("New", "if true { return &CertWatcher{}, nil }"),
 		first("(*CertWatcher).Start", idles)},
+	// This library would make certificates for the webhooks, and wait until a kubelet mounts them.
+	"github.com/open-policy-agent/cert-controller/pkg/rotator": {first("AddRotator",
+		"if cr.IsReady != nil { close(cr.IsReady) }; if true { return nil }")},
 	// This loop only feeds a metric, and its timer would be most of a run's steps.
 	ofOperators + "controller/priorityqueue": {
 		first("(*priorityqueue[T]).updateUnfinishedWorkLoop", "if true { return }")},
-	// The API server reads only a few kinds as protobuf.
-	clientGo + "rest": {first("NewRESTClient",
-		`config.ContentType, config.AcceptContentTypes = "application/json", ""`)},
+	// There is one API server, and it reads only a few kinds as protobuf.
+	clientGo + "rest": {first("NewRESTClient", `baseURL.Host = "kubernetes.invalid";
+		config.ContentType, config.AcceptContentTypes = "application/json", ""`)},
 	// So no start needs to list all those kinds.
 	ofOperators + "client/apiutil": {{Edits: []Edit{{Anywhere, `(clientgoscheme\.AddToScheme)\(protobufScheme\)`,
 		"func(interface{}) error { return nil }($1)"}}}},

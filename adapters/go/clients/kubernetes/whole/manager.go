@@ -9,6 +9,7 @@ import (
 
 	"scrutineer/disk"
 	"scrutineer/hook"
+	"scrutineer/network"
 	"scrutineer/sched"
 )
 
@@ -23,6 +24,7 @@ func init() {
 		folder = folder.Entries[name]
 	}
 	folder.Entries["namespace"] = &disk.Inode{Data: "default"}
+	network.StorePrefix = "kubernetes" // No Pod runs, so a call to what the operator manages fails.
 	_ = os.Setenv("KUBERNETES_SERVICE_HOST", "kubernetes.invalid")
 	_ = os.Setenv("KUBERNETES_SERVICE_PORT", "443")
 }
@@ -49,7 +51,7 @@ func (w simWork) Start(ctx context.Context) error {
 // run such a manager before the one that elects, so the refusal waits.
 func (cm *controllerManager) Start(ctx context.Context) error {
 	if cm.resourceLock == nil {
-		time.AfterFunc(5*time.Second, func() {
+		time.AfterFunc(time.Second, func() {
 			if len(simElecting) == 0 {
 				sched.Refuse("the manager runs without an election; let the adapter give the flag, " +
 					"the variable or the file that sets LeaderElection")

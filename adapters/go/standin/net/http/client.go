@@ -11,6 +11,7 @@ import (
 	"net/url"
 	"strconv"
 	"strings"
+	"syscall"
 
 	"scrutineer/hook"
 	"scrutineer/network"
@@ -48,7 +49,9 @@ type foreignTransport struct{ of *http.Transport }
 func (t foreignTransport) RoundTrip(r *http.Request) (*http.Response, error) {
 	if r.Context().Value(ourClient{}) == nil {
 		sched.Admit()
-		if !network.IsStore(r.URL.Host) {
+		if network.IsNobody(r.URL.Host) {
+			return nil, &net.OpError{Op: "dial", Net: "tcp", Err: syscall.ECONNREFUSED}
+		} else if !network.IsStore(r.URL.Host) {
 			network.Number(r.URL.Host) // Rewriting the package would not help with an unknown host.
 		}
 		sched.Refuse("a package that runs as it is makes an HTTP request for " + r.URL.String() +

@@ -1,0 +1,6 @@
+apiVersion: example.com/v1
+kind: Invoice
+metadata:
+  name: january
+spec:
+  cents: 4200
