@@ -202,7 +202,9 @@ std::vector<std::string> last_log_lines(const simulation::Setup& setup,
   cluster.leave_bounds();
   const auto driver = fault_free_driver(cluster, 2 * usual_spread, 1);
   driver->start_all();
-  while (cluster.requests < requests_with_logs && driver->advance(Time::max())) {
+  // A restart would push the cause of an exit out of these lines.
+  while (cluster.requests < requests_with_logs && cluster[1].last_exit.empty() &&
+         driver->advance(Time::max())) {
   }
   const bool has_ended = (cluster.has_panic || cluster.is_refused) && !cluster.events.empty();
   const ServerId i = has_ended ? cluster.events.back().party : 1;

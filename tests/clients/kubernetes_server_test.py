@@ -56,6 +56,13 @@ def first_calls(server):
     })[0] for end in (".000000Z", "Z", ".000Z", ".000000")]
 
 
+def resources_of(server):
+    paths = ["/api/v1", *(f"/apis/{one['preferredVersion']['groupVersion']}"
+                          for one in server.ask("GET", "/apis")[1]["groups"])]
+    return {(path, one["name"], one["kind"], one["namespaced"])
+            for path in paths for one in server.ask("GET", path)[1]["resources"]}
+
+
 def field(number, *parts):
     """Encodes a text or a message of less than 128 bytes."""
     data = b"".join(one.encode() if isinstance(one, str) else one for one in parts)
@@ -169,6 +176,7 @@ class ApiServer(unittest.TestCase):
                 for ours, theirs in zip(list(self.replies(seed)), Sequence(real, seed).replies()):
                     self.assertEqual((ours[0], ours[2]), (theirs[0], theirs[2]), theirs[1])
         self.assertEqual(first_calls(real), FIRST_CALLS)
+        self.assertEqual(resources_of(self.n1) - resources_of(real), set())
         self.assertEqual(calls_in_protobuf(real), IN_PROTOBUF)
 
     def test_the_holder_is_the_node_that_has_taken_or_renewed_the_lock(self):

@@ -20,9 +20,10 @@ import (
 )
 
 var (
-	electsByItself = regexp.MustCompile(`leaderelection\.(RunOrDie|NewLeaderElector)\(`)
-	electionFlag   = regexp.MustCompile(`Bool\w*\([^"\n]*\s*"([\w.-]*leader[-_.]?elect(?:ion)?)"`)
-	deployedFlag   = regexp.MustCompile(`- "?--([\w.-]*leader-?elect(?:ion)?)\b[^-]`)
+	// This option of a manager is set to anything but false.
+	setsElection = regexp.MustCompile(`\bLeaderElection(: +| = )([^f ]|f[^a])`)
+	electionFlag = regexp.MustCompile(`Bool\w*\([^"\n]*\s*"([\w.-]*leader[-_.]?elect(?:ion)?)"`)
+	deployedFlag = regexp.MustCompile(`- "?--([\w.-]*leader-?elect(?:ion)?)\b[^-]`)
 	// A Deployment gives its Pod's name and namespace to these variables.
 	podVariable = regexp.MustCompile(`- name: "?(\w+)"?\s+valueFrom:\s+fieldRef:\s+` +
 		`(?:apiVersion: v1\s+)?fieldPath: "?metadata\.(name|namespace)\b`)
@@ -35,9 +36,8 @@ func (r *request) operators(name string) (all []*survey.Folder) {
 	named, _ := r.project.Find(name)
 	for _, one := range append(r.project.ProgramsThatCall(patch.ControllerRuntime, "NewManager"),
 		r.project.ProgramsThatCall(patch.Manager, "New")...) {
-		source := r.project.SourceOf(one)
 		if (name == "" || one == named) && !lists.Has(all, one) &&
-			strings.Contains(source, "LeaderElection") && !electsByItself.MatchString(source) {
+			setsElection.MatchString(r.project.SourceOf(one)) {
 			all = append(all, one)
 		}
 	}

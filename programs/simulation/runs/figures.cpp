@@ -138,6 +138,7 @@ double leaked_threads(Driver& driver) {
     (void)driver.run_until(3 * driver.election, [&] { return cluster.leads(1); });
     if (term + 1 == first_terms) first = cluster.threads(1);
   }
+  if (!cluster[1].last_exit.empty()) return 0;  // No thread outlives its process.
   const std::int64_t each = std::max<std::int64_t>(cluster.threads(1) - first, 0) / counted_terms;
   return static_cast<double>(each);
 }

@@ -12,18 +12,23 @@ namespace {
 // A kind with * has a status, and one with ^ has no namespace.
 constexpr const char* built_in_kinds = R"(
   v1 ConfigMap Endpoints Event Namespace*^ Node*^ PersistentVolume*^ PersistentVolumeClaim* Pod*
-    Secret Service* ServiceAccount
+    Secret Service* ServiceAccount LimitRange PodTemplate ReplicationController* ResourceQuota*
+  admissionregistration.k8s.io/v1 MutatingWebhookConfiguration^ ValidatingWebhookConfiguration^
   apiextensions.k8s.io/v1 CustomResourceDefinition*^
-  apps/v1 DaemonSet* Deployment* ReplicaSet* StatefulSet*
+  apps/v1 ControllerRevision DaemonSet* Deployment* ReplicaSet* StatefulSet*
   autoscaling/v2 HorizontalPodAutoscaler*
   batch/v1 CronJob* Job*
+  certificates.k8s.io/v1 CertificateSigningRequest*^
   coordination.k8s.io/v1 Lease
   discovery.k8s.io/v1 EndpointSlice
   events.k8s.io/v1 Event
-  networking.k8s.io/v1 Ingress* NetworkPolicy
+  networking.k8s.io/v1 Ingress* IngressClass^ NetworkPolicy
+  node.k8s.io/v1 RuntimeClass^
   policy/v1 PodDisruptionBudget*
   rbac.authorization.k8s.io/v1 ClusterRole^ ClusterRoleBinding^ Role RoleBinding
-  storage.k8s.io/v1 StorageClass^)";
+  resource.k8s.io/v1 DeviceClass^ ResourceClaim* ResourceClaimTemplate ResourceSlice^
+  scheduling.k8s.io/v1 PriorityClass^
+  storage.k8s.io/v1 CSIDriver^ CSINode^ StorageClass^ VolumeAttachment*^)";
 
 const std::vector<Resource>& built_in_resources() {
   static const std::vector<Resource> all = [] {

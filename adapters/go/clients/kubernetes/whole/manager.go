@@ -51,12 +51,12 @@ func (w simWork) Start(ctx context.Context) error {
 // run such a manager before the one that elects, so the refusal waits.
 func (cm *controllerManager) Start(ctx context.Context) error {
 	if cm.resourceLock == nil {
-		time.AfterFunc(time.Second, func() {
+		defer time.AfterFunc(time.Second, func() {
 			if len(simElecting) == 0 {
 				sched.Refuse("the manager runs without an election; let the adapter give the flag, " +
 					"the variable or the file that sets LeaderElection")
 			}
-		})
+		}).Stop()
 		return cm.real_Start(ctx)
 	}
 	simElecting[cm.runnables] = true
