@@ -33,6 +33,8 @@ inline constexpr Achievement one_node_elects = {"one_node_elects",
                                                 "a cluster of one node no longer elects it"};
 inline constexpr Achievement survives_lost_call = {
     "survives_lost_call", "one call without an answer now deposes a leader"};
+inline constexpr Achievement only_leaders_write = {"only_leaders_write",
+                                                   "a node that has never led now writes"};
 inline constexpr Achievement no_busy_loop = {"no_busy_loop",
                                              "a node now calls the store without a pause"};
 inline constexpr Achievement stop_frees_lease = {"stop_frees_lease",
@@ -44,9 +46,9 @@ inline constexpr Achievement followers_name_leader = {"followers_name_leader",
 inline constexpr Achievement only_members_stand = {
     "only_members_stand", "a node that is no member now stands for election"};
 inline constexpr std::array achievements = {
-    &steady_leader,         &cut_off_leader_resigns, &one_node_elects,
-    &no_busy_loop,          &stop_frees_lease,       &stop_ends_threads,
-    &followers_name_leader, &only_members_stand,     &survives_lost_call};
+    &steady_leader,      &cut_off_leader_resigns, &one_node_elects,       &no_busy_loop,
+    &stop_frees_lease,   &stop_ends_threads,      &followers_name_leader, &only_members_stand,
+    &survives_lost_call, &only_leaders_write};
 
 /// A figure of a lease, which a sweep measures and a gate keeps.
 struct Figure {

@@ -1,4 +1,5 @@
 """An operator on controller-runtime, from its unedited draft."""
+import re
 import unittest
 
 from client_project import Project
@@ -81,6 +82,27 @@ class Operator(unittest.TestCase):
         expect(sweep(), 0, "no reconcile ever ran")
 
     @only_with_all
+    def test_an_operator_without_its_definition_is_not_judged(self):
+        edit("scrutineer.go", '"config/samples/invoice.yaml",', "")
+        edit("scrutineer.go", '"config/crd/bases/invoices.yaml",', "")
+        expect(sweep(), 2, "even without faults, each node exits")
+
+    @only_with_all
+    def test_a_controller_on_every_replica_is_reported(self):
+        edit("main.go", "\t\tRenewDeadline:",
+             "Controller: config.Controller{NeedLeaderElection: new(bool)},\nRenewDeadline:")
+        edit("main.go", "import (", 'import (\n"sigs.k8s.io/controller-runtime/pkg/config"')
+        expect(sweep(), 0, "a node that has never led writes: PUT invoices/january/status")
+
+    @only_with_all
+    def test_long_times_have_their_margin(self):
+        edit("main.go", "\t\tRenewDeadline:",
+             "LeaseDuration: new(137 * time.Second), RetryPeriod: new(26 * time.Second),\n"
+             "RenewDeadline:")
+        add_flag("--renew-deadline=107s")
+        expect(sweep(), 0, "PASSED (sampled)")
+
+    @only_with_all
     def test_a_manager_without_an_election_is_refused(self):
         edit("scrutineer.go", ', "--leader-elect"}', "}")
         expect(sweep(), 2, "the manager runs without an election")
@@ -126,7 +148,18 @@ class Operator(unittest.TestCase):
 \t\tcheck(flag.CommandLine.Parse(os.Args[2:]))
 \t}
 """)
+        definition = FOLDER / "config/crd/bases/invoices.yaml"
+        wider = re.sub("(?m)^ *", r"\g<0>\g<0>", definition.read_text()).replace("- ", "-   ")
+        definition.write_text(wider, encoding="utf-8-sig", newline="\r\n")
         expect(PROJECT.draft(), 0, "leads after")
+        self.assertIn("samples/invoice.yaml", (FOLDER / "scrutineer.go").read_text())
+
+
+class Informers(unittest.TestCase):
+    @only_with_all
+    def test_they_run_beside_the_elector_of_client_go(self):
+        PROJECT.take(PROJECT.cases / "informers")
+        expect(sweep(), 0, "PASSED (sampled)", "(100 %)")
 
 
 if __name__ == "__main__":

@@ -28,7 +28,7 @@ var (
 	podVariable = regexp.MustCompile(`- name: "?(\w+)"?\s+valueFrom:\s+fieldRef:\s+` +
 		`(?:apiVersion: v1\s+)?fieldPath: "?metadata\.(name|namespace)\b`)
 	kindOfObject = regexp.MustCompile(`(?m)^kind: *"?(\w+)`)
-	definedKind  = regexp.MustCompile(`(?m)^  names:\s*\n(?:    .*\n)*?    kind: *"?(\w+)`)
+	definedKind  = regexp.MustCompile(`(?ms)^[ ]+names:.*?\bkind: *["']?([A-Z]\w*)`)
 )
 
 // operators returns the programs that leave their election to a manager, the likeliest first.
@@ -66,11 +66,21 @@ func (r *request) answerForOperator(programs []*survey.Folder) Answer {
 
 type manifest struct{ path, text string }
 
-// manifests returns the project's YAML files. Kubebuilder's own folders come first.
+func (m manifest) kind() string {
+	if match := kindOfObject.FindStringSubmatch(m.text); match != nil {
+		return match[1]
+	}
+	return ""
+}
+
+// manifests returns the documents of the project's YAML. Kubebuilder's own folders come first.
 func (r *request) manifests() (all []manifest) {
 	for _, name := range append(r.project.FilesWith(".yaml"), r.project.FilesWith(".yml")...) {
 		content, _ := os.ReadFile(name) // A file that cannot be read has no objects.
-		all = append(all, manifest{name, strings.ReplaceAll(string(content), "\r", "")})
+		text := strings.ReplaceAll(strings.TrimPrefix(string(content), "\ufeff"), "\r", "")
+		for _, document := range strings.Split(text, "\n---") {
+			all = append(all, manifest{name, document})
+		}
 	}
 	rank := func(m manifest) int {
 		return len(m.path) - pointsIf(matches(`.*/config/(crd/bases|samples)/.*`, m.path), 1000)
@@ -85,18 +95,15 @@ var templateLine = regexp.MustCompile(`(?m)^\s*([\w-]+: *"?|- )?\{\{`)
 func objectFiles(all []manifest) (files []string) {
 	isDefined, hasSample := map[string]bool{}, map[string]bool{}
 	for _, one := range all {
-		for _, match := range definedKind.FindAllStringSubmatch(one.text, -1) {
-			if !isDefined[match[1]] && strings.Contains(one.text, "kind: CustomResourceDefinition") &&
-				!strings.Contains(one.path, "/templates/") {
-				isDefined[match[1]], files = true, lists.WithLast(files, one.path)
-			}
+		if one.kind() != "CustomResourceDefinition" || strings.Contains(one.path, "/templates/") {
+			continue
+		} else if match := definedKind.FindStringSubmatch(one.text); match != nil && !isDefined[match[1]] {
+			isDefined[match[1]], files = true, lists.WithLast(files, one.path)
 		}
 	}
 	for _, one := range all {
-		for _, match := range kindOfObject.FindAllStringSubmatch(one.text, -1) {
-			if isDefined[match[1]] && !hasSample[match[1]] && !templateLine.MatchString(one.text) {
-				hasSample[match[1]], files = true, lists.WithLast(files, one.path)
-			}
+		if kind := one.kind(); isDefined[kind] && !hasSample[kind] && !templateLine.MatchString(one.text) {
+			hasSample[kind], files = true, lists.WithLast(files, one.path)
 		}
 	}
 	return files
@@ -152,6 +159,10 @@ func (r *request) operatorText(program *survey.Folder) string {
 	all, objects := r.manifests(), ""
 	for _, one := range objectFiles(all) {
 		objects += fmt.Sprintf("%q,\n", try.Must(filepath.Rel(program.Dir, one)))
+	}
+	if objects == "" {
+		objects = ofStore.guess("the project has no custom resource in YAML; name files with the "+
+			"objects that it reconciles") + "\n"
 	}
 	return fmt.Sprintf(`//go:build %s
 

@@ -63,7 +63,7 @@ bool Connections::spend(Fault fault) {
 // ---- the node's end
 
 void Connections::post(ServerId i, std::string_view sockets, bool leads) try {
-  links_[at(i)].leads = leads;
+  links_[at(i)].has_led |= links_[at(i)].leads = leads;
   for (const std::string_view text : node::parts_of(sockets)) {
     const std::vector<std::string_view> members = node::parts_of(text);
     const auto member = [&](std::string_view name) { return node::member_in(members, name); };
@@ -379,6 +379,7 @@ void Connections::note_effects(const Connection& connection, const Segment& requ
   stores::Effects& effects = store_->effects;
   Link& link = links_[at(connection.node)];
   if (effects.is_work && request.is_of_leader) writing_leader = connection.node;
+  if (effects.is_work && !link.has_led && work_of_standby.empty()) work_of_standby = served_call();
   has_seen_work |= effects.is_work;
   if (std::exchange(effects.is_repeat, false) && std::exchange(link.unconfirmed, 0) != 0)
     link.slowest_call = std::max(link.slowest_call, now_ - link.written_at);

@@ -87,8 +87,9 @@ class Connections {
   /// If it is work, which a leader has sent, this is that node. See `Effects::is_work`.
   ServerId writing_leader = no_server;
   bool has_seen_work = false;
-  std::string busy_call;    // If set, a node has repeated this call without a pause.
-  std::string first_bytes;  // The newest connection that has carried any has begun with these.
+  std::string work_of_standby;  // If set, a node has done this work before it has ever led.
+  std::string busy_call;        // If set, a node has repeated this call without a pause.
+  std::string first_bytes;      // The newest connection that has carried any has begun with these.
 
  private:
   struct Segment {
@@ -129,7 +130,7 @@ class Connections {
     int burst = 0;  // The node has sent this many segments since its last timer.
     std::map<std::size_t, int> repeats;  // It counts the recent ones of each size.
     Time repeats_since{};
-    bool has_failed_dial = false, has_had_trouble = false, leads = false;
+    bool has_failed_dial = false, has_had_trouble = false, leads = false, has_led = false;
     Time slowest_call{};
     int unconfirmed =
         0;  // The node's last write has come on this connection, and has no reply yet.

@@ -36,7 +36,9 @@ struct LeaseTerms {
   bool goes_with_session = false;
 
   /// A call that takes longer than this is slow.
-  [[nodiscard]] Time usual_call() const { return length / 20; }
+  [[nodiscard]] Time usual_call() const {
+    return std::min<Time>(length / 20, std::chrono::seconds(1));
+  }
 };
 
 /// What the code does in runs without faults. Other runs demand as much, and no more.

@@ -166,8 +166,8 @@ class Measurer {
     if (!result_.obstacle.empty() || measure == Measure::election) return result_;
     result_.demand = {Goal::steady};
     for (int k = 0; k < watches; ++k) with_cluster([&](Driver& driver) { watch_one(driver); });
+    if (has_loss_ && result_.obstacle.empty()) measure_tenure();
     if (!result_.obstacle.empty()) return result_;
-    if (has_loss_) measure_tenure();
     if (result_.lone_tenure) result_.habits.leaders_work.clear();
     recovery::Demand& demand = result_.demand;
     if (result_.short_tenure) demand.goal = Goal::majority;
@@ -331,6 +331,9 @@ class Measurer {
       with_cluster([&](Driver& driver) {
         const Tenure one = watch_leaders(driver, has_server_ ? span_ : long_span);
         keeps_losing = one.losses >= losses_min && 2 * one.last_loss > driver.cluster.now;
+        // An operator that lacks a kind gives up waiting for its cache only after minutes.
+        if (keeps_losing && setup_.program.environment().hosted == "kubernetes")
+          result_.obstacle = driver.cluster.crash_loop();
         sum.losses += one.losses;
         sum.time_in_office += one.time_in_office;
       });

@@ -66,6 +66,15 @@ std::optional<bool> elects_alone(const Setup& setup, Time election, const Deadli
   return std::nullopt;  // Its list of nodes is fixed.
 }
 
+bool await_call(Driver& driver, ServerId i, FunctionRef<bool(std::string_view)> fits) {
+  const Connections& connections = driver.cluster.connections.value();
+  std::uint64_t calls = connections.calls_of(i);
+  return driver.run_until(driver.election, [&] {
+    return std::exchange(calls, connections.calls_of(i)) < calls &&
+           fits(connections.last_call_of(i));
+  });
+}
+
 std::optional<bool> survives_one_lost_call(const Setup& setup, Time election,
                                            const Deadline& deadline) {
   const Setup unbounded = setup.demanding({});
@@ -74,14 +83,9 @@ std::optional<bool> survives_one_lost_call(const Setup& setup, Time election,
   driver->start_all();
   const ServerId leader = await_single_leader(*driver);
   if (leader == no_server) return std::nullopt;
-  Connections& connections = cluster.connections.value();
-  const std::string name = connections.grant().name;
-  std::uint64_t calls = connections.calls_of(leader);
-  const auto has_called = [&] {
-    return std::exchange(calls, connections.calls_of(leader)) < calls &&
-           connections.last_call_of(leader).find(name) != std::string::npos;
-  };
-  if (!driver->run_until(election, has_called) ||
+  const std::string name = cluster.connections->grant().name;
+  const auto is_about_lease = [&](std::string_view call) { return call.find(name) != call.npos; };
+  if (!await_call(*driver, leader, is_about_lease) ||
       !driver->cause(leader, {Trouble::Form::slow_request, {}, 10 * election}))
     return std::nullopt;
   // A node that has lost the lease may win it again at once, or lead on beside its successor.

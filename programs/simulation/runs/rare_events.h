@@ -23,6 +23,10 @@ void fail_first_elections(Driver& driver);
 [[nodiscard]] std::optional<bool> elects_alone(const Setup& setup, Time election,
                                                const Deadline& deadline);
 
+/// Runs until the node has just sent a call with a fitting label. Returns false if none comes
+/// within an election. REQUIRES: the setup has sockets.
+bool await_call(Driver& driver, ServerId i, FunctionRef<bool(std::string_view)> fits);
+
 /// Returns whether a leader stays in office if one call about its lease never gets an answer, or
 /// nothing if it makes no such call. REQUIRES: the setup has sockets and the terms of a lease.
 [[nodiscard]] std::optional<bool> survives_one_lost_call(const Setup& setup, Time election,

@@ -92,6 +92,10 @@ void observe_run(const Cluster& cluster, Observations& all) {
     all.note(no_busy_loop,
              call.empty() ? "" : "a busy loop: a node repeats this call without a pause: " + call);
   }
+  if (cluster.connections && cluster.connections->has_seen_work) {
+    const std::string& call = cluster.connections->work_of_standby;
+    all.note(only_leaders_write, call.empty() ? "" : "a node that has never led writes: " + call);
+  }
   if (cluster.stops.has_left_grant) {
     all.note(
         stop_frees_lease,

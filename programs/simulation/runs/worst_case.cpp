@@ -1,6 +1,7 @@
 #include "programs/simulation/runs/worst_case.h"
 
 #include "programs/simulation/runs/driver.h"
+#include "programs/simulation/runs/rare_events.h"
 #include "programs/wire/operations.h"
 
 namespace scrutineer::simulation {
@@ -45,12 +46,8 @@ class WorstCase {
 
   // Only one write is slow, and its leader then stops.
   void delay_work() {
-    Connections& connections = cluster_.connections.value();
-    const std::string name = connections.grant().name;
-    std::uint64_t calls = connections.calls_of(leader);
-    run_for(election_, [&] {
-      if (std::exchange(calls, connections.calls_of(leader)) == calls) return false;
-      const std::string call = connections.last_call_of(leader);
+    const std::string name = cluster_.connections->grant().name;
+    await_call(driver_, leader, [&](std::string_view call) {
       return call.starts_with('P') && call.find(name) == call.npos;  // It is a PUT, POST or PATCH.
     });
     (void)driver_.cause(leader, {Form::slow_request, {}, delay_});

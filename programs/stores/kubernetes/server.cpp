@@ -68,10 +68,15 @@ Server::Server(const json& options, std::span<const Manifest> manifests, bool ex
     }
     publish(ignored);
   }
+  for (const char* name : {"default", "kube-system"}) {
+    if (options.contains("files"))
+      add({"", {{"apiVersion", "v1"}, {"kind", "Namespace"}, {"metadata", {{"name", name}}}}});
+  }
   for (const Manifest& one : manifests) {
     add(one);
     publish(ignored);
   }
+  publish(ignored);
   has_written_lease_ = false;
 }
 
@@ -79,6 +84,8 @@ void Server::add(const Manifest& manifest) try {
   const json& object = manifest.object;
   const std::string api = text_at(object, {"apiVersion"}), kind = text_at(object, {"kind"});
   const std::optional<Resource> resource = resources_.of_kind(api, kind);
+  if (api.empty() || kind.empty())
+    throw Rejection::bad_request("it needs an apiVersion and a kind");
   if (!resource) {
     throw Rejection::bad_request(fmt::format(
         "the API server has no kind '{}' in '{}'; also name the file that defines it", kind, api));
@@ -273,8 +280,9 @@ void Server::publish(Effects& effects) {
     has_written_lease_ = has_written_lease_ || resource.is_one_of("Lease");
     if (change.after && !change.after->holder.empty()) lock_ = change.target;
     const auto is_lock = [](const Version& one) { return one && !one->holder.empty(); };
-    effects.is_work |= !lock_.name.empty() && !resource.is_one_of("Lease Event") &&
-                       !is_lock(change.before) && !is_lock(change.after);
+    effects.is_work |= (!lock_.name.empty() || !edited_.empty()) &&
+                       !resource.is_one_of("Lease Event") && !is_lock(change.before) &&
+                       !is_lock(change.after);
     history_.add(change, effects);
   }
 }

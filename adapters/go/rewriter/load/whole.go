@@ -43,7 +43,7 @@ func (p *Project) chooseWholeClient(stores map[string]bool, root *ListedPackage)
 
 var (
 	makesManager = regexp.MustCompile(`\.NewManager\(|manager\.New\(`)
-	namesObjects = regexp.MustCompile(`StoreOptions\{[^}]*Objects:`)
+	namesObjects = regexp.MustCompile(`(?s)scrutineer/sim".*\bObjects(:| =)`)
 )
 
 // noteOperator sets p.IsOperator, and then fails unless the build has whole clients. A service may
@@ -52,8 +52,11 @@ func (p *Project) noteOperator(root *ListedPackage) {
 	if p.Listed[patch.Manager] == nil {
 		return
 	}
-	own := p.ownCode(root)
-	if !namesObjects.MatchString(own) &&
+	own, hasObjects := p.ownCode(root), false
+	for _, f := range root.readGoFiles() {
+		hasObjects = hasObjects || namesObjects.MatchString(f.Text)
+	}
+	if !hasObjects &&
 		(!makesManager.MatchString(own) || strings.Contains(own, `/tools/leaderelection"`)) {
 		return
 	}

@@ -24,7 +24,7 @@ func init() {
 		folder = folder.Entries[name]
 	}
 	folder.Entries["namespace"] = &disk.Inode{Data: "default"}
-	network.StorePrefix = "kubernetes" // No Pod runs, so a call to what the operator manages fails.
+	network.StorePrefix = "kubernetes." // No Pod runs, so a call to what the operator manages fails.
 	_ = os.Setenv("KUBERNETES_SERVICE_HOST", "kubernetes.invalid")
 	_ = os.Setenv("KUBERNETES_SERVICE_PORT", "443")
 }
