@@ -7,7 +7,6 @@ import (
 	"strings"
 
 	"scrutineer/lists"
-	"scrutineer/rewriter/importpath"
 )
 
 // ControllerRuntime is the module, and Manager the package that holds the election.
@@ -28,13 +27,6 @@ func (c *Client) addManager() {
 		ofOperators+"internal/controller/metrics", ofOperators+"certwatcher/metrics",
 		ofOperators+"webhook/internal/metrics", ofOperators+"webhook/conversion/...",
 		"github.com/prometheus/...")
-	c.IsRemovable, c.KeptMethods = nil, "String Reset ProtoMessage"
-	c.StubReason = func(importPath, file string) string {
-		if file != "generated.pb.go" || !importpath.IsBelow(importPath, "k8s.io/api") {
-			return ""
-		}
-		return "the build has dropped the protobuf code; add //scrutineer:rewrite " + importPath
-	}
 	// This file would pull in the API server's own libraries, with CEL and gRPC.
 	c.Dropped = []string{ofOperators + "metrics/filters/filters.go"}
 	for path, more := range managerPatches {
@@ -68,10 +60,7 @@ var managerPatches = map[string][]Patch{
 	// This loop only feeds a metric, and its timer would be most of a run's steps.
 	ofOperators + "controller/priorityqueue": {
 		first("(*priorityqueue[T]).updateUnfinishedWorkLoop", "if true { return }")},
-	// There is one API server, and it reads only a few kinds as protobuf.
-	clientGo + "rest": {first("NewRESTClient", `baseURL.Host = "kubernetes.invalid";
-		config.ContentType, config.AcceptContentTypes = "application/json", ""`)},
-	// So no start needs to list all those kinds.
+	// No client speaks protobuf, so no start needs to list the kinds that could.
 	ofOperators + "client/apiutil": {{Edits: []Edit{{Anywhere, `(clientgoscheme\.AddToScheme)\(protobufScheme\)`,
 		"func(interface{}) error { return nil }($1)"}}}},
 	// This would sleep in real time after each error.

@@ -38,7 +38,10 @@ func Whole(store, ownCode string, isOperator bool) *Client {
 		c.Patches[puddle] = puddlePatches[:1]
 		c.Patches[CopyOfSQL] = []Patch{scanContextPatch}
 	case "Kubernetes":
-		if c = wholeKubernetes(ownCode); isOperator {
+		if c = wholeKubernetes(ownCode); isOperator || strings.Contains(ownCode, clientGo+"informers") {
+			c.keepAllKinds()
+		}
+		if isOperator {
 			c.addManager()
 		}
 	default:
@@ -92,6 +95,21 @@ func wholeKubernetes(ownCode string) *Client {
 		return isRemovable(importPath, file) && !lists.Has(groups, group)
 	}
 	return c
+}
+
+// keepAllKinds suits code that may reach any resource. The API server reads only a few kinds as
+// protobuf, so each client speaks JSON, and the build drops the code for protobuf.
+func (c *Client) keepAllKinds() {
+	c.IsRemovable, c.KeptMethods = nil, "String Reset ProtoMessage"
+	c.StubReason = func(importPath, file string) string {
+		if file != "generated.pb.go" || !importpath.IsBelow(importPath, "k8s.io/api") {
+			return ""
+		}
+		return "the build has dropped the protobuf code; add //scrutineer:rewrite " + importPath
+	}
+	c.Patches[clientGo+"rest"] = append(c.Patches[clientGo+"rest"], first("NewRESTClient",
+		`baseURL.Host = "kubernetes.invalid";
+		config.ContentType, config.AcceptContentTypes = "application/json", ""`))
 }
 
 var (
