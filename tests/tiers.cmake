@@ -50,4 +50,4 @@ string(JOIN "|" long_with_addresses explorer/sleep_sets
   "traces/explain/(history|prose|slice)" "model/(relative_terms|sleeping_model)")
 
 # The longest begin first, so that no processor is idle at the end.
-set(longest clients/kubernetes scripts/sweep_slow docs/commands released/documents)
+set(longest clients/kubernetes clients/operator scripts/sweep_slow docs/commands released/documents)

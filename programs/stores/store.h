@@ -65,7 +65,7 @@ struct Effects {
   /// The keys, objects or tables that were written. All that ends with a session has one name.
   std::vector<std::string> written;
   bool is_work = false;    // The store knows the grant's record, and the call has written another.
-  bool is_repeat = false;  // The call has written the grant's record, and has changed nothing.
+  bool is_repeat = false;  // The call has renewed the grant with the same old time as before.
   bool has_rejected = false;  // A call has got the error that `Call::is_rejected` asks for.
 };
 

@@ -81,7 +81,7 @@ class Go(unittest.TestCase):
         self.pair("controller-runtime", "0.17.2", "0.17.3", "a-node-leads-without-the-lease")
 
     def test_controller_runtime_5bf58741(self):
-        self.pair("controller-runtime", "0.19.2", "0.19.3", "one call without an answer now deposes")
+        self.pair("controller-runtime", "0.19.2", "0.19.3", "without an answer now deposes")
 
     def test_raft_656e6c0(self):
         self.pair("raft", "1.3.2", "1.3.3", "no member now stands for election")

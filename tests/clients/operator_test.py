@@ -144,7 +144,8 @@ class Operator(unittest.TestCase):
             fieldRef:
               fieldPath: metadata.namespace
         """)
-        edit("main.go", "\tflag.Parse()\n", """\tif os.Args[1] == "run" && os.Getenv("WATCHED") != "" {
+        edit("main.go", "\tflag.Parse()\n", """
+\tif os.Args[1] == "run" && os.Getenv("WATCHED") != "" {
 \t\tcheck(flag.CommandLine.Parse(os.Args[2:]))
 \t}
 """)

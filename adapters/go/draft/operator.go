@@ -97,19 +97,21 @@ func objectFiles(all []manifest) (files []string) {
 	for _, one := range all {
 		if one.kind() != "CustomResourceDefinition" || strings.Contains(one.path, "/templates/") {
 			continue
-		} else if match := definedKind.FindStringSubmatch(one.text); match != nil && !isDefined[match[1]] {
+		}
+		if match := definedKind.FindStringSubmatch(one.text); match != nil && !isDefined[match[1]] {
 			isDefined[match[1]], files = true, lists.WithLast(files, one.path)
 		}
 	}
 	for _, one := range all {
-		if kind := one.kind(); isDefined[kind] && !hasSample[kind] && !templateLine.MatchString(one.text) {
+		kind := one.kind()
+		if isDefined[kind] && !hasSample[kind] && !templateLine.MatchString(one.text) {
 			hasSample[kind], files = true, lists.WithLast(files, one.path)
 		}
 	}
 	return files
 }
 
-// subcommands returns the words that a container gets before its flags, if this flag is among those.
+// subcommands returns the words before the flags of the container that gets this flag.
 func subcommands(flag string, all []manifest) []string {
 	words := regexp.MustCompile(`args:\s+((?:- [a-z][\w-]*\s+)*)(?:- "?--.*\s+)*?- "?--` +
 		regexp.QuoteMeta(flag))

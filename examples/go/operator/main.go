@@ -1,4 +1,4 @@
-// An operator on controller-runtime. Its leader bills each Invoice, and writes that into the status.
+// An operator on controller-runtime. Its leader bills each Invoice, and notes that in the status.
 package main
 
 import (

@@ -178,7 +178,6 @@ std::string Connections::receive(int id) {
            connection.down[0].kind == kind && connection.down[0].due <= now_ &&
            !connection.down[0].failure);
   if (kind == Segment::Kind::open) link.has_failed_dial = false;
-  if (kind == Segment::Kind::data && link.unconfirmed == id) link.unconfirmed = 0;
   connection.has_node = kind <= Segment::Kind::data;
   std::string request =
       fmt::format(R"({{"type":"socket","socket":{},"event":"{}","data":"{}")", connection.socket,
@@ -373,18 +372,17 @@ void Connections::arrive(int id, bool may_stall) {
   collect_outputs();
 }
 
-// If a renewal loses its reply, its repetition may change nothing. The node then hears late of the
-// first one, exactly as after a slow reply.
+// After retries, a renewal may succeed with a time that rivals have long seen. Its node then hears
+// late of the earlier renewal, exactly as after a slow reply.
 void Connections::note_effects(const Connection& connection, const Segment& request) {
   stores::Effects& effects = store_->effects;
   Link& link = links_[at(connection.node)];
   if (effects.is_work && request.is_of_leader) writing_leader = connection.node;
   if (effects.is_work && !link.has_led && work_of_standby.empty()) work_of_standby = served_call();
   has_seen_work |= effects.is_work;
-  if (std::exchange(effects.is_repeat, false) && std::exchange(link.unconfirmed, 0) != 0)
+  if (std::exchange(effects.is_repeat, false) && link.has_had_trouble)
     link.slowest_call = std::max(link.slowest_call, now_ - link.written_at);
-  if (!effects.is_work && !effects.written.empty())
-    std::tie(link.unconfirmed, link.written_at) = std::pair(connection.id, now_);
+  if (!effects.is_work && !effects.written.empty()) link.written_at = now_;
 }
 
 std::string Connections::served_call() const {

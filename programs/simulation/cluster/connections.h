@@ -132,8 +132,6 @@ class Connections {
     Time repeats_since{};
     bool has_failed_dial = false, has_had_trouble = false, leads = false, has_led = false;
     Time slowest_call{};
-    int unconfirmed =
-        0;  // The node's last write has come on this connection, and has no reply yet.
     Time written_at{};
     std::uint64_t calls = 0;
     int last_connection = 0;

@@ -47,6 +47,11 @@ void require_readable(const json& object, const json& patch) {
     require_json(object, "a patch of more than its metadata");
 }
 
+// client-go's rivals compare the times of a Lease only to the second.
+std::string second_of_renewal(const Stored* lock) {
+  return lock == nullptr ? "" : text_at(lock->object, {"spec", "renewTime"}).substr(0, 19);
+}
+
 }  // namespace
 
 Server::Server(const json& options, std::span<const Manifest> manifests, bool explains)
@@ -168,9 +173,11 @@ void Server::serve(const Call& call, Effects& effects) {
     } else if (request.method == "GET" && target->name.empty() && has_flag(request, "watch")) {
       return history_.watch(call.connection, request, *target, objects_, effects);
     } else {
+      const std::string before = second_of_renewal(held_lock());
       output = answer(request, *target);
-      effects.is_repeat =
-          request.method == "PUT" && target->key() == lock_.key() && objects_.changes.empty();
+      effects.is_repeat = request.method == "PUT" && target->key() == lock_.key() &&
+                          !before.empty() && before == second_of_renewal(held_lock()) &&
+                          !text_of_time(objects_.now, false).starts_with(before);
     }
   } catch (const Rejection& rejection) {
     note_rejection(rejection, effects);

@@ -154,7 +154,7 @@ func (p *Project) ProgramsThatCall(library, function string) (all []*Folder) {
 	return all
 }
 
-// SourceOf returns the text of a program's files, with those of the project's packages that it needs.
+// SourceOf returns the text of a program, and of the project's packages that it needs.
 func (p *Project) SourceOf(program *Folder) string {
 	imported, text := map[*Folder]bool{}, strings.Builder{}
 	p.addImports(program, imported)

@@ -20,7 +20,8 @@ const (
 func (c *Client) addManager() {
 	c.Rewritten = append(append(c.Rewritten, watchers...), ControllerRuntime+"/...",
 		ofOperators+"metrics/server/...", clientGo+"discovery", clientGo+"discovery/cached/memory",
-		clientGo+"restmapper", clientGo+"tools/events", clientGo+"util/consistencydetector")
+		clientGo+"restmapper", clientGo+"tools/events", clientGo+"util/consistencydetector",
+		"golang.org/x/time/...", "golang.org/x/sync/...")
 	// Other projects of sigs.k8s.io have runnables and reconcilers, which must be rewritten.
 	c.NotRewritten = append(lists.Without(c.NotRewritten, "sigs.k8s.io/..."), ofOperators+"log/...",
 		ofOperators+"metrics/...", ofOperators+"internal/metrics", ofOperators+"scheme",
@@ -61,7 +62,8 @@ var managerPatches = map[string][]Patch{
 	ofOperators + "controller/priorityqueue": {
 		first("(*priorityqueue[T]).updateUnfinishedWorkLoop", "if true { return }")},
 	// No client speaks protobuf, so no start needs to list the kinds that could.
-	ofOperators + "client/apiutil": {{Edits: []Edit{{Anywhere, `(clientgoscheme\.AddToScheme)\(protobufScheme\)`,
+	ofOperators + "client/apiutil": {{Edits: []Edit{{Anywhere,
+		`(clientgoscheme\.AddToScheme)\(protobufScheme\)`,
 		"func(interface{}) error { return nil }($1)"}}}},
 	// This would sleep in real time after each error.
 	machinery + "util/runtime": {first("(*rudimentaryErrorBackoff).OnError", "if true { return }")},
