@@ -52,7 +52,9 @@ std::string remarks_text(const SuiteReport& report, bool is_full) {
         routine.insert(remark.subject);
         continue;
       }
-      Group& group = groups[{remark.is_allowed, remark.subject}];
+      // Warnings share their subject, and one must not hide another.
+      const std::string topic = remark.kind == Remark::Kind::warning ? ' ' + remark.topic : "";
+      Group& group = groups[{remark.is_allowed, remark.subject + topic}];
       group.is_same = group.is_same && (group.count == 0 || group.first_text == remark.text);
       if (group.count++ > 0) continue;
       group.first_run = report.suite.runs[k].name;

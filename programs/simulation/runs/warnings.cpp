@@ -75,12 +75,10 @@ Observations observations_of(const Baseline& baseline, const Setup& setup) {
     all.note(one_node_elects, "a cluster of one node elects nobody");
     all.remarks.back().kind = Remark::Kind::caveat;
   }
-  if (baseline.survives_lost_call) {
-    all.note(survives_lost_call,
-             *baseline.survives_lost_call
-                 ? ""
-                 : "one call without an answer deposes the leader; give each call a timeout that "
-                   "leaves time for a second one");
+  if (baseline.survives_lost_call == true) all.note(survives_lost_call, "");
+  if (baseline.survives_lost_call == false) {  // Many leaders resign at their first failure.
+    all.note(survives_lost_call, "one call without an answer deposes the leader");
+    all.remarks.back().kind = Remark::Kind::caveat;
   }
   observe_stops(baseline, setup, all);
   return all;
