@@ -141,7 +141,7 @@ nlohmann::json run_python_script(const char* script, const std::string& file,
 
 // A draft names the file that creates the election's table, but later migrations may change that.
 std::string with_needed_migrations(std::string draft, const fs::path& folder) {
-  static const RE2 named(R"re([Mm]igrations(?:: +|=)"([^"]+)")re");
+  static const RE2 named(R"re([Mm]igrations(?:: +|=|", )"([^"]+)")re");
   re2::StringPiece path;
   if (!RE2::PartialMatch(draft, named, &path)) return draft;
   const fs::path needed = postgres::migrations_needed_with(folder / std::string(path));

@@ -13,6 +13,9 @@ public final class Clock {
 
   private static final long MARGIN = 48 * JUMP;
 
+  /** The cluster starts at this moment. A store's clock begins at a whole second. */
+  public static long origin = START;
+
   public static long now = START;
 
   /** If true, timers take their real time and random numbers are random, as in a simulation. */
@@ -21,7 +24,7 @@ public final class Clock {
   private Clock() {}
 
   public static void restart() {
-    now = START;
+    now = origin;
     isReal = false;
   }
 

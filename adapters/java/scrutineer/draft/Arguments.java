@@ -159,6 +159,8 @@ final class Arguments {
       return "null";
     } else if (one.isNamed("(my|self|own|local|bind|listen)?(address|addr|endpoint)")) {
       return "Sim.me() + \":" + PORT + "\"";
+    } else if (one.isNamed("(zk|zookeeper|connect).*")) {
+      return "\"zookeeper:2181\"";
     }
     return one.isNamed("(my|self|own|local|bind|listen)?host(name)?") ? "Sim.me()" : null;
   }

@@ -1,5 +1,6 @@
 package scrutineer.draft;
 
+import java.lang.classfile.AttributedElement;
 import java.lang.classfile.Attributes;
 import java.lang.classfile.ClassModel;
 import java.lang.classfile.FieldModel;
@@ -72,6 +73,26 @@ final class Classes {
     return lineage(type)
         .flatMap(one -> StreamSupport.stream(one.constantPool().spliterator(), false))
         .anyMatch(one -> one instanceof Utf8Entry text && text.toString().matches(pattern));
+  }
+
+  /** Tells whether the class file names a class whose name, with slashes, matches the pattern. */
+  boolean namesType(Type type, String pattern) {
+    return mentions(type, "(.*[(;)<\\[]L|L)?(" + pattern + ")(;.*)?");
+  }
+
+  /** Returns the methods with code that the class itself has, also private and static ones. */
+  Stream<MethodModel> declaredMethods(Type type) {
+    return lineage(type).limit(1).flatMap(one -> one.methods().stream()).filter(one -> one.code().isPresent());
+  }
+
+  boolean hasCode(Type type, String method) {
+    return declaredMethods(type).anyMatch(one -> one.methodName().equalsString(method));
+  }
+
+  static boolean hasAnnotation(AttributedElement element, String pattern) {
+    return element.findAttribute(Attributes.runtimeVisibleAnnotations()).stream()
+        .flatMap(all -> all.annotations().stream())
+        .anyMatch(one -> one.className().toString().matches(pattern));
   }
 
   String sourceOf(Type type) {

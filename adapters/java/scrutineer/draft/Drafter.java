@@ -4,9 +4,9 @@ import java.lang.classfile.Attributes;
 import java.lang.classfile.ClassModel;
 import java.lang.classfile.MethodModel;
 import java.lang.reflect.AccessFlag;
+import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -21,8 +21,11 @@ public final class Drafter {
   private final Classes classes;
   private final List<Election> elections;
 
+  /** This is null unless the election uses a store. */
+  private final Service service;
+
   /** The name is empty, or the user's choice of a class. Any class may be chosen. */
-  public Drafter(List<ClassModel> models, String name) {
+  public Drafter(List<ClassModel> models, List<Path> files, String name) {
     classes = new Classes(models);
     elections =
         classes
@@ -35,10 +38,16 @@ public final class Drafter {
                     .thenComparing(Election::isNamedLikeOne)
                     .reversed())
             .toList();
+    // Peers that count terms may still keep their data in a database.
+    boolean hasTerms = elections.stream().anyMatch(one -> one.view.containsKey("voted_for"));
+    service = Stores.usedBy(classes).filter(_ -> !hasTerms).map(store -> new Service(classes, files, store, name)).orElse(null);
   }
 
   /** Returns the name, place and shape of each class that fits, the likeliest first. */
   public List<Map<String, Object>> candidates() {
+    if (service != null) {
+      return service.candidates();
+    }
     return elections.stream()
         .map(
             one ->
@@ -49,35 +58,41 @@ public final class Drafter {
 
   /** Returns the adapter for the first candidate, if there is one. The heading opens its file. */
   public Optional<Draft> draft(String heading) {
+    if (service != null) {
+      return Optional.of(service.draft(heading));
+    }
     return elections.stream().findFirst().map(one -> draft(heading, one));
   }
 
   private Draft draft(String heading, Election election) {
     Type type = election.type;
     Text text = new Text(type.packageName());
-    String name = text.nameOf(type);
     Network network = new Network(classes, type, text);
+    makeNode(classes, type, network, text);
+    view(text, election.view);
+    return text.draft(heading, type);
+  }
+
+  /** Adds the lines that make the variable node, and start it. */
+  static void makeNode(Classes classes, Type type, Network network, Text text) {
+    String name = text.nameOf(type);
     Arguments arguments = new Arguments(classes, type, network, text);
     String made = arguments.construct(type);
     text.guessUntilTrial("start", type.simpleName() + " runs the election");
     text.guess("disk", "only files and what Sim.store has saved survive a crash");
     text.add(name + " node = " + (made != null ? made : Text.fillIn("a new " + name)) + ";");
-    methodCalled(type, "set(Peers|Members|Cluster)|connect", 1)
+    methodCalled(classes, type, "set(Peers|Members|Cluster)|connect", 1)
         .ifPresent(
             one -> text.add("node." + one.methodName() + "(" + arguments.listFor(one) + ");"));
     text.add("");
     network.listen();
-    start(type, text, arguments);
-    operation(type, text, "resign", "stepDown|resign|abdicate|(yield|transfer)Leadership");
-    operation(type, text, "stop", "stop|shutdown");
-    view(text, election.view);
-    String title =
-        type.simpleName().replaceAll("(?<=[a-z])(?=[A-Z])", "-").toLowerCase(Locale.ROOT);
-    return new Draft(text.whole(heading, title, false), text.whole(heading, title, true));
+    start(classes, type, text, arguments);
+    operation(classes, type, text, "resign", "stepDown|resign|abdicate|(yield|transfer)Leadership");
+    operation(classes, type, text, "stop", "stop|shutdown");
   }
 
-  private void operation(Type type, Text text, String name, String pattern) {
-    methodCalled(type, pattern, 0)
+  private static void operation(Classes classes, Type type, Text text, String name, String pattern) {
+    methodCalled(classes, type, pattern, 0)
         .filter(one -> one.flags().has(AccessFlag.PUBLIC) && !throwsThrowable(one))
         .filter(one -> one.methodTypeSymbol().parameterCount() == 0)
         .ifPresent(
@@ -87,7 +102,7 @@ public final class Drafter {
             });
   }
 
-  private Optional<MethodModel> methodCalled(Type type, String pattern, int parametersMin) {
+  private static Optional<MethodModel> methodCalled(Classes classes, Type type, String pattern, int parametersMin) {
     return classes
         .methods(type)
         .filter(one -> one.methodName().toString().matches(pattern))
@@ -95,11 +110,11 @@ public final class Drafter {
         .min(Comparator.comparing(one -> one.methodTypeSymbol().parameterCount()));
   }
 
-  private void start(Type type, Text text, Arguments arguments) {
-    Optional<MethodModel> init = methodCalled(type, "init|initiali[sz]e", 0);
-    Optional<MethodModel> start = methodCalled(type, "start|start[uU]p|begin|launch", 0);
+  private static void start(Classes classes, Type type, Text text, Arguments arguments) {
+    Optional<MethodModel> init = methodCalled(classes, type, "init|initiali[sz]e", 0);
+    Optional<MethodModel> start = methodCalled(classes, type, "start|start[uU]p|begin|launch", 0);
     Optional<MethodModel> run =
-        methodCalled(type, "run", 0).filter(one -> one.methodTypeSymbol().parameterCount() == 0);
+        methodCalled(classes, type, "run", 0).filter(one -> one.methodTypeSymbol().parameterCount() == 0);
     for (MethodModel method : Stream.concat(init.stream(), start.stream()).toList()) {
       String list = arguments.listFor(method);
       text.guessUntilTrial("start", method.methodName() + " sets the node going, and returns");

@@ -3,6 +3,7 @@ package scrutineer.draft;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -18,7 +19,7 @@ final class Text {
        */
       final class ScrutineerAdapter {
         public static void main(String[] arguments) {
-          Sim.main("%s", ScrutineerAdapter::startNode);
+      %s    Sim.main("%s", ScrutineerAdapter::startNode);
         }
 
         /** Starts one node, and again after each crash. The nodes are called n1, n2 and so on. */
@@ -36,12 +37,19 @@ final class Text {
   private final Set<String> variables =
       new HashSet<>(List.of("node", "peer", "method", "values", "vote"));
 
+  private int declarations;
+
   Text(String packageName) {
     this.packageName = packageName;
   }
 
   void add(String line) {
     lines.add(new Line(line, false));
+  }
+
+  /** The lines so far go before Sim.main. */
+  void endDeclarations() {
+    declarations = lines.size();
   }
 
   void guess(String topic, String text) {
@@ -81,6 +89,13 @@ final class Text {
     return nameOf(new Type(type.getName(), List.of()));
   }
 
+  /** Returns the adapter, which takes its name from this class. */
+  Drafter.Draft draft(String heading, Type type) {
+    String title =
+        type.simpleName().replaceAll("(?<=[a-z])(?=[A-Z])", "-").toLowerCase(Locale.ROOT);
+    return new Drafter.Draft(whole(heading, title, false), whole(heading, title, true));
+  }
+
   String whole(String heading, String name, boolean isConfirmed) {
     String imported =
         imports.values().stream()
@@ -91,12 +106,16 @@ final class Text {
             .sorted()
             .map(one -> "import " + one + ";\n")
             .collect(Collectors.joining());
-    String body =
-        lines.stream()
-            .filter(one -> !(isConfirmed && one.isConfirmable))
-            .map(one -> one.text.isEmpty() ? "\n" : one.text.indent(4))
-            .collect(Collectors.joining());
+    String first = joined(lines.subList(0, declarations), isConfirmed);
+    String body = joined(lines.subList(declarations, lines.size()), isConfirmed);
     String declaration = packageName.isEmpty() ? "" : "package " + packageName + ";\n\n";
-    return FRAME.formatted(heading + declaration + imported + "\n", name, body);
+    return FRAME.formatted(heading + declaration + imported + "\n", first, name, body);
+  }
+
+  private static String joined(List<Line> lines, boolean isConfirmed) {
+    return lines.stream()
+        .filter(one -> !(isConfirmed && one.isConfirmable))
+        .map(one -> one.text.isEmpty() ? "\n" : one.text.indent(4))
+        .collect(Collectors.joining());
   }
 }

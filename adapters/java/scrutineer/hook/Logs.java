@@ -4,6 +4,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Locale;
 import scrutineer.jvm.Mode;
+import scrutineer.program.Declarations;
 import scrutineer.sched.Scheduler;
 import scrutineer.statics.LibraryStatics;
 import scrutineer.step.Trail;
@@ -17,6 +18,11 @@ public final class Logs {
   /** Only a trace shows a line. The first text among the arguments is its pattern. */
   public static void log(String level, Object[] arguments) {
     if (!Trail.isOn || !Scheduler.isInThread()) {
+      return;
+    }
+    // The details of a store's client would hide its errors, and the lines of the user.
+    String named = level.startsWith("log") ? String.valueOf(arguments[0]) : level;
+    if (Declarations.store != null && named.matches("(?i)trace|debug|fine.*|config")) {
       return;
     }
     StringBuilder line = new StringBuilder(level.toUpperCase(Locale.ROOT));

@@ -4,6 +4,7 @@ import java.lang.invoke.MethodHandle;
 import java.lang.invoke.MethodHandles;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
+import java.nio.ByteBuffer;
 import jdk.internal.access.SharedSecrets;
 import jdk.internal.misc.Unsafe;
 import jdk.internal.reflect.ConstantPool;
@@ -57,6 +58,16 @@ public final class Internals {
   public static Error rethrow(Throwable failure) {
     UNSAFE.throwException(failure);
     return new AssertionError(failure);
+  }
+
+  /** The two lowest bits of an object's header are 0 while a thread has it without contention. */
+  public static boolean isLockedByOther(Object object) {
+    return (UNSAFE.getLong(object, 0L) & 3) == 0 && !Thread.holdsLock(object);
+  }
+
+  /** Returns a buffer on the native memory of another one. */
+  public static ByteBuffer memoryAt(long address, int length) {
+    return SharedSecrets.getJavaNioAccess().newDirectByteBuffer(address, length, null, null);
   }
 
   /** Names a lambda by the methods that it calls. Its own name has an address, which varies. */

@@ -48,9 +48,10 @@ final class Init {
     try {
       findClasses(scratch.resolve("project"));
       List<ClassModel> models = readClasses();
-      Drafter drafter = new Drafter(models, name);
+      List<Path> files = target.files.stream().map(target.root::relativize).toList();
+      Drafter drafter = new Drafter(models, files, name);
       if (!name.isEmpty() && drafter.candidates().isEmpty()) {
-        throw unknown(name, new Drafter(models, ""));
+        throw unknown(name, new Drafter(models, files, ""));
       }
       Draft draft = drafter.draft(heading).orElse(null);
       if (draft == null || !compiles(draft, scratch)) {
@@ -65,8 +66,11 @@ final class Init {
   }
 
   private void findClasses(Path output) throws IOException {
-    if (target.isMaven()) {
+    if (target.tool() != null) {
       classPath.addAll(target.classPath(cache));
+    } else if (Target.isOfGradle(target.root) && BuildTool.GRADLE.isAtHand(target.root)) {
+      heading = Target.BUILDS_WITH_GRADLE + "\n\n";
+      classPath.addAll(BuildTool.GRADLE.classPath(target.root, target.files, cache));
     } else if (Target.isOfGradle(target.root)) {
       List<Path> folders = gradleFolders();
       heading = GRADLE_ADVICE + lineFor(folders.stream().map(target.root::relativize).toList());

@@ -43,6 +43,15 @@ final class Prepare {
           "-Djava.properties.date=undated",
           "-Djava.awt.headless=true",
           "-Dio.netty.transport.noNative=true",
+          // Each start would fill Netty's pools anew, and ask the real machine who it is.
+          "-Dio.netty.allocator.type=unpooled",
+          "-Dio.netty.allocator.numDirectArenas=0",
+          "-Dio.netty.allocator.numHeapArenas=0",
+          "-Dio.netty.leakDetection.level=disabled",
+          "-Dio.netty.recycler.maxCapacityPerThread=0",
+          "-Dio.netty.jfr.enabled=false",
+          "-Dio.netty.machineId=02:00:00:00:00:01",
+          "-Dio.netty.processId=1",
           "-Dio.grpc.netty.shaded.io.netty.transport.noNative=true",
           "-Dlog4j2.disable.jmx=true");
 
@@ -91,7 +100,7 @@ final class Prepare {
     classPath.addAll(jars);
     classPath.add(runtime.resolve(Install.JAR));
     Path compiled = fresh.resolve("classes");
-    boolean compilesProject = folders.isEmpty() && !target.isMaven();
+    boolean compilesProject = folders.isEmpty() && target.tool() == null;
     List<Path> files = new ArrayList<>(List.of(target.adapter));
     List<Path> roots = List.of();
     if (compilesProject) {
@@ -103,6 +112,7 @@ final class Prepare {
     Map<String, Object> plan = rewriteInto(compiled);
     plan.put("clients", Clients.compile(sources, classPath, fresh.resolve("clients")));
     plan.put("patched", runtime.resolve(Install.PATCHED_JDK).toString());
+    plan.put("kubeconfig", sources.resolve("kubeconfig").toString());
     plan.put("libraries", libraries.toString());
     Files.writeString(fresh.resolve("plan.json"), Json.text(plan));
 
@@ -134,7 +144,7 @@ final class Prepare {
     List<ClassModel> models = classes.values().stream().map(ClassFile.of()::parse).toList();
     Checks.requireMain(target, models);
     Map<String, String> paths = pathsOf(models);
-    if (!target.isMaven()) {
+    if (target.tool() == null) {
       Checks.requireFresh(folders, models, paths);
     }
     Map<String, String> covered = new TreeMap<>(paths);

@@ -13,6 +13,7 @@ import java.util.stream.Stream;
 /** A target is what the user has named: a folder with its adapter, or the adapter's file. */
 final class Target {
   static final String ADAPTER = "ScrutineerAdapter.java";
+  static final String BUILDS_WITH_GRADLE = "// scrutineer:build gradle";
 
   private static final Pattern CLASS_PATH =
       Pattern.compile("(?m)^\\s*// ?scrutineer:classpath +(.+?)\\s*$");
@@ -68,18 +69,23 @@ final class Target {
     return named.isEmpty() ? simple : named + "." + simple;
   }
 
-  boolean isMaven() {
-    return Files.exists(root.resolve("pom.xml")) && !CLASS_PATH.matcher(text).find();
+  /** Returns null if the user builds the project, or if it has only sources. */
+  BuildTool tool() {
+    if (text.contains(BUILDS_WITH_GRADLE)) {
+      return BuildTool.GRADLE;
+    }
+    boolean isMaven = Files.exists(root.resolve("pom.xml")) && !CLASS_PATH.matcher(text).find();
+    return isMaven ? BuildTool.MAVEN : null;
   }
 
   List<Path> sources() {
     return files.stream().filter(file -> file.toString().endsWith(".java")).toList();
   }
 
-  /** Returns the folders and jars that Maven or the adapter's comments name. */
+  /** Returns the folders and jars that the build or the adapter's comments name. */
   List<Path> classPath(Path cache) throws IOException {
-    if (isMaven()) {
-      return Maven.classPath(root, files, cache);
+    if (tool() != null) {
+      return tool().classPath(root, files, cache);
     }
     List<Path> entries = new ArrayList<>();
     for (Matcher line = CLASS_PATH.matcher(text); line.find(); ) {

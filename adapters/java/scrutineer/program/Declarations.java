@@ -12,10 +12,14 @@ public final class Declarations {
   public static final List<String> DEAD_TIMERS = new ArrayList<>();
   public static final List<String> HIDDEN = new ArrayList<>();
   public static final List<String> ASSUMPTIONS = new ArrayList<>();
+  public static final List<Class<?>> BEANS = new ArrayList<>();
   public static final List<Class<?>> INTENDED_EXCEPTIONS = new ArrayList<>();
 
   /** This maps the name of each setting to its declaration on the wire. */
   public static final Map<String, Object> SETTINGS = new LinkedHashMap<>();
+
+  /** These members of the answer to hello describe the store. They are null among peers. */
+  public static Map<String, Object> store;
 
   /** Once the server runs, a declaration would reach only some of the processes. */
   public static boolean areFinal;

@@ -46,7 +46,7 @@ public record Place(String source, int line, String function) {
   public static String suffix(List<Place> places) {
     Place best = places.isEmpty() ? null : places.getFirst();
     for (Place one : places) {
-      if (Plan.SOURCES.containsKey(one.source) && !one.isInAdapter()) {
+      if (one.isInProject()) {
         return " at " + one;
       }
     }
@@ -62,6 +62,10 @@ public record Place(String source, int line, String function) {
     boolean isOfClass =
         name.startsWith("<") || name.equals("new") || name.startsWith("scrutineer$");
     return isOfClass ? simpleClass : simpleClass + "." + name;
+  }
+
+  public boolean isInProject() {
+    return Plan.SOURCES.containsKey(source) && !isInAdapter();
   }
 
   public boolean isInAdapter() {

@@ -31,6 +31,9 @@ public final class Plan {
   /** This folder has the patched classes of the JDK. */
   public static final String PATCHED_JDK = (String) MEMBERS.get("patched");
 
+  /** This file leads a client of Kubernetes to the store. */
+  public static final String KUBECONFIG = (String) MEMBERS.get("kubeconfig");
+
   /** All processes share the rewritten classes of the libraries through this folder. */
   public static final String LIBRARY_CACHE = (String) MEMBERS.get("libraries");
 

@@ -104,7 +104,7 @@ public final class Agent implements ClassFileTransformer {
       throws IOException {
     byte[] bytes = isOfJar && Libraries.isRewritten(name) ? rewritten(name, original) : original;
     if (isReplaced) {
-      bytes = WorkMarker.apply(name, Replacer.apply(name, bytes));
+      bytes = Marker.apply(name, Replacer.apply(name, bytes));
     }
     if (bytes == original) {
       return null;

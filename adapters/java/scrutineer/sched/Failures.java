@@ -47,7 +47,18 @@ public final class Failures {
     return UNREAD;
   }
 
+  /** Says whether this is a mistake of the programmer, and no way to report a failure. */
+  public static boolean isSlip(Throwable failure) {
+    return failure instanceof NullPointerException
+        || failure instanceof ClassCastException
+        || failure instanceof IndexOutOfBoundsException;
+  }
+
+  /** A store's client has exceptions of its own for each fault, often without any cause. */
   private static boolean isUsual(Throwable failure) {
+    if (Declarations.store != null && failure instanceof Exception && !isSlip(failure)) {
+      return true;
+    }
     Throwable cause = failure;
     for (int i = 0; cause != null && i < CAUSES_MAX; i++, cause = cause.getCause()) {
       for (List<Class<?>> types : List.of(USUAL, Declarations.INTENDED_EXCEPTIONS)) {
@@ -84,7 +95,7 @@ public final class Failures {
     List<Place> places = Place.allOf(failure.getStackTrace());
     if (failure instanceof LinkageError && !(failure instanceof ExceptionInInitializerError)) {
       Ending.refuseMissingClass(failure + Place.suffix(places) + "; check the class path");
-    } else if (!places.isEmpty() && isSlip(failure) && places.getFirst().isInAdapter()) {
+    } else if (!places.isEmpty() && !(failure instanceof AssertionError) && places.getFirst().isInAdapter()) {
       Ending.refuse("the adapter throws " + failure + " at " + places.getFirst());
     } else {
       String cause = failure.getCause() == null ? "" : ", caused by " + failure.getCause();
@@ -92,8 +103,13 @@ public final class Failures {
     }
   }
 
-  private static boolean isSlip(Throwable failure) {
-    return !(failure instanceof AssertionError);
+  /** Returns the exception with its first cause, and the line that has thrown it. */
+  public static String describe(Throwable failure) {
+    Throwable root = failure;
+    for (int i = 0; root.getCause() != null && i < CAUSES_MAX; i++) {
+      root = root.getCause();
+    }
+    return root + Place.suffix(Place.allOf(root.getStackTrace()));
   }
 
   /** Is called when a future takes an exception that its task has thrown. */

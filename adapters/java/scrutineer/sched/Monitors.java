@@ -1,11 +1,14 @@
 package scrutineer.sched;
 
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.function.Predicate;
 import scrutineer.choice.Choice;
 import scrutineer.clock.Alarms;
+import scrutineer.jvm.Internals;
 import scrutineer.jvm.Patch;
 
 /** Implements {@code synchronized}, {@code wait} and {@code notify}. */
@@ -24,11 +27,13 @@ public final class Monitors {
   }
 
   private static final List<Monitor> ALL = new ArrayList<>();
+  private static final Map<Fiber, Object> BEHIND_JDK = new LinkedHashMap<>();
 
   private Monitors() {}
 
   static void restart() {
     ALL.clear();
+    BEHIND_JDK.clear();
   }
 
   public static List<Monitor> all() {
@@ -72,6 +77,28 @@ public final class Monitors {
       Scheduler.await(Fiber.Status.BLOCKED, Alarms.FOREVER);
       me.wantedLock = null;
     }
+  }
+
+  /**
+   * A thread may wait for a socket inside a monitor of the JDK, as in a BufferedReader. A second
+   * thread would then block the one real thread for ever, so it waits here instead.
+   */
+  @Patch.Entering(in = {"java.io.BufferedReader", "sun.nio.ch.SelectorImpl", "sun.nio.cs.StreamDecoder"})
+  public static void awaitFreeInJdk(Object object) {
+    while (Scheduler.current != null && Internals.isLockedByOther(object)) {
+      BEHIND_JDK.put(Scheduler.current, object);
+      Scheduler.await(Fiber.Status.BLOCKED, Alarms.FOREVER);
+      BEHIND_JDK.remove(Scheduler.current);
+    }
+  }
+
+  static void endTurn() {
+    BEHIND_JDK.forEach(
+        (fiber, object) -> {
+          if (!Internals.isLockedByOther(object)) {
+            fiber.wake();
+          }
+        });
   }
 
   private static void acquire(Object object, int depth) {

@@ -135,6 +135,7 @@ public final class Scheduler {
       Mode.become(Mode.carrier(), false);
       current = null;
     }
+    Monitors.endTurn();
   }
 
   static void hold(Fiber fiber) {

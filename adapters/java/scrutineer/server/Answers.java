@@ -28,6 +28,7 @@ final class Answers {
     if (step.viewAtSend != null && !step.sent.isEmpty()) {
       answer.put("view_at_send", step.viewAtSend);
     }
+    addAny(answer, "sockets", step.sockets);
     addAny(answer, "replies", step.replies);
     addAny(answer, "crash_points", step.crashPoints);
     addAny(answer, "gave_up", step.givenUp);

@@ -6,6 +6,7 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import scrutineer.json.Json;
+import scrutineer.program.Declarations;
 import scrutineer.sched.Scheduler;
 import scrutineer.step.Step;
 
@@ -41,7 +42,7 @@ final class Ballots {
 
   /** Returns null if the view has no term, or cannot be read now. */
   private static Map<String, Object> read() {
-    Map<String, Object> view = Views.peek();
+    Map<String, Object> view = Declarations.store == null ? Views.peek() : null;
     if (view == null || !(view.get("term") instanceof Long)) {
       return null;
     }

@@ -47,15 +47,9 @@ final class Clients {
     }
   }
 
-  static boolean isSlip(Exception failure) {
-    return failure instanceof NullPointerException
-        || failure instanceof ClassCastException
-        || failure instanceof IndexOutOfBoundsException;
-  }
-
   /** An operation that always fails would look safe. */
   private static boolean isSlipOfAdapter(Exception failure) {
-    return isSlip(failure)
+    return Failures.isSlip(failure)
         && Place.allOf(failure.getStackTrace()).stream()
             .findFirst()
             .filter(Place::isInAdapter)

@@ -35,6 +35,9 @@ public final class Hello {
           "max_writes",
           count(1, 0, "writes of a client to the leader of one term, at most"));
 
+  static final List<String> SETTINGS_OF_PEERS =
+      List.of("undo", "preempt_depth", "max_handlers", "max_writes");
+
   private Hello() {}
 
   private static Map<String, Object> count(int usual, int least, String sentence) {
@@ -62,6 +65,9 @@ public final class Hello {
             "lcov");
     for (String ability : List.of("events", "waits", "digests", "stays", "simulation", "clients")) {
       answer.put(ability, true);
+    }
+    if (Declarations.store != null) {
+      answer.putAll(Declarations.store);
     }
     Answers.addAny(answer, "relies_on", omissions());
     return answer;

@@ -8,16 +8,21 @@ import scrutineer.clock.Alarms;
 import scrutineer.clock.Clock;
 import scrutineer.disk.Disk;
 import scrutineer.disk.FilePatches;
+import scrutineer.hook.Instances;
 import scrutineer.hook.Work;
 import scrutineer.jvm.Internals;
 import scrutineer.network.Calls;
 import scrutineer.program.Cluster;
+import scrutineer.program.Declarations;
 import scrutineer.program.Place;
 import scrutineer.random.Draws;
 import scrutineer.sched.Fiber;
 import scrutineer.sched.Policy;
 import scrutineer.sched.Preemptions;
 import scrutineer.sched.Scheduler;
+import scrutineer.socket.Sockets;
+import scrutineer.standin.Environment;
+import scrutineer.standin.Machine;
 import scrutineer.standin.Pools;
 import scrutineer.statics.LibraryStatics;
 import scrutineer.statics.ProjectStatics;
@@ -42,11 +47,16 @@ final class Incarnation {
     Alarms.restart();
     Pools.restart();
     Calls.restart(isSimulated);
+    Sockets.restart();
+    Machine.restart();
+    Work.restart();
+    Instances.restart();
     FilePatches.restart();
     LibraryStatics.restart();
     ProjectStatics.restart();
     SystemProperties.restart();
     Cluster.me = start.text("node");
+    Environment.restart();
     Node.current = new Node();
     Node.current.hasFoundDisk = start.get("disk") != null;
     Disk.mount(start.get("disk"));
@@ -87,6 +97,14 @@ final class Incarnation {
   /** Runs the adapter's start. Its sleeps take their time at once, since a view needs a node. */
   static void start() {
     Node node = Node.current;
+    if (Declarations.store != null) {
+      node.isWaiting = true;
+      node.view = () -> Map.of("role", "waiting");
+      if (!Clock.isReal) {
+        Ending.refuseSearch("only a simulation can run Java beside a store; use sweep");
+      }
+      return;
+    }
     Fiber starter = Scheduler.spawn("the start", () -> node.view = callStart());
     settle();
     for (int i = 0; i < START_TIMERS_MAX && starter.isWaiting() && !Ending.isOver(); i++) {
@@ -104,6 +122,13 @@ final class Incarnation {
     } else if (node.view == null) {
       Ending.exit("the start has failed");
     }
+  }
+
+  /** Beside a store, the start is the main thread of a process, and may wait for that store. */
+  private static void begin() {
+    Node node = Node.current;
+    node.isWaiting = false;
+    Scheduler.spawn("the start", () -> Machine.runMain(() -> node.view = callStart()));
   }
 
   private static Callable<Map<String, Object>> callStart() {
@@ -128,6 +153,12 @@ final class Incarnation {
           request.number("reply_to"));
     } else if (request.type.equals("put") || request.type.equals("get")) {
       Clients.begin(request);
+    } else if (request.type.equals("socket")) {
+      Sockets.receive((int) request.count("socket"), request.text("event"), request.text("data"));
+    } else if (request.input.equals("begin") && Node.current.isWaiting) {
+      begin();
+    } else if (request.input.equals("(SIGTERM)")) {
+      Machine.terminate();
     } else if (request.input.equals("write")) {
       Clients.beginWrite();
     } else if (request.input.startsWith("(call ")) {

@@ -41,6 +41,9 @@ public final class Node {
   /** So many events have passed the preempted threads. */
   int overtakers;
 
+  /** The nodes of a lease need not start together, so each waits for its input begin. */
+  transient boolean isWaiting;
+
   /** This is not the node's first start. */
   transient boolean hasFoundDisk;
 

@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Map;
 import scrutineer.sched.Failures;
 import scrutineer.sched.Scheduler;
+import scrutineer.standin.Machine;
 import scrutineer.step.Ending;
 
 /** Runs the adapter's operations, which an operator may call at any time. */
@@ -13,6 +14,9 @@ final class Operations {
   static void addOffers(Map<String, Object> answer) {
     Answers.addAny(answer, "operations", List.copyOf(Node.current.operations.keySet()));
     Answers.addAny(answer, "running", List.copyOf(Node.current.running));
+    if (!Machine.HOOKS.isEmpty() && !Machine.isShuttingDown) {
+      answer.put("signals", List.of("SIGTERM"));
+    }
   }
 
   /** Takes an input such as "(call add n2)". A stopped node takes no further ones. */
@@ -37,7 +41,7 @@ final class Operations {
         function.write(node);
       } catch (Exception failure) {
         // Any other exception is how an operation reports that it has failed.
-        if (Clients.isSlip(failure)) {
+        if (Failures.isSlip(failure)) {
           Failures.report("", failure);
         }
       }

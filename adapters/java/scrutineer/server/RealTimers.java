@@ -7,6 +7,7 @@ import scrutineer.clock.Alarm;
 import scrutineer.clock.Alarms;
 import scrutineer.clock.Clock;
 import scrutineer.json.Json;
+import scrutineer.program.Declarations;
 import scrutineer.step.Ending;
 import scrutineer.step.Step;
 
@@ -17,11 +18,11 @@ final class RealTimers {
   private RealTimers() {}
 
   static long momentOf(Request request) {
-    return Clock.START + request.count("now") * MICROSECOND;
+    return Clock.origin + request.count("now") * MICROSECOND;
   }
 
   static long toWire(long moment) {
-    return Math.ceilDiv(moment - Clock.START, MICROSECOND);
+    return Math.ceilDiv(moment - Clock.origin, MICROSECOND);
   }
 
   /** Takes the request {@code long_timers}, and returns the names of those that have fired. */
@@ -45,7 +46,7 @@ final class RealTimers {
       Answers.addEnding(answer);
     } else {
       answer.put("view", view);
-      answer.put("inputs", Clients.takesWrite(view, false) ? List.of("write") : List.of());
+      answer.put("inputs", inputs(view));
       if (Node.current.put != null) {
         answer.put("clients", true);
       }
@@ -56,6 +57,13 @@ final class RealTimers {
       Answers.addEffects(answer, step);
     }
     return answer;
+  }
+
+  private static List<String> inputs(Map<String, Object> view) {
+    if (Declarations.store != null) {
+      return Node.current.isWaiting ? List.of("begin") : List.of();
+    }
+    return Clients.takesWrite(view, false) ? List.of("write") : List.of();
   }
 
   private static void addTimers(Map<String, Object> answer) {

@@ -50,6 +50,9 @@ public final class Server {
     int status = 0;
     try {
       Declarations.SETTINGS.putAll(Hello.SETTINGS);
+      if (Declarations.store != null) {
+        Declarations.SETTINGS.keySet().removeAll(Hello.SETTINGS_OF_PEERS);
+      }
       Declarations.areFinal = true;
       LibraryStatics.begin(Node.class, Replacements.class);
       Preemptions.viewReader = Views::peek;

@@ -15,6 +15,7 @@ import scrutineer.sched.Failures;
 import scrutineer.sched.Fiber;
 import scrutineer.sched.Monitors;
 import scrutineer.sched.Scheduler;
+import scrutineer.standin.Machine;
 import scrutineer.standin.Pools;
 import scrutineer.state.Dump;
 import scrutineer.statics.LibraryStatics;
@@ -44,6 +45,9 @@ record State(long digest, String text) {
       dump.add("(unread)", Failures.unread());
       dump.add("(files)", Disk.unsynced());
       dump.add("(has had a fault)", Ending.hasHadFault);
+      if (!Machine.HOOKS.isEmpty()) {
+        dump.add("(shutdown hooks)", List.of(Machine.HOOKS, Machine.isShuttingDown));
+      }
       if (Ballots.shown != null) {
         dump.add("(shown)", Json.text(Ballots.shown));
       }

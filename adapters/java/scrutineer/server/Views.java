@@ -8,8 +8,10 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
+import scrutineer.hook.Work;
 import scrutineer.json.Json;
 import scrutineer.program.Cluster;
+import scrutineer.program.Declarations;
 import scrutineer.program.Place;
 import scrutineer.sched.Scheduler;
 import scrutineer.step.Ending;
@@ -62,6 +64,11 @@ final class Views {
   private static Map<String, Object> converted(Map<String, Object> given) {
     Map<String, Object> view = new TreeMap<>();
     given.forEach((name, value) -> view.put(name, plain(value)));
+    if (Declarations.store != null && Work.isUnderWay()) {
+      view.put("role", "leader");
+    } else if (Declarations.store != null) {
+      view.putIfAbsent("role", false);
+    }
     if (view.get("role") instanceof Boolean leads) {
       view.put("role", leads ? "leader" : "peer");
     } else if (view.get("role") instanceof Number number) {

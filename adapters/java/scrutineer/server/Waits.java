@@ -23,6 +23,7 @@ import scrutineer.sched.Fiber;
 import scrutineer.sched.Monitors;
 import scrutineer.sched.Scheduler;
 import scrutineer.sched.Sleep;
+import scrutineer.socket.Sockets;
 import scrutineer.state.Frames;
 import scrutineer.step.Ending;
 import scrutineer.step.Trail;
@@ -73,6 +74,8 @@ final class Waits {
       return "is preempted";
     } else if (fiber.wantedLock != null) {
       return "waits for a lock";
+    } else if (Sockets.isWaitingForStore(fiber)) {
+      return "waits for the store";
     } else if (fiber.isResting) {
       return "polls in a loop";
     }

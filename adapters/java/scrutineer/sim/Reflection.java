@@ -13,6 +13,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import scrutineer.hook.Instances;
 import scrutineer.hook.Replacements;
 import scrutineer.hook.Work;
 import scrutineer.jvm.Internals;
@@ -21,8 +22,10 @@ import scrutineer.jvm.Mode;
 import scrutineer.jvm.Slot;
 import scrutineer.network.Calls;
 import scrutineer.network.Invocation;
+import scrutineer.program.Declarations;
 import scrutineer.program.Plan;
 import scrutineer.rewriter.Agent;
+import scrutineer.sched.Scheduler;
 import scrutineer.statics.ProjectStatics;
 import scrutineer.step.Ending;
 
@@ -73,6 +76,17 @@ final class Reflection {
     }
     Work.NAMES.add(type.getName() + "." + name);
     reload(type);
+  }
+
+  static void markConstructors(Class<?> type) {
+    if (type.getModule().isNamed() || type.isInterface()) {
+      throw Ending.refuse(
+          "the adapter asks for the latest " + type.getName(),
+          "accepted: a class of your project or of a library, and no interface");
+    }
+    if (Instances.NAMES.add(type.getName())) {
+      reload(type);
+    }
   }
 
   static void replace(Class<?> type, String name, Replacements.Body body) {
@@ -133,7 +147,9 @@ final class Reflection {
 
   /** A path through null gives null. */
   static Object field(Object holder, String path) {
-    Object value = holder;
+    // A service's class may start threads as it is initialised, which a view must not do for it.
+    boolean isEarly = Declarations.store != null && !Scheduler.isInThread();
+    Object value = isEarly && holder instanceof Class<?> type && ProjectStatics.awaitsUse(type) ? null : holder;
     for (String name : path.split("\\.")) {
       Slot slot = value == null ? null : slotOf(value, name);
       value = slot == null ? null : slot.get(baseOf(slot, value));

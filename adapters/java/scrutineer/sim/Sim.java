@@ -6,14 +6,18 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import scrutineer.clock.Clock;
 import scrutineer.codec.Decoder;
 import scrutineer.codec.Encoder;
 import scrutineer.disk.Disk;
 import scrutineer.disk.Folder;
+import scrutineer.hook.Instances;
 import scrutineer.json.Json;
 import scrutineer.network.Calls;
 import scrutineer.network.Handlers;
@@ -24,6 +28,8 @@ import scrutineer.sched.Scheduler;
 import scrutineer.server.Hello;
 import scrutineer.server.Node;
 import scrutineer.server.Server;
+import scrutineer.standin.Environment;
+import scrutineer.standin.Machine;
 import scrutineer.statics.LibraryStatics;
 import scrutineer.step.Ending;
 
@@ -63,6 +69,24 @@ public final class Sim {
   }
 
   // ---- These describe the program, before main.
+
+  /**
+   * Lets each socket lead to this store: "kubernetes", "postgres", "redis", "zookeeper" or "etcd".
+   * The names and values of its options alternate.
+   */
+  public static void useStore(String name, Object... options) {
+    requireDeclaring("useStore");
+    Clock.origin = Clock.START - Clock.START % Clock.SECOND;
+    Map<String, Object> own = Json.object(options);
+    own.put("epoch", Clock.origin / Clock.SECOND);
+    Declarations.store = Json.object("service", "store", "tick", "1s", "sockets", true, name, own);
+  }
+
+  /** Lets Spring Boot start only these beans, those that they declare, and all that they need. */
+  public static void startBeans(Class<?>... types) {
+    requireDeclaring("startBeans");
+    Collections.addAll(Declarations.BEANS, types);
+  }
 
   /** Ignores these fields, classes and packages when it compares two states of a node. */
   public static void leaveOut(String... names) {
@@ -186,6 +210,28 @@ public final class Sim {
   /** Returns n1 for 1, and null for a number that no node has, such as 0 or -1. */
   public static String name(long number) {
     return number < 1 || number > nodes().size() ? null : nodes().get((int) number - 1);
+  }
+
+  /** Sets an environment variable of this node. */
+  public static void setEnv(String name, String value) {
+    requireNode("Sim.setEnv");
+    Environment.OWN.put(name, value);
+  }
+
+  /** Returns a function that gives the latest object of this class that the node makes from now. */
+  public static <T> Supplier<Optional<T>> latest(Class<T> type) {
+    requireNode("Sim.latest");
+    Reflection.markConstructors(type);
+    AtomicReference<Object> latest = Instances.watch(type);
+    return () -> Optional.ofNullable(type.cast(latest.get()));
+  }
+
+  /** Runs the main method of this class in a thread. The process ends if that method throws. */
+  public static void runMain(Class<?> type, String... arguments) {
+    requireNode("Sim.runMain");
+    Scheduler.spawn(
+        type.getSimpleName() + ".main",
+        () -> Machine.runMain(() -> invoke(type, "main", (Object) arguments)));
   }
 
   /** Lets peers call this object's methods through {@link #remote}. */

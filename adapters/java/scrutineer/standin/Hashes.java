@@ -1,5 +1,6 @@
 package scrutineer.standin;
 
+import java.nio.channels.SelectionKey;
 import java.util.concurrent.Future;
 import scrutineer.jvm.Patch;
 
@@ -29,7 +30,7 @@ public final class Hashes {
       return type.getName().hashCode(); // Many a hashCode begins with the hash of its class.
     }
     int hash = key.hashCode();
-    boolean isOfNode = key.getClass().getClassLoader() != null || key instanceof Future;
+    boolean isOfNode = key.getClass().getClassLoader() != null || key instanceof Future || key instanceof SelectionKey;
     return isOfNode && hash == System.identityHashCode(key) ? 1 : hash;
   }
 

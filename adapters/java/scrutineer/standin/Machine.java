@@ -1,27 +1,26 @@
 package scrutineer.standin;
 
-import java.net.InetAddress;
-import java.net.UnknownHostException;
+import java.util.ArrayList;
+import java.util.List;
 import scrutineer.jvm.Patch;
-import scrutineer.program.Cluster;
+import scrutineer.program.Declarations;
 import scrutineer.program.Place;
+import scrutineer.sched.Failures;
 import scrutineer.sched.Scheduler;
 import scrutineer.step.Ending;
 
-/** Keeps a node away from the real machine: its sockets, names, processes and exit. */
+/** Has the node's process: its shutdown hooks and its exit. It may start no other one. */
 public final class Machine {
+  /** This is a root of the state. */
+  public static final List<Thread> HOOKS = new ArrayList<>();
+
+  public static boolean isShuttingDown;
+
   private Machine() {}
 
-  @Patch.Before({
-    "sun.nio.ch.Net.socket",
-    "sun.nio.ch.Net.serverSocket",
-    "sun.nio.ch.UnixDomainSockets.socket",
-    "java.nio.channels.spi.AbstractSelector.<init>"
-  })
-  public static void openSocket() {
-    throw Ending.refuse(
-        "the code opens a socket",
-        "let the adapter supply the transport, by Sim.remote or Sim.replace");
+  public static void restart() {
+    HOOKS.clear();
+    isShuttingDown = false;
   }
 
   @Patch.Before("java.lang.ProcessBuilder.start")
@@ -29,44 +28,88 @@ public final class Machine {
     throw Ending.refuse("the code starts a process", "replace that method with Sim.replace");
   }
 
-  /** The node n2 has the address 10.0.0.2. No other name is known, except localhost. */
-  @Patch.Instead("java.net.InetAddress.getAllByName0")
-  public static InetAddress[] lookUp(String name, boolean usesCache) throws UnknownHostException {
-    int number = Cluster.nodes.indexOf(name) + 1;
-    if (number > 0) {
-      return new InetAddress[] {
-        InetAddress.getByAddress(name, new byte[] {10, 0, 0, (byte) number})
-      };
-    } else if (name.equals("localhost")) {
-      return new InetAddress[] {InetAddress.getLoopbackAddress()};
-    }
-    throw Ending.refuse(
-        "the code looks up the host " + name, "give it the nodes' names, such as n1");
-  }
-
-  @Patch.Instead("java.net.InetAddress.getHostFromNameService")
-  public static String nameOf(InetAddress address) {
-    String text = address.getHostAddress();
-    int index = text.startsWith("10.0.0.") ? address.getAddress()[3] - 1 : -1;
-    if (index >= 0 && index < Cluster.nodes.size()) {
-      return Cluster.nodes.get(index);
-    }
-    return address.isLoopbackAddress() ? "localhost" : text;
-  }
-
-  @Patch.Instead("java.net.InetAddress.getLocalHost")
-  public static InetAddress localHost() throws UnknownHostException {
-    return lookUp(Scheduler.isInThread() ? Cluster.me : "localhost", false)[0];
-  }
-
+  /** The hook of a logger, or of another library's initialiser, belongs to no node. */
   @Patch.Instead("java.lang.Runtime.addShutdownHook")
-  public static void addShutdownHook(Runtime runtime, Thread hook) {}
+  public static void addShutdownHook(Runtime runtime, Thread hook) {
+    if (Scheduler.isInThread()) {
+      requireRunning();
+      HOOKS.add(hook);
+    }
+  }
 
-  @Patch.Instead({"java.lang.Runtime.exit", "java.lang.Runtime.halt"})
+  @Patch.Instead("java.lang.Runtime.removeShutdownHook")
+  public static boolean removeShutdownHook(Runtime runtime, Thread hook) {
+    requireRunning();
+    return HOOKS.remove(hook);
+  }
+
+  private static void requireRunning() {
+    if (isShuttingDown) {
+      throw new IllegalStateException("Shutdown in progress");
+    }
+  }
+
+  /** An exception ends the process, since a supervisor would restart a service that cannot start. */
+  public static void runMain(Runnable main) {
+    try {
+      main.run();
+    } catch (Throwable failure) {
+      Failures.uncaught(Thread.currentThread(), failure);
+      if (!Ending.isOver()) {
+        runHooks();
+        Ending.exit("the start has failed with " + Failures.describe(failure));
+      }
+    }
+  }
+
+  /** Takes SIGTERM. A node without hooks would only crash, so it does not get the signal. */
+  public static void terminate() {
+    Ending.hasHadFault = true;
+    Scheduler.spawn(
+        "SIGTERM",
+        () -> {
+          runHooks();
+          Ending.exit("SIGTERM has ended the process");
+        });
+  }
+
+  /** The other threads go on meanwhile. A second caller waits for ever, as in the JDK. */
+  private static void runHooks() {
+    while (isShuttingDown) {
+      Threads.park();
+      Thread.interrupted();
+    }
+    isShuttingDown = true;
+    HOOKS.forEach(Thread::start);
+    for (Thread hook : HOOKS) {
+      while (hook.isAlive()) {
+        try {
+          hook.join();
+        } catch (InterruptedException ignored) {
+          // The JDK goes on waiting too.
+        }
+      }
+    }
+  }
+
+  @Patch.Instead("java.lang.Runtime.exit")
   public static void exit(Runtime runtime, int status) {
+    if (Scheduler.isInThread() && isIntended(status)) {
+      runHooks();
+    }
+    halt(runtime, status);
+  }
+
+  @Patch.Instead("java.lang.Runtime.halt")
+  public static void halt(Runtime runtime, int status) {
     String text = "System.exit(" + status + ")";
-    throw status == 0 || Ending.hasHadFault
+    throw isIntended(status)
         ? Ending.exit(text + Place.suffix(Place.here()))
         : Ending.panic(text, Place.here());
+  }
+
+  /** Many a service exits if it loses its lease. Scrutineer notices one that exits without cause. */
+  private static boolean isIntended(int status) {
+    return status == 0 || Ending.hasHadFault || Declarations.store != null;
   }
 }

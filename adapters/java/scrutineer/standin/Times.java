@@ -4,6 +4,7 @@ import java.time.Instant;
 import scrutineer.clock.Clock;
 import scrutineer.jvm.Patch;
 import scrutineer.sched.Loops;
+import scrutineer.statics.LibraryStatics;
 
 /** Lets the JDK read the node's clock. */
 public final class Times {
@@ -11,15 +12,17 @@ public final class Times {
 
   @Patch.Call(
       to = "java.lang.System.nanoTime",
-      in = {"java.util.concurrent.", "java.util.Random"})
+      in = {"java.util.concurrent.", "java.util.Random", "sun.nio.ch."})
   public static long nanoTime() {
     Loops.hasReadClock = true;
-    return Clock.now;
+    // Netty counts from a time that it reads once, in whichever run first uses it.
+    return LibraryStatics.initialising() == null ? Clock.now : Clock.origin;
   }
 
   @Patch.Call(
       to = "java.lang.System.currentTimeMillis",
       in = {
+        "java.net.SocksSocketImpl",
         "java.util.concurrent.locks.",
         "java.util.Date",
         "java.util.GregorianCalendar",

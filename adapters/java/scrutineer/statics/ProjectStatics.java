@@ -51,6 +51,11 @@ public final class ProjectStatics {
     }
   }
 
+  public static boolean awaitsUse(Class<?> type) {
+    int number = Plan.RESTARTED_CLASSES.indexOf(type.getName());
+    return Declarations.areFinal && number >= 0 && !READY.get(number);
+  }
+
   private static void initialise(int number) {
     READY.set(number);
     if (ENTRIES[number] == null) {

@@ -36,6 +36,7 @@ public final class Step {
   public Map<String, Object> viewAtSend;
 
   public final List<Map<String, Object>> sent = new ArrayList<>();
+  public final List<Map<String, Object>> sockets = new ArrayList<>();
   public final List<Map<String, Object>> replies = new ArrayList<>();
   public final List<Map<String, Object>> crashPoints = new ArrayList<>();
   public final List<Map<String, Object>> tokens = new ArrayList<>();

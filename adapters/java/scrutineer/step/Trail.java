@@ -46,6 +46,13 @@ public final class Trail {
     }
   }
 
+  /** Names the project's line behind a client's frames. A client's own thread has no such line. */
+  public static void addInProject(String text, String change) {
+    if (isOn) {
+      add(text, Place.here().stream().dropWhile(one -> !one.isInProject()).toList(), List.of(change));
+    }
+  }
+
   /** Is called after each write of the user's code, and notes it if the view has changed. */
   public static void afterWrite() {
     Map<String, Object> now = view == null ? null : reader.get();

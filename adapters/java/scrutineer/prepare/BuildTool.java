@@ -8,11 +8,14 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Stream;
 
-/** Lets Maven compile a copy of the project, so that nothing is written into the user's tree. */
-final class Maven {
+/** Lets Maven or Gradle compile a copy of the project, so nothing is written into the user's tree. */
+enum BuildTool {
+  MAVEN("Maven", "mvn"),
+  GRADLE("Gradle", "gradle");
+
   private static final String LIST = "target/scrutineer.classpath";
   private static final int ERRORS_MAX = 6;
   private static final int LINES_MAX = 10_000; // A plugin may print without end.
@@ -28,14 +31,46 @@ final class Maven {
           "spotless.check.skip",
           "spotless.apply.skip");
 
-  private Maven() {}
+  private final String title;
+  private final String program;
+
+  BuildTool(String title, String program) {
+    this.title = title;
+    this.program = program;
+  }
+
+  /** A variable may name the program. Gradle's builds often run only with their own wrapper. */
+  private List<String> programIn(Path folder) {
+    String named = System.getenv(name());
+    boolean hasWrapper = named == null && this == GRADLE && Files.exists(folder.resolve("gradlew"));
+    return hasWrapper ? List.of("/bin/sh", "gradlew") : List.of(named == null ? program : named);
+  }
+
+  boolean isAtHand(Path root) {
+    return !programIn(root).equals(List.of(program))
+        || Stream.of(System.getenv().getOrDefault("PATH", "").split(File.pathSeparator))
+            .anyMatch(folder -> Files.isExecutable(Path.of(folder, program)));
+  }
+
+  private List<String> command(Path folder) {
+    List<String> words = new ArrayList<>(programIn(folder));
+    if (this == GRADLE) {
+      String script = Path.of(System.getProperty("scrutineer.sources"), "classpath.gradle").toString();
+      words.addAll(List.of("--quiet", "--no-daemon", "--init-script", script, "scrutineerClassPath"));
+    } else {
+      words.addAll(List.of("--batch-mode", "--quiet", "compile", "dependency:build-classpath"));
+      words.add("-Dmdep.outputFile=" + LIST);
+      SKIPPED.forEach(one -> words.add("-D" + one));
+    }
+    return words;
+  }
 
   /** Returns the class folders of all modules, and the jars that they need. */
-  static List<Path> classPath(Path root, List<Path> files, Path cache) throws IOException {
+  List<Path> classPath(Path root, List<Path> files, Path cache) throws IOException {
     Path built =
         Tree.cached(
             cache,
-            "maven-" + Tree.keyOf(files),
+            program + "-" + Tree.keyOf(files),
             (fresh, finished) -> {
               for (Path file : files) {
                 Path copy = fresh.resolve(root.relativize(file));
@@ -49,16 +84,16 @@ final class Maven {
   }
 
   /** The user's usual JDK goes first, since old plugins and processors may fail on ours. */
-  private static void compile(Path folder, Path root) throws IOException {
+  private void compile(Path folder, Path root) throws IOException {
     List<String> errors = run(folder, null);
     if (errors != null
         && String.join(" ", errors)
-            .matches(".*(release|JAVA_HOME|No compiler|class file has wrong).*")) {
+            .matches(".*(release|toolchain|JAVA_HOME|No compiler|class file has wrong).*")) {
       errors = run(folder, System.getProperty("java.home"));
     }
     if (errors != null) {
       throw new Mistake(
-          "Maven cannot compile "
+          title + " cannot compile "
               + root
               + ":\n"
               + String.join("\n", errors).replace(folder.toString(), root.toString()));
@@ -66,18 +101,8 @@ final class Maven {
   }
 
   /** Returns the first errors, or null after a success. */
-  private static List<String> run(Path folder, String javaHome) throws IOException {
-    String maven = Objects.requireNonNullElse(System.getenv("MAVEN"), "mvn");
-    List<String> words =
-        new ArrayList<>(
-            List.of(
-                maven,
-                "--batch-mode",
-                "--quiet",
-                "compile",
-                "dependency:build-classpath",
-                "-Dmdep.outputFile=" + LIST));
-    SKIPPED.forEach(one -> words.add("-D" + one));
+  private List<String> run(Path folder, String javaHome) throws IOException {
+    List<String> words = command(folder);
     ProcessBuilder builder =
         new ProcessBuilder(words).directory(folder.toFile()).redirectErrorStream(true);
     if (javaHome != null) {
@@ -88,9 +113,8 @@ final class Maven {
       process = builder.start();
     } catch (IOException absent) {
       throw new Mistake(
-          "'"
-              + maven
-              + "' cannot be started; install Maven (Debian's maven), or set MAVEN to its path");
+          "'%s' cannot be started; install %s%s, or set %s to its path"
+              .formatted(words.getFirst(), title, this == MAVEN ? " (Debian's maven)" : "", name()));
     }
     process.getOutputStream().close();
     List<String> lines =
@@ -106,7 +130,7 @@ final class Maven {
       return null;
     }
     return lines.stream()
-        .takeWhile(line -> !line.startsWith("To see the full"))
+        .takeWhile(line -> !line.startsWith("To see the full") && !line.equals("* Try:"))
         .filter(line -> !line.isEmpty() && !line.startsWith("WARNING"))
         .limit(ERRORS_MAX)
         .toList();
