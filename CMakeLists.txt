@@ -272,6 +272,7 @@ add_part(etcd each_case)
 add_part(kubernetes each_case)
 add_part(postgres each_case)
 add_part(redis each_case)
+add_part(zookeeper each_case)
 add_part(models each_case)
 add_part(words each_run)       # reports, traces and files
 

@@ -46,6 +46,10 @@ target_sources(scrutineer_etcd PRIVATE
   stores/etcd/data.cpp stores/etcd/keys.cpp stores/etcd/messages.cpp stores/etcd/provider.cpp
   stores/etcd/search_calls.cpp stores/etcd/tree.cpp)
 
+target_sources(scrutineer_zookeeper PRIVATE
+  stores/zookeeper/provider.cpp stores/zookeeper/requests.cpp stores/zookeeper/server.cpp
+  stores/zookeeper/tree.cpp stores/zookeeper/watches.cpp)
+
 target_sources(scrutineer_simulation PRIVATE
   recovery/program_nodes.cpp
   simulation/cluster/connections.cpp simulation/cluster/socket_steps.cpp

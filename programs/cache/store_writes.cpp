@@ -110,6 +110,8 @@ std::string unchecked_fencing_text(const Environment& environment, const Code& c
   const char* advice = "give the store's view the members term and write_term";
   if (environment.has_connections) {
     advice = "give the adapter's store a view that selects term and write_term";
+  } else if (environment.hosted == "zookeeper") {
+    advice = "give the adapter's store the path of the election as its lease";
   } else if (code.language == "go") {
     advice = "set Lease and Protected in sim.StoreOptions, which etcd and sim.UseStore take";
   } else if (code.language == "python") {

@@ -5,6 +5,7 @@
 #include "programs/stores/postgres/provider.h"
 #include "programs/stores/redis/provider.h"
 #include "programs/stores/store.h"
+#include "programs/stores/zookeeper/provider.h"
 
 namespace scrutineer::stores {
 
@@ -12,6 +13,7 @@ std::unique_ptr<Provider> provider_of(std::string_view name, const std::filesyst
   if (name == "redis") return redis::make_provider();
   if (name == "kubernetes") return kubernetes::make_provider(folder);
   if (name == "etcd") return etcd::make_provider();
+  if (name == "zookeeper") return zookeeper::make_provider();
   SCRUTINEER_REQUIRES(name == "postgres");
   return postgres::make_provider(folder);
 }

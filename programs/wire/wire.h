@@ -40,8 +40,8 @@ void leave_out(nlohmann::json& value, const std::set<std::string>& names);
 [[nodiscard]] std::string quoted_line(std::string_view line);
 
 /// An answer to hello with an object of such a name lets Scrutineer play that store.
-inline constexpr std::array<const char*, 4> hosted_stores = {"postgres", "redis", "kubernetes",
-                                                             "etcd"};
+inline constexpr std::array<const char*, 5> hosted_stores = {"postgres", "redis", "kubernetes",
+                                                             "etcd", "zookeeper"};
 
 /// The service and the clock that a program declares in its answer to hello. The service has the
 /// number `no_server`.

@@ -16,12 +16,13 @@ TEST_CASE("the first bytes of a client tell its store") {
   CHECK(store_addressed_by("PUT /v2/keys/job HTTP/1.1\r\n") == "etcd");
   CHECK(store_addressed_by("POST /v3/lease/grant HTTP/1.1\r\n") == "etcd");
   CHECK(store_addressed_by("gRPC hello 0 0 \n") == "etcd");
+  CHECK(store_addressed_by("\0\0\0\x2d\0\0\0\0\0\0\0\0\0\0\0\0\0\0\x27\x10\0\0\0\0\0\0\0\0"sv) ==
+        "zookeeper");
 }
 
-TEST_CASE("the clients of Consul, memcached and ZooKeeper have no store") {
-  for (const std::string_view bytes :
-       {""sv, "PUT /v1/session/create HTTP/1.1\r\n"sv, "GET /apiary HTTP/1.1\r\n"sv,
-        "set job 0 4 2\r\nn1\r\n"sv, "\0\0\0\x2d\0\0\0\0\0\0\0\0"sv})
+TEST_CASE("the clients of Consul and memcached have no store") {
+  for (const std::string_view bytes : {""sv, "PUT /v1/session/create HTTP/1.1\r\n"sv,
+                                       "GET /apiary HTTP/1.1\r\n"sv, "set job 0 4 2\r\nn1\r\n"sv})
     CHECK(store_addressed_by(bytes).empty());
 }
 
