@@ -1,10 +1,16 @@
 package scrutineer.hook;
 
+import java.lang.management.ManagementFactory;
+import java.lang.reflect.Proxy;
+import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Lock;
+import javax.management.MBeanServer;
 import scrutineer.clock.Alarms;
 import scrutineer.coverage.Coverage;
 import scrutineer.jvm.Mode;
+import scrutineer.program.Declarations;
 import scrutineer.sched.Loops;
 import scrutineer.sched.Monitors;
 import scrutineer.sched.Preemptions;
@@ -199,6 +205,19 @@ public final class Hooks {
     if (Mode.isOn()) {
       LibraryStatics.endInitialiser(type);
     }
+  }
+
+  /** The real server would keep the pools of all earlier nodes, and takes long to make. */
+  public static MBeanServer getPlatformMBeanServer() {
+    if (Declarations.store == null) {
+      return ManagementFactory.getPlatformMBeanServer();
+    }
+    Map<Class<?>, Object> nothing = Map.of(boolean.class, false, int.class, 0, Set.class, Set.of());
+    return (MBeanServer)
+        Proxy.newProxyInstance(
+            ClassLoader.getSystemClassLoader(),
+            new Class<?>[] {MBeanServer.class},
+            (_, method, _) -> nothing.get(method.getReturnType()));
   }
 
   /** Native code would write files, start threads and keep state where no search sees them. */

@@ -43,6 +43,14 @@ final class Prepare {
           "-Djava.properties.date=undated",
           "-Djava.awt.headless=true",
           "-Dio.netty.transport.noNative=true",
+          "-Dio.grpc.netty.shaded.io.netty.transport.noNative=true",
+          "-Dlog4j2.disable.jmx=true");
+
+  /** The client of a store has thousands of classes, and each process loads them anew. */
+  private static final List<String> FLAGS_BESIDE_STORE =
+      List.of(
+          "-XX:+UnlockDiagnosticVMOptions",
+          "-XX:-BytecodeVerificationRemote",
           // Each start would fill Netty's pools anew, and ask the real machine who it is.
           "-Dio.netty.allocator.type=unpooled",
           "-Dio.netty.allocator.numDirectArenas=0",
@@ -51,9 +59,7 @@ final class Prepare {
           "-Dio.netty.recycler.maxCapacityPerThread=0",
           "-Dio.netty.jfr.enabled=false",
           "-Dio.netty.machineId=02:00:00:00:00:01",
-          "-Dio.netty.processId=1",
-          "-Dio.grpc.netty.shaded.io.netty.transport.noNative=true",
-          "-Dlog4j2.disable.jmx=true");
+          "-Dio.netty.processId=1");
 
   private final Target target;
   private final Path runtime;
@@ -122,6 +128,7 @@ final class Prepare {
       classPath.add(target.root.resolve("src/main/resources"));
     }
     List<String> options = new ArrayList<>(FLAGS);
+    options.addAll(target.text.contains("useStore(") ? FLAGS_BESIDE_STORE : List.of());
     options.addAll(List.of(System.getProperty("scrutineer.exports").split(" ")));
     options.add("-Xbootclasspath/a:" + runtime.resolve(Install.JAR));
     options.add("-javaagent:" + runtime.resolve(Install.JAR));

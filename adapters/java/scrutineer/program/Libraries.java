@@ -27,7 +27,8 @@ public final class Libraries {
           "com.google.gson.Gson",
           "com.google.protobuf.Descriptors",
           "org.apache.kafka.common.metrics.",
-          "org.objenesis.");
+          "org.objenesis.",
+          "tools.jackson.databind.ObjectMapper");
 
   /** These have no threads, and only caches in their static fields. So they run as they are. */
   private static final List<String> PLAIN =
@@ -37,8 +38,18 @@ public final class Libraries {
           "com.google.common.collect.",
           "com.google.gson.",
           "com.google.protobuf.",
+          "org.aspectj.",
+          "org.snakeyaml.",
+          "org.springframework.aop.",
+          "org.springframework.asm.",
+          "org.springframework.cglib.",
+          "org.springframework.core.annotation.",
+          "org.springframework.core.convert.",
+          "org.springframework.core.type.",
+          "org.springframework.util.ConcurrentReferenceHashMap",
           "org.yaml.",
-          "scrutineer.");
+          "scrutineer.",
+          "tools.jackson.");
 
   private Libraries() {}
 

@@ -132,6 +132,8 @@ final class CallRewriter {
       code.invokestatic(HASHES, "of", type.insertParameterTypes(0, ConstantDescs.CD_Object));
     } else if (name.equals("identityHashCode") && owner.equals("java/lang/System")) {
       code.invokestatic(HASHES, name, type);
+    } else if (name.equals("getPlatformMBeanServer") && isStatic) {
+      code.invokestatic(Emit.HOOKS, name, type);
     } else if (name.equals("timedWait") && owner.equals("java/util/concurrent/TimeUnit")) {
       code.invokestatic(Emit.HOOKS, name, type.insertParameterTypes(0, call.owner().asSymbol()));
     } else if (LOCKS.contains(owner)

@@ -5,6 +5,7 @@ import jdk.internal.vm.Continuation;
 import scrutineer.choice.Choice;
 import scrutineer.clock.Clock;
 import scrutineer.jvm.Patch;
+import scrutineer.program.Declarations;
 import scrutineer.program.Place;
 import scrutineer.step.Ending;
 
@@ -62,16 +63,21 @@ public final class Loops {
     return polls > (Scheduler.current.hasPolled ? POLLS_OF_KNOWN_LOOP : POLLS_OF_TRACE);
   }
 
+  /** The start of a framework has many loops, and more in a process whose caches are empty. */
+  private static int pollsMax() {
+    return Declarations.store == null ? POLLS_MAX : 20 * POLLS_MAX;
+  }
+
   private static void count() {
     Fiber me = Scheduler.current;
-    if (++polls >= (me.hasPolled ? POLLS_OF_KNOWN_LOOP * restsAtOnce(me) : POLLS_MAX)) {
+    if (++polls >= (me.hasPolled ? POLLS_OF_KNOWN_LOOP * restsAtOnce(me) : pollsMax())) {
       rest();
     }
   }
 
   public static void pollInLibrary() {
     if (++libraryRounds
-        >= (Scheduler.current.hasPolled ? ROUNDS_OF_KNOWN_LIBRARY_LOOP : POLLS_MAX)) {
+        >= (Scheduler.current.hasPolled ? ROUNDS_OF_KNOWN_LIBRARY_LOOP : pollsMax())) {
       rest();
     }
   }

@@ -100,9 +100,6 @@ final class Incarnation {
     if (Declarations.store != null) {
       node.isWaiting = true;
       node.view = () -> Map.of("role", "waiting");
-      if (!Clock.isReal) {
-        Ending.refuseSearch("only a simulation can run Java beside a store; use sweep");
-      }
       return;
     }
     Fiber starter = Scheduler.spawn("the start", () -> node.view = callStart());

@@ -90,7 +90,7 @@ final class Simulation {
     step.wantsCrashPoints = request.flag("may_crash");
     policy.beginStep(
         request.number("seed"),
-        request.isStart() ? 0 : request.count("preempt"),
+        request.isStart() || request.input.equals("begin") ? 0 : request.count("preempt"),
         request.count("one_in"),
         request.flag("others_first"));
     Clock.now = Math.max(Clock.now, RealTimers.momentOf(request));

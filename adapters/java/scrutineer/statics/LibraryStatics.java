@@ -9,6 +9,7 @@ import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.WeakHashMap;
 import scrutineer.jvm.Mode;
 import scrutineer.jvm.Slot;
 import scrutineer.program.Declarations;
@@ -103,18 +104,18 @@ public final class LibraryStatics {
     }
     while (!FINISHED.isEmpty()) {
       Class<?> type = FINISHED.removeFirst();
-      if (Shape.of(type).kind != Kind.NOTHING) {
-        staticsOf(type).forEach(slot -> addRoot(type, slot));
+      if (isReadable(type) && Shape.of(type).kind != Kind.NOTHING) {
+        Slot.declaredBy(type, true).forEach(slot -> addRoot(type, slot));
       }
     }
     return null;
   }
 
-  private static List<Slot> staticsOf(Class<?> type) {
+  private static boolean isReadable(Class<?> type) {
     try {
-      return Slot.declaredBy(type, true);
+      return Shape.of(type) != null;
     } catch (LinkageError absent) {
-      return List.of(); // Libraries probe for optional ones by a class with a field of theirs.
+      return false; // Libraries probe for optional ones by a class with a field of theirs.
     }
   }
 
@@ -143,7 +144,7 @@ public final class LibraryStatics {
     Deque<Object> open = new ArrayDeque<>(objects);
     while (!open.isEmpty()) {
       Object object = open.pop();
-      if (isCopied(object) && KNOWN.putIfAbsent(object, root) == null) {
+      if (isReadable(object.getClass()) && isCopied(object) && KNOWN.putIfAbsent(object, root) == null) {
         Copy copy = new Copy(root, object, Shape.of(object.getClass()).slots);
         if (copy.canChange()) {
           COPIES.add(copy);
@@ -162,6 +163,8 @@ public final class LibraryStatics {
         || type == StringBuffer.class
         || kind == Kind.BUFFER) {
       return true; // A state has only their content, but they can change.
+    } else if (Declarations.store != null && isCache(type)) {
+      return false;
     } else if (kind == Kind.NOTHING
         || kind == Kind.THREAD
         || kind == Kind.REFERENCE
@@ -173,6 +176,14 @@ public final class LibraryStatics {
         || type.getName().startsWith("java.util.")
         || type == Object.class
         || object instanceof ThreadLocal;
+  }
+
+  /**
+   * The collector may empty such a map at any time, so no code relies on what it has. Filling it
+   * anew after each start would take most of a run. A search must see it, to tell equal states.
+   */
+  private static boolean isCache(Class<?> type) {
+    return type == WeakHashMap.class || type.getName().endsWith(".ConcurrentReferenceHashMap");
   }
 
   private static List<Copy> changed() {
