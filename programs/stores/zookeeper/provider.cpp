@@ -145,7 +145,8 @@ class ZooKeeperProvider final : public Provider {
 
   std::vector<std::string> assumptions(const Options& /*options*/) override {
     return {"ZooKeeper takes each call in one step, never loses a write, and gives no stale read",
-            "ZooKeeper has a tickTime of 2 s, so a session lasts 4 to 40 s; it enforces no ACL"};
+            "ZooKeeper has a tickTime of 2 s, so a session lasts 4 to 40 s; it enforces no ACL",
+            "a node that pauses still hears at once that ZooKeeper has ended its session"};
   }
 };
 
