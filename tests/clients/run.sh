@@ -21,6 +21,11 @@ case $3 in
   postgres_python | postgres_sockets) need_package postgresql && need_python psycopg psycopg-pool psycopg2 asyncpg ;;
   postgres*) need_package postgresql ;;
   kubernetes*) need_python kubernetes aiohttp ;;
+  zookeeper_server) need_tools java mvn ;;
+  zookeeper)
+    PYTHON=$("$here/../newest/provide.sh" "$2/toolchains" python)
+    export PYTHON
+    ;;
 esac
 
 # The current releases of the libraries need a newer Go than Debian's.
@@ -34,6 +39,7 @@ case $3 in
   operator) pinned=$here/../../examples/go/operator ;;
   grpc) pinned=$here/grpc ;;
   postgres*) pinned=$here/postgres ;;
+  zookeeper*) pinned=$here/zookeeper ;;
 esac
 minor=$(sed -n 's/^go 1\.\([0-9]*\).*/\1/p' "$pinned/go.mod")
 [ "$3" != raft ] || [ -z "${SCRUTINEER_TEST_ALL:-}" ] || minor=25 # raft 1.8 needs it.

@@ -76,7 +76,7 @@ class GoStores(ProjectCase):
     def test_only_client_go_has_a_callback(self):
         expect(self.check('"role": leads', '"role": sim.Leads() && leads'), 65, "your own flag")
 
-    def test_a_store_that_is_not_played_is_refused(self):
+    def test_the_client_of_another_store_is_refused(self):
         expect(self.check("leads = false", "zk.Connect()"), 65,
                "scrutineer.go:23", "dials a real ZooKeeper", "sim.Replace")
 

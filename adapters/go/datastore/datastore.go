@@ -34,7 +34,7 @@ type Options struct {
 }
 
 // HasFencing reports whether the options switch on the property `fencing`.
-func (o Options) HasFencing() bool { return o.Lease != "" }
+func (o Options) HasFencing() bool { return o.Protected != "" }
 
 func (o Options) isLease(key string) bool { return o.HasFencing() && key == o.Lease }
 
@@ -57,6 +57,8 @@ type Client struct {
 	CallsLead  bool     // The client runs the leader's callback with Lead.
 	TakesSQL   bool     // The options have SQL in place of keys.
 
+	// LacksFencing says that the store takes a Lease, but nothing as Protected.
+	LacksFencing bool
 	// LacksClient, if set, may report that the code links no client that could run whole.
 	LacksClient func() bool
 	// Describe, if set, returns the options of the store that Scrutineer plays; see docs/wire.md.
@@ -135,7 +137,9 @@ func (o Options) check(client Client) error {
 	case o.Memory < 0 || o.Memory%o.Tick != 0 || o.Memory > time.Hour:
 		return fmt.Errorf("the Memory is %v; accepted: whole ticks of %v, up to an hour",
 			o.Memory, o.Tick)
-	case (o.Lease == "") != (o.Protected == ""):
+	case client.LacksFencing && o.Protected != "":
+		return fmt.Errorf("sim.Use%s has no property `fencing`; leave out Protected", client.Name)
+	case !client.LacksFencing && (o.Lease == "") != (o.Protected == ""):
 		return errors.New("fencing needs both Lease and Protected; name both keys, or neither")
 	case o.Protects(o.Lease):
 		return fmt.Errorf("the Lease %q begins with Protected; accepted: a key outside %q", o.Lease,

@@ -139,6 +139,7 @@ var connections = []struct{ library, function string }{
 	{etcd + "/concurrency", "NewSession"},
 	{etcd + "/concurrency", "NewElection"},
 	{etcd + "/concurrency", "NewMutex"},
+	{".*/go-zookeeper/zk", "Connect"},
 	{patch.SQL, "Open"},
 	{patch.PGX + "/pgxpool", "New"},
 	{patch.PGX + "/pgxpool", "ParseConfig"},
@@ -200,7 +201,8 @@ func (d *drafter) callOfMaker(f *types.Func, t types.Type) string {
 		return call
 	}
 	variable := d.fresh(strings.ToLower(typeNameOf(signatureOf(f).Results().At(0).Type())))
-	d.addLine("%s, $err := %s\n%s", variable, call, panicOnError)
+	unused := strings.Repeat("_, ", signatureOf(f).Results().Len()-2)
+	d.addLine("%s, %s$err := %s\n%s", variable, unused, call, panicOnError)
 	d.variables[t.String()] = variable
 	return variable
 }
@@ -243,6 +245,8 @@ func (d *drafter) storeAddress(name string) string {
 	host, port := "redis", "6379"
 	if d.client != nil && d.client.Name == "Etcd" {
 		host, port = "etcd", "2379"
+	} else if d.client != nil && d.client.Name == "ZooKeeper" {
+		host, port = "zookeeper", "2181"
 	} else if isPostgres(d.client) {
 		host, port = "postgres", "5432"
 	}
@@ -262,8 +266,8 @@ const (
 		"(pod|node|host|instance|member|candidate|holder|owner|replica)[-_]?name)|node|pod|val(ue)?"
 	sharedNames = ".*(key|prefix|pfx|lock|lease|election|resource|group|cluster|path|table|bucket|" +
 		"service|app|scope|topic)[-_]?(name|id|dir)?"
-	serverNames = "(.*[-_.])?(redis|etcd).*(addr(ess)?(e?s)?|ur[li]s?|host|port|endpoints?|dsn)|" +
-		"redis|etcd|endpoints?"
+	serverNames = "(.*[-_.])?(redis|etcd|zk|zookeeper).*" +
+		"(addr(ess)?(e?s)?|ur[li]s?|hosts?|port|endpoints?|dsn|servers?)|redis|etcd|endpoints?"
 )
 
 func isIdentity(name string) bool {
@@ -284,6 +288,8 @@ func (d *drafter) storeText(name string) string {
 		return `"default"`
 	case matches(".*locktype", name):
 		return `"leases"`
+	case d.client != nil && d.client.Name == "ZooKeeper" && matches(".*(path|znode|key|root)", name):
+		return `"/leader"`
 	case matches(sharedNames+"|name", name):
 		return `"leader"`
 	}

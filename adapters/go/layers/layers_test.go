@@ -31,7 +31,7 @@ var layers = [][]string{
 
 	// The runtime is linked into the node program.
 	{"clients/etcd/...", "clients/grpc/...", "clients/kubernetes/...", "clients/postgres/...",
-		"clients/prometheus", "clients/raft/...", "clients/redis/..."},
+		"clients/prometheus", "clients/raft/...", "clients/redis/...", "clients/zookeeper"},
 	{"sim", "standin/..."},
 	{"server"},
 	{"crash"},

@@ -16,7 +16,8 @@ type StoreOptions struct {
 	// refused.
 	Memory time.Duration
 	// Lease is the key of the lease. Protected is the prefix of the keys that only its holder may
-	// write. Together they switch on the property `fencing`.
+	// write. Together they switch on the property `fencing`. UseZooKeeper takes only Lease, which
+	// is the path of the election.
 	Lease, Protected string
 
 	// Only UsePostgres has the next three. Migrations is a file, a folder or a pattern of files,
@@ -39,6 +40,9 @@ func UseRedis(options StoreOptions) { datastore.Use("Redis", datastore.Options(o
 
 // UseEtcd simulates etcd for its clientv3. Call it before Main.
 func UseEtcd(options StoreOptions) { datastore.Use("Etcd", datastore.Options(options)) }
+
+// UseZooKeeper simulates ZooKeeper for go-zookeeper. Call it before Main. No search runs it.
+func UseZooKeeper(options StoreOptions) { datastore.Use("ZooKeeper", datastore.Options(options)) }
 
 // UsePostgres runs the SQL of database/sql and pgx on a private PostgreSQL. Call it before Main.
 func UsePostgres(options StoreOptions) { datastore.Use("Postgres", datastore.Options(options)) }

@@ -8,7 +8,7 @@ from pathlib import Path
 
 FOLDER = Path(__file__).resolve().parent
 CHOICES_MAX = 32  # Scrutineer tries at most this many choices in a step.
-HOSTED_STORES = {"postgres", "redis", "kubernetes", "etcd"}
+HOSTED_STORES = {"postgres", "redis", "kubernetes", "etcd", "zookeeper"}
 STORE_PROGRAM = os.environ.get("SCRUTINEER_STORE_PROGRAM",
                                FOLDER.parents[2] / "build/release/tests/scrutineer_store")
 

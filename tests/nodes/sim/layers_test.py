@@ -25,7 +25,7 @@ LAYERS = [
     ["stores"],
     ["server"],
     ["glue", "apiserver"],
-    ["__init__", "keys", "redis", "sql", "postgres", "kubernetes", "etcd"],
+    ["__init__", "keys", "redis", "sql", "postgres", "kubernetes", "etcd", "zookeeper"],
 ]
 LEVELS = {part: level for level, parts in enumerate(LAYERS) for part in parts}
 # Only their own part may import these, so no other part can depend on the kind of clock.

@@ -28,6 +28,8 @@ func (p *Project) chooseClient(stores map[string]bool) {
 		if p.Client.Name != "" {
 			try.Fail("%s: the adapter calls sim.Use%s and sim.Use%s, but the nodes have only one store",
 				p.TypedDir, p.Client.Name, c.Name)
+		} else if c.NoSearch != "" {
+			try.Fail("%s", c.NoSearch)
 		} else if !p.imports(c) {
 			try.Fail("%s: the adapter calls sim.Use%s, but the code imports none of %s", p.TypedDir,
 				c.Name, strings.Join(c.EntryPaths(), ", "))

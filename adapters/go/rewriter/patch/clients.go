@@ -6,7 +6,8 @@ import (
 )
 
 // Clients lists the supported client libraries. Each is described in a file client_NAME.go.
-var Clients = []*Client{etcdClient(), kubernetesClient(), postgresClient(), redisClient()}
+var Clients = []*Client{etcdClient(), kubernetesClient(), postgresClient(), redisClient(),
+	zooKeeperClient()}
 
 // HasStore reports whether the nodes share a store through this client, which may be zero.
 func (c *Client) HasStore() bool { return c.Name != "" && c.Name != Raft.Name }
@@ -46,6 +47,8 @@ type Client struct {
 	// if only the user's code knows.
 	LeaderTest string
 	Tested     []testedRange
+	// NoSearch, if set, says why the library has only the build with whole clients.
+	NoSearch string
 
 	// OfferedBy is the package of the runtime that offers the store, unless a patch imports it.
 	OfferedBy string

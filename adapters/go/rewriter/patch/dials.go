@@ -16,22 +16,22 @@ import (
 type dialer struct{ function, store, simulatedBy string }
 
 var dialers = map[string]dialer{
-	GoRedis9:                            {"(*baseClient)._getConn", "Redis", "Redis"},
-	GoRedis8:                            {"(*baseClient)._getConn", "Redis", "Redis"},
-	GoRedis7:                            {"(*baseClient)._getConn", "Redis", "Redis"},
-	GoRedis6:                            {"(*baseClient)._getConn", "Redis", "Redis"},
-	redigo:                              {"DialContext", "Redis", "Redis"},
-	"github.com/redis/rueidis":          {"NewClient", "Redis", "Redis"},
-	EtcdPaths[0]:                        {"(*Client).dial", "etcd", "Etcd"},
-	EtcdPaths[1]:                        {"(*Client).dial", "etcd", "Etcd"},
-	EtcdPaths[2]:                        {"(*Client).dial", "etcd", "Etcd"},
-	clientGo + "rest":                   {"NewRequest", "Kubernetes", "Kubernetes"},
-	PGX + "/pgconn":                     {"ConnectConfig", "PostgreSQL", "Postgres"},
-	"github.com/jackc/pgconn":           {"ConnectConfig", "PostgreSQL, as only pgx 5 is played", ""},
-	"github.com/hashicorp/consul/api":   {"(*Client).doRequest", "Consul", ""},
-	"github.com/go-zookeeper/zk":        {"Connect", "ZooKeeper", ""},
-	"github.com/samuel/go-zookeeper/zk": {"Connect", "ZooKeeper", ""},
-	Manager:                             {"New", "Kubernetes", "Kubernetes"},
+	GoRedis9:                          {"(*baseClient)._getConn", "Redis", "Redis"},
+	GoRedis8:                          {"(*baseClient)._getConn", "Redis", "Redis"},
+	GoRedis7:                          {"(*baseClient)._getConn", "Redis", "Redis"},
+	GoRedis6:                          {"(*baseClient)._getConn", "Redis", "Redis"},
+	redigo:                            {"DialContext", "Redis", "Redis"},
+	"github.com/redis/rueidis":        {"NewClient", "Redis", "Redis"},
+	EtcdPaths[0]:                      {"(*Client).dial", "etcd", "Etcd"},
+	EtcdPaths[1]:                      {"(*Client).dial", "etcd", "Etcd"},
+	EtcdPaths[2]:                      {"(*Client).dial", "etcd", "Etcd"},
+	clientGo + "rest":                 {"NewRequest", "Kubernetes", "Kubernetes"},
+	PGX + "/pgconn":                   {"ConnectConfig", "PostgreSQL", "Postgres"},
+	"github.com/jackc/pgconn":         {"ConnectConfig", "PostgreSQL, as only pgx 5 is played", ""},
+	"github.com/hashicorp/consul/api": {"(*Client).doRequest", "Consul", ""},
+	zooKeeperPaths[0]:                 {"Connect", "ZooKeeper", "ZooKeeper"},
+	zooKeeperPaths[1]:                 {"Connect", "ZooKeeper", "ZooKeeper"},
+	Manager:                           {"New", "Kubernetes", "Kubernetes"},
 }
 
 // refusalStatement returns a panic that the runtime recognises as a refusal. It adds the import

@@ -28,6 +28,8 @@ func Whole(store, ownCode string, isOperator bool) *Client {
 		for _, one := range append([]string{"go.etcd.io/etcd/client/v2"}, EtcdPaths...) {
 			c.Rewritten = append(c.Rewritten, one+"/...")
 		}
+	case "ZooKeeper":
+		c.OfferedBy, c.Rewritten = "scrutineer/clients/zookeeper", zooKeeperPaths
 	case "Postgres":
 		c.OfferedBy = "scrutineer/clients/postgres/link"
 		c.Rewritten = []string{CopyOfSQL, LibPQ + "/...", "github.com/jackc/..."}

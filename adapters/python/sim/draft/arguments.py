@@ -24,12 +24,13 @@ DEPTH_MAX = 8
 ADDRESS = r"host|port|db|url|dsn|(db|user)_?name|user|database|password|ssl\w*|\w*cert\w*"
 ADDRESS_OF_DATABASE = r"\w*(dsn|conninfo|conn(ection)?_str\w*|url|uri)"
 URLS = {"redis": "redis://store", "postgres": "postgresql://app@postgres/app",
-        "etcd": "http://store:2379"}
+        "etcd": "http://store:2379", "zookeeper": "store:2181"}
 DRAWN = r"uuid|random|secrets|getpid|gethostname|platform\.node"
 # These values fit wherever the project gives none.
 USUAL = {names.KEY: "leader", r"(\w+_)?namespace": "default", "redis_host|host": "store",
          "(redis_)?port": 6379, r"\w*redis\w*_(url|uri|dsn)|url": "redis://store", "redis_db": 0,
          "etcd_host": "store", "etcd_port": 2379, "etcd_(url|endpoint)": "http://store:2379",
+         r"(zk|zookeeper)_(hosts?|servers?|url)": "store:2181",
          r"(\w+_)?(dir|directory|folder)": ".",
          r"(db|database|state|log|storage)_(path|file)": "data"}
 
@@ -270,7 +271,7 @@ class Arguments:
         store, reach = self.candidate.store, self.candidate.reach
         makers, kind = clients.MAKERS[store], outside_name(parameter) + parameter.kind
         is_client = is_client or bool(re.match(clients.LIBRARIES[store], kind)) or names.fits(
-            parameter.name, r"etcd|(\w+_)?pool" if store != "redis" else "redis")
+            parameter.name, r"etcd|zk|(\w+_)?pool" if store != "redis" else "redis")
         if not (given or is_required(parameter) or store == "redis" and is_client
                 and reach.uses(parameter) and not reach.library_calls(makers)):
             return ""
@@ -355,6 +356,11 @@ class Arguments:
                               self.candidate.module.loaded_text())
             libraries.add(package := found[1] if found else "etcd")
             return f"{package}.{'client' if '3' in package else 'Client'}()"
+        if store == "zookeeper":
+            libraries.add("kazoo.client")
+            client = self.sheet.declare(f"zk = kazoo.client.KazooClient({quoted(URLS[store])})")
+            self.sheet.add_before_start(f"{client}.start()")
+            return client
         libraries.add("psycopg_pool" if is_pool else "psycopg")
         dsn = quoted(URLS[store])
         if is_pool:
@@ -420,6 +426,8 @@ class Arguments:
                 "start", f"`{name}` has one entry, which is the same for all nodes"))
             return '["default"]'
         parameter.given = "leader" if self.is_key(parameter) else usual_value(name)
+        if self.candidate.store == "zookeeper" and names.fits(name, names.KEY, r"\w*(path|znode)"):
+            parameter.given = "/leader"
         if parameter.given is not None:
             return quoted(parameter.given)
         if re.search(r"^Optional|\| None$", parameter.kind) and names.fits(

@@ -16,7 +16,8 @@ SIGNS = ("leader election elector elected coordinator is_master nx=true setnx _l
          "current_term currentterm .lock( lockerror acquire_lock redlock cache.add( "
          "prevexist view_change advisory_lock").split()
 SHAPES = {"redis": "a client of Redis", "kubernetes": "a client of Kubernetes",
-          "etcd": "a client of etcd", "sql": "a client of SQL",
+          "etcd": "a client of etcd", "zookeeper": "a client of ZooKeeper",
+          "sql": "a client of SQL",
           "postgres": "a client of PostgreSQL", "keys": "a client of another store"}
 
 
@@ -59,10 +60,11 @@ class Candidate:
         kinds = [clients.claimed_store(one) or clients.requested_store(one) or "keys"
                  for one in self.claims]
         kinds += [kind for kind, path in clients.PATHS.items() if re.search(path, self.reach.text)]
-        if self.has_peers and not {"redis", "kubernetes", "etcd"} & set(kinds):
+        if self.has_peers and not {"redis", "kubernetes", "etcd", "zookeeper"} & set(kinds):
             return ""
         usual = {"redis": clients.REDIS, "etcd": clients.ETCD, "sql": "sqlite3",
-                 "postgres": clients.POSTGRES, "keys": clients.FOREIGN}
+                 "postgres": clients.POSTGRES, "zookeeper": clients.ZOOKEEPER,
+                 "keys": clients.FOREIGN}
         if not kinds and not self.reach.library_calls(clients.NETWORK):
             kinds = [kind for kind, one in usual.items() if self.reach.library_calls(one)]
         # Peers may ask Kubernetes for their addresses, but then they also listen.

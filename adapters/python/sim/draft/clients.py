@@ -17,6 +17,7 @@ ON_REDIS = (rf"(tooz|redlock\w*|pottery|redis_lock|sherlock|walrus|django_redis|
 LIBRARY_ERRORS = {"tooz": "tooz.ToozError", "pottery": "pottery.exceptions.PrimitiveError",
                   "redis_lock": "redis_lock.NotAcquired", "sherlock": "sherlock.LockException"}
 ETCD = r"(etcd|etcd3|etcd3gw|aio_?etcd)\b"
+ZOOKEEPER = r"kazoo\b"
 # sim.kubernetes lacks these clients and calls, so they need sim.apiserver.
 OTHER_KUBERNETES = r"(kubernetes_asyncio|kubernetes\.(aio|watch)|lightkube|pykube|kr8s)\b"
 OTHER_CALLS = r"(list|delete)_namespaced_\w+|\w+_namespaced_(endpoints|event|custom_object)"
@@ -28,15 +29,15 @@ POSTGRES = r"psycopg(_pool)?\b"
 MAY_USE_POSTGRES = r"(import|from) (psycopg|asyncpg|aiopg|pg8000|sqlalchemy|django\.db)"
 # Unless a trial shows that such a client calls a store that Scrutineer plays, a draft puts sim.keys
 # in its place.
-FOREIGN = (r"(aetcd\w*|aioetcd3|consul|kazoo|psycopg2\w*|asyncpg|aiopg|sqlalchemy|django\.db|"
+FOREIGN = (r"(aetcd\w*|aioetcd3|consul|psycopg2\w*|asyncpg|aiopg|sqlalchemy|django\.db|"
            r"pymongo|motor|pymysql|aiomysql|mysql|boto3|aioboto3|nats|pymemcache|hazelcast|"
            r"aioredis|valkey|glide|aiosqlite|google\.cloud|azure)\b")
-LIBRARIES = {"redis": REDIS, "postgres": POSTGRES, "etcd": ETCD}
+LIBRARIES = {"redis": REDIS, "postgres": POSTGRES, "etcd": ETCD, "zookeeper": ZOOKEEPER}
 # These calls make a client of each store.
 MAKERS = {"redis": r"(redis|valkey)\.[\w.]*(Redis|Valkey|from_url|ConnectionPool)$",
           "postgres": r"(psycopg|asyncpg|aiopg|sqlalchemy)[\w.]*"
                       r"(connect|ConnectionPool|create_pool|create_(async_)?engine)$",
-          "etcd": ETCD + r"[\w.]*[Cc]lient$"}
+          "etcd": ETCD + r"[\w.]*[Cc]lient$", "zookeeper": r"kazoo\.[\w.]*KazooClient$"}
 NETWORK = (r"(requests|httpx|aiohttp|urllib3?|http\.client|xmlrpc|grpc|zmq|zerorpc|rpyc|websockets|"
            r"socket\.(socket|create_\w+)|asyncio\.(open_connection|start_server))\b|"
            r".*create_(datagram_endpoint|server|connection)")
@@ -68,6 +69,9 @@ def claimed_store(call: ast.Call) -> str:
     if argument(call, None, "prev(Exist|Value|Index)") or re.match(ETCD, library) and re.fullmatch(
             r"(?i)lock|lease|acquire|put\w*|create|transaction|write|test_and_set", name):
         return "etcd"
+    if re.match(ZOOKEEPER, library) and (
+            name in ("Election", "Lock") or argument(call, None, "ephemeral")):
+        return "zookeeper"
     if re.match(OTHER_KUBERNETES, library) and name in ("create", "replace", "update", "patch"):
         return "kubernetes"
     if name == "setnx" or argument(call, None, "nx") or (
@@ -168,7 +172,7 @@ def listens(reach: Reach) -> bool:
 def may_wait(function: Scope) -> bool:
     reach = Reach([function], is_direct=True)
     libraries = "|".join([REDIS, ON_REDIS, ETCD, OTHER_KUBERNETES, "kubernetes|sqlite3", POSTGRES,
-                          FOREIGN, NETWORK])
+                          ZOOKEEPER, FOREIGN, NETWORK])
     return bool(reach.library_calls(libraries)) or any(
         isinstance(call.func, ast.Attribute) and re.search(
             "redis|client|conn|store|backend|api|db|^_?r$", last_name(call.func.value).lower())

@@ -15,7 +15,8 @@ FOREVER = "serve_forever|run_forever|wait_for_termination|run_app"
 WAITS = r"sleep|wait|wait_for|recv\w*|accept|select"
 GOES_ON = "True|run|stop|alive|shut|exit|quit|sigterm"
 # A module with one of these uses a store that the runtime can play.
-PLAYED = r"(import|from) (redis|\w*etcd|kubernetes|kr8s|lightkube|pykube)|coordination\.k8s\.io"
+PLAYED = (r"(import|from) (redis|\w*etcd|kazoo|kubernetes|kr8s|lightkube|pykube)|"
+          r"coordination\.k8s\.io")
 
 
 def is_spawned(node: ast.AST) -> bool:

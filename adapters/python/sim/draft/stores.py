@@ -185,7 +185,7 @@ def errors_of(sheet: Sheet, candidate: Candidate) -> str:
              "postgres": ["psycopg.Error"],
              "kubernetes": ["kubernetes.client.rest.ApiException", "urllib3.exceptions.HTTPError"]}
     is_foreign = candidate.store != "keys" and candidate.reach.library_calls(clients.FOREIGN)
-    if candidate.has_unknown_client or is_foreign or candidate.store == "etcd" or (
+    if candidate.has_unknown_client or is_foreign or candidate.store in ("etcd", "zookeeper") or (
             candidate.store == "kubernetes" and clients.has_other_kubernetes(candidate.reach)):
         return "Exception"  # Each client has errors of its own, and lets others through.
     found = usual[candidate.store]

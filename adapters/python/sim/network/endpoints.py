@@ -203,6 +203,19 @@ class Connection(Endpoint):
                 self.transmit(b"")
 
 
+class PairEnd(Connection):
+    """One end of `socket.socketpair`. Its bytes arrive at once."""
+
+    other: "PairEnd"
+
+    def __init__(self) -> None:
+        super().__init__(addresses.own_number(), 0, 0)
+
+    def transmit(self, data: bytes) -> None:
+        self.other.is_broken |= self.is_closed
+        self.other.take([data.decode("latin-1")], has_ended=not data)
+
+
 class Listener(Endpoint):
     def __init__(self) -> None:
         super().__init__()

@@ -8,10 +8,10 @@ from typing import Any
 from ..base import patching
 from ..base.replacing import refuse_call
 from ..base.unsupported import refusal
+from ..standin.files.tree import FIRST_SOCKET
 from . import endpoints
 from .calls import Network
 from .endpoints import Endpoint
-from .sockets import FIRST_DESCRIPTOR
 
 # A driver in C has real descriptors (stores/postgres/libpq.py). A library may keep one of an
 # earlier start, and then finds it closed.
@@ -22,7 +22,7 @@ def descriptor_of(file: Any) -> int:
     number: int = file if isinstance(file, int) else file.fileno()
     if number < 0:
         raise ValueError(f"file descriptor cannot be a negative integer ({number})")
-    if number < FIRST_DESCRIPTOR and number not in bridges:
+    if number < FIRST_SOCKET and number not in bridges:
         refuse_call("the code waits for a file that is not a socket",
                     "select takes only sockets")
     return number
@@ -30,7 +30,7 @@ def descriptor_of(file: Any) -> int:
 
 def find_end(file: Any) -> Endpoint | None:
     number = descriptor_of(file)
-    return bridges.get(number) or Network.descriptors.get(number - FIRST_DESCRIPTOR)
+    return bridges.get(number) or Network.descriptors.get(number - FIRST_SOCKET)
 
 
 def end_of(file: Any) -> Endpoint:

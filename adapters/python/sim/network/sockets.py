@@ -16,17 +16,17 @@ from ..base.replacing import refuse_call
 from ..base.unsupported import refusal, stands_in_for
 from ..sched.scheduler import Scheduler, lowest_free
 from ..standin.chance.sources import Draws, is_plain
+from ..standin.files.tree import FIRST_SOCKET
 from ..standin.isolation import NETWORK
 from . import addresses, calls, endpoints, traffic
 from .addresses import LOOPBACK, Address, Addresses
 from .calls import Network
 from .datagrams import Mailbox
-from .endpoints import Connection, Endpoint, Listener, misuse
+from .endpoints import Connection, Endpoint, Listener, PairEnd, misuse
 from .socket_files import SocketFile, copy_into
 from .store_sockets import StoreConnection
 
 RealSocket: Any = socket.socket
-FIRST_DESCRIPTOR = 1 << 28  # No real file has so high a number.
 HTTP_CLIENTS = ("http.client", "urllib3.", "httpcore", "aiohttp.", "aiohappyeyeballs.")
 FLAGS = int(socket.MSG_PEEK | socket.MSG_DONTWAIT | socket.MSG_WAITALL | socket.MSG_NOSIGNAL)
 # These are Linux's defaults for the seconds of silence, those between probes, and the probes.
@@ -283,7 +283,7 @@ class Socket:
             self._number = lowest_free(Network.descriptors)
             Network.descriptors[self._number] = self._end
             EarlySockets.note(self)
-        return FIRST_DESCRIPTOR + self._number
+        return FIRST_SOCKET + self._number
 
     def getsockname(self) -> Address:
         if (end := self._open_end()).remote:
@@ -343,9 +343,9 @@ class Duplicate(Socket):
 
     def __init__(self, fd: int, family: int, type: int, proto: int = 0) -> None:
         super().__init__(family, type, proto)
-        if fd - FIRST_DESCRIPTOR not in Network.descriptors:
+        if fd - FIRST_SOCKET not in Network.descriptors:
             raise misuse(errno.EBADF)
-        self._end = Network.descriptors[fd - FIRST_DESCRIPTOR]
+        self._end = Network.descriptors[fd - FIRST_SOCKET]
 
     def _release(self) -> None:
         """Only the original closes the connection."""
@@ -398,10 +398,20 @@ def getaddrinfo(host: Any, port: Any, family: int = 0, type: int = 0, proto: int
 
 
 def socketpair(*arguments: Any) -> tuple[Any, ...]:
-    """A library's import may make a real pair, as it may make a real pipe."""
-    if not Draws.is_importing:
-        refuse_call("a pair of sockets is used", "use a queue or an Event")
-    return tuple(RealSocket(fileno=one.detach()) for one in _socket.socketpair(*arguments))
+    """A whole client, such as kazoo, may wake its thread by a pair.
+
+    A library's import may make a real pair, as it may make a real pipe.
+    """
+    if Draws.is_importing:
+        return tuple(RealSocket(fileno=one.detach()) for one in _socket.socketpair(*arguments))
+    is_stream = arguments[1:2] in ((), (socket.SOCK_STREAM,))
+    if not (patching.RUNS_WHOLE_CLIENTS and is_stream):
+        refuse_call("a pair of sockets is used", "use a queue or an Event",
+                    search_only=Addresses.has_store and is_stream)
+    first, second = Socket(socket.AF_UNIX), Socket(socket.AF_UNIX)
+    first._end, second._end = PairEnd(), PairEnd()
+    first._end.other, second._end.other = second._end, first._end
+    return first, second
 
 
 def set_default_timeout(real: Callable[[float | None], None]) -> Callable[[float | None], None]:

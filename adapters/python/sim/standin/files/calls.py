@@ -19,7 +19,8 @@ from ...sched.scheduler import Scheduler, lowest_free
 from ..chance.sources import Draws
 from . import crashes, locks, tree
 from .crashes import begin_change
-from .tree import FIRST_DESCRIPTOR, REAL_FILE, REAL_FOLDER, Descriptor, Disk, Inode, fail
+from .tree import (FIRST_DESCRIPTOR, FIRST_SOCKET, REAL_FILE, REAL_FOLDER, Descriptor, Disk, Inode,
+                   fail)
 
 REAL: Any = object()
 SIZE_MAX = 2**20
@@ -186,10 +187,10 @@ def control(fd: Any, command: int, argument: Any = 0) -> Any:
     if command in (fcntl.F_SETLK, fcntl.F_SETLKW):
         locks.lockf(fd)
         return argument
+    results = {fcntl.F_GETFD: fcntl.FD_CLOEXEC, fcntl.F_SETFD: 0}
     if fd not in Disk.open:
-        return REAL
-    results = {fcntl.F_GETFD: fcntl.FD_CLOEXEC, fcntl.F_SETFD: 0,
-               fcntl.F_GETFL: Disk.open[fd].flags}
+        return results.get(command, REAL) if fd >= FIRST_SOCKET else REAL
+    results[fcntl.F_GETFL] = Disk.open[fd].flags
     return results[command] if command in results else refuse_call("fcntl is used", ADVICE)
 
 

@@ -11,6 +11,7 @@ from typing import Any, NoReturn
 # An image maps each changed path to its text, to True for a folder, or to None if it is removed.
 Image = dict[str, Any]
 FIRST_DESCRIPTOR = 2**23  # No real descriptor is this high.
+FIRST_SOCKET = 2**28  # The descriptors of simulated sockets lie above those of files.
 HOME = os.path.join(os.getcwd(), "")  # Images are relative to it, so that a trace can move.
 
 
