@@ -273,7 +273,8 @@ func (d *drafter) cluster(name string, t types.Type, who string) string {
 	element := elementOf(t)
 	table, isMap := t.Underlying().(*types.Map)
 	if d.shares {
-		if d.client != nil && t.String() == "[]string" && matches(serverNames+"|addr.*|hosts|servers", name) {
+		if d.client != nil && t.String() == "[]string" &&
+			matches(serverNames+"|addr.*|hosts|servers", name) {
 			return fmt.Sprintf("[]string{%q}", d.storeAddress(name))
 		}
 		return ""
