@@ -9,10 +9,12 @@ import java.util.concurrent.Callable;
  */
 public final class Mode {
   private static Thread patched;
+  private static long ownerOfMonitors;
 
   /** This class is loaded later, since the patches ask for the mode while handles are made. */
   private static final class Carrier {
     static final Thread THREAD = Thread.currentThread();
+    static final long ID = Internals.UNSAFE.objectFieldOffset(Thread.class, "tid");
     static final MethodHandle MOUNT =
         Internals.handle(Thread.class, "setCurrentThread", Thread.class);
   }
@@ -33,6 +35,22 @@ public final class Mode {
    * Thread locals, interrupts and the owners of locks then work by themselves.
    */
   public static void become(Thread thread, boolean isOn) {
+    ownerOfMonitors = thread.threadId();
+    mount(thread, isOn);
+  }
+
+  /**
+   * Does the same, but the real monitors that the caller holds stay its own. The JVM knows their
+   * owner by the id that the thread had when it became the current one.
+   */
+  public static void poseAs(Thread thread, boolean isOn) {
+    long id = thread.threadId();
+    Internals.UNSAFE.putLong(thread, Carrier.ID, ownerOfMonitors);
+    mount(thread, isOn);
+    Internals.UNSAFE.putLong(thread, Carrier.ID, id);
+  }
+
+  private static void mount(Thread thread, boolean isOn) {
     try {
       Carrier.MOUNT.invokeExact(Carrier.THREAD, thread);
     } catch (Throwable failure) {

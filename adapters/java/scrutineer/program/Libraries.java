@@ -58,7 +58,10 @@ public final class Libraries {
   }
 
   public static boolean isRewritten(String className) {
-    return !isIgnored(className) && !beginsWithAny(className, PLAIN);
+    // Spring makes its proxies as it runs, and one name may get other code in another program.
+    return !isIgnored(className)
+        && !beginsWithAny(className, PLAIN)
+        && !className.contains("CGLIB$$");
   }
 
   private static boolean beginsWithAny(String name, List<String> beginnings) {

@@ -192,13 +192,13 @@ public final class Scheduler {
 
     public Outside() {
       current = null;
-      Mode.become(Mode.carrier(), true);
+      Mode.poseAs(Mode.carrier(), true);
     }
 
     public void leave() {
       current = fiber;
       Preemptions.hasTouched = hadTouched;
-      Mode.become(thread, wasOn);
+      Mode.poseAs(thread, wasOn);
     }
   }
 }

@@ -125,7 +125,12 @@ final class Incarnation {
   private static void begin() {
     Node node = Node.current;
     node.isWaiting = false;
-    Scheduler.spawn("the start", () -> Machine.runMain(() -> node.view = callStart()));
+    Runnable main =
+        () -> {
+          node.view = callStart();
+          Trail.watch(Views::peek);
+        };
+    Scheduler.spawn("the start", () -> Machine.runMain(main));
   }
 
   private static Callable<Map<String, Object>> callStart() {

@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.function.Supplier;
 import scrutineer.json.Json;
+import scrutineer.program.Declarations;
 import scrutineer.program.Place;
 
 /** Writes the notes of a trace: which line has changed the view or the disk, or has sent. */
@@ -49,8 +50,12 @@ public final class Trail {
   /** Names the project's line behind a client's frames. A client's own thread has no such line. */
   public static void addInProject(String text, String change) {
     if (isOn) {
-      add(text, Place.here().stream().dropWhile(one -> !one.isInProject()).toList(), List.of(change));
+      add(text, fromProjectOn(Place.here()), List.of(change));
     }
+  }
+
+  private static List<Place> fromProjectOn(List<Place> places) {
+    return places.stream().dropWhile(one -> !one.isInProject()).toList();
   }
 
   /** Is called after each write of the user's code, and notes it if the view has changed. */
@@ -69,7 +74,9 @@ public final class Trail {
           }
         });
     view = now;
-    add("sets " + String.join(", ", phrases), Place.here(), names);
+    List<Place> places = Place.here();
+    List<Place> own = Declarations.store == null ? List.of() : fromProjectOn(places);
+    add("sets " + String.join(", ", phrases), own.isEmpty() ? places : own, names);
   }
 
   public static void add(String text, List<Place> places, List<String> changes) {
