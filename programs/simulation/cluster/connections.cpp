@@ -196,8 +196,12 @@ void Connections::note_repeat(ServerId i) {
     link.repeats.clear();
     link.repeats_since = now_;
   }
-  if (++link.repeats[link.last_request.size()] == repeats_max && busy_call.empty())
-    busy_call = last_call_of(i);
+  const int repeats = ++link.repeats[link.last_request.size()];
+  if (repeats < repeats_max || !busy_call.empty()) return;
+  // A large pool greets and tests all its connections at once.
+  const auto open = std::ranges::count_if(
+      all_, [&](const auto& one) { return one.second.node == i && one.second.has_node; });
+  if (repeats >= 4 * open) busy_call = last_call_of(i);
 }
 
 // A node that retries without a pause would keep time from passing, so its calls slow down.

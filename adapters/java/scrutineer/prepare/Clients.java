@@ -16,6 +16,7 @@ final class Clients {
           new Part("io/grpc/internal/ServerImplBuilder", "grpc", "Builders"),
           new Part("io/grpc/internal/AbstractServerImplBuilder", "grpc", "OldBuilders"),
           new Part("io/kubernetes/client/util/ClientBuilder", "kubernetes", "InCluster"),
+          new Part("io/netty/util/HashedWheelTimer", "netty", "Wheels"),
           new Part("org/springframework/boot/SpringApplication", "spring", "Beans"));
 
   private Clients() {}

@@ -49,6 +49,7 @@ final class Prepare {
   /** The client of a store has thousands of classes, and each process loads them anew. */
   private static final List<String> FLAGS_BESIDE_STORE =
       List.of(
+          "--finalization=disabled", // A finaliser would act on a node that has crashed.
           "-XX:+UnlockDiagnosticVMOptions",
           "-XX:-BytecodeVerificationRemote",
           // Each start would fill Netty's pools anew, and ask the real machine who it is.

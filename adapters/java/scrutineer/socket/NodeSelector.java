@@ -13,7 +13,6 @@ import java.util.function.Consumer;
 import scrutineer.clock.Clock;
 import scrutineer.jvm.Patch;
 import scrutineer.sched.Fiber;
-import scrutineer.sched.Loops;
 import scrutineer.sched.Scheduler;
 import sun.nio.ch.Net;
 import sun.nio.ch.SelChImpl;
@@ -22,9 +21,13 @@ import sun.nio.ch.SelectorImpl;
 
 /** Takes the place of the JDK's selector on epoll. */
 public final class NodeSelector extends SelectorImpl {
+  private static final int FREE_POLLS = 32;
+  private static final int DOUBLINGS_MAX = 11;
+
   /** As with epoll, a change of a key's interest counts only from the next selection on. */
   private final Map<SelectionKeyImpl, Integer> interests = new LinkedHashMap<>();
 
+  private int idlePolls;
   private boolean isWoken;
   private Fiber waiter;
 
@@ -48,10 +51,10 @@ public final class NodeSelector extends SelectorImpl {
 
   @Override
   protected int doSelect(Consumer<SelectionKey> action, long milliseconds) throws IOException {
-    Loops.poll();
+    idlePolls = isWoken ? 0 : idlePolls;
     processDeregisterQueue();
     interests.replaceAll((key, _) -> channelOf(key).translateInterestOps(key.nioInterestOps()));
-    long end = Clock.now + TimeUnit.MILLISECONDS.toNanos(Math.min(milliseconds, Integer.MAX_VALUE));
+    long end = Clock.now + nanosecondsToWait(milliseconds);
     begin(milliseconds != 0);
     while (!isWoken && (milliseconds < 0 || Clock.now < end) && readyKeys().isEmpty()) {
       waiter = Scheduler.current;
@@ -66,7 +69,16 @@ public final class NodeSelector extends SelectorImpl {
     for (SelectionKeyImpl key : readyKeys()) {
       count += key.isValid() ? processReadyEvents(eventsOf(key), key, action) : 0;
     }
+    idlePolls = milliseconds == 0 && count == 0 ? idlePolls + 1 : 0;
     return count;
+  }
+
+  /** Netty polls through the last microseconds before a timer, so many polls must take time. */
+  private long nanosecondsToWait(long milliseconds) {
+    if (milliseconds == 0 && idlePolls >= FREE_POLLS) {
+      return TimeUnit.MICROSECONDS.toNanos(5) << Math.min(idlePolls - FREE_POLLS, DOUBLINGS_MAX);
+    }
+    return TimeUnit.MILLISECONDS.toNanos(Math.min(milliseconds, Integer.MAX_VALUE));
   }
 
   private int eventsOf(SelectionKeyImpl key) {

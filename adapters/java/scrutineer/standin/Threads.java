@@ -128,18 +128,6 @@ public final class Threads {
     }
   }
 
-  /** The collector must not decide a run, so a node's queues of references stay empty. */
-  @Patch.Instead("java.lang.ref.ReferenceQueue.remove")
-  public static Object awaitReference(Object queue) throws InterruptedException {
-    return awaitReference(queue, 0);
-  }
-
-  @Patch.Instead("java.lang.ref.ReferenceQueue.remove")
-  public static Object awaitReference(Object queue, long milliseconds) throws InterruptedException {
-    waitFor(milliseconds == 0 ? Alarms.FOREVER : TimeUnit.MILLISECONDS.toNanos(milliseconds));
-    return null;
-  }
-
   @Patch.Instead("java.lang.Thread.yield")
   public static void poll() {
     if (Scheduler.isInThread()) {
