@@ -10,7 +10,7 @@ JDK = os.environ["JDK"]
 RUNTIME = ROOT / "adapters/java/scrutineer"
 # A package may use only those before it.
 LAYERS = """json jvm program step choice clock coverage sched state statics disk codec random
-    standin network hook rewriter server sim clients draft prepare""".split()
+    standin socket network hook rewriter server sim clients draft prepare""".split()
 
 
 def sources(*folders):
@@ -41,7 +41,8 @@ class Linters(unittest.TestCase):
         # The clients compile only against a project's own libraries.
         files = [file for file in sources(RUNTIME, "examples/java/incident")
                  if RUNTIME / "clients" not in file.parents]
-        internals = set(re.findall(r"jdk\.internal\.\w+", (RUNTIME.parent / "run").read_text()))
+        internals = set(re.findall(r"(?:jdk\.internal|sun)\.[\w.]+",
+                                   (RUNTIME.parent / "run").read_text()))
         self.passes(f"{JDK}/bin/javac", "-J-XX:TieredStopAtLevel=1", "-Xlint:all", "-Werror",
                     *(f"--add-exports=java.base/{one}=ALL-UNNAMED" for one in internals),
                     "-d", folder_of(self), *files)

@@ -82,7 +82,10 @@ final class Classes {
 
   /** Returns the methods with code that the class itself has, also private and static ones. */
   Stream<MethodModel> declaredMethods(Type type) {
-    return lineage(type).limit(1).flatMap(one -> one.methods().stream()).filter(one -> one.code().isPresent());
+    return lineage(type)
+        .limit(1)
+        .flatMap(one -> one.methods().stream())
+        .filter(one -> one.code().isPresent());
   }
 
   boolean hasCode(Type type, String method) {

@@ -40,7 +40,11 @@ public final class Drafter {
             .toList();
     // Peers that count terms may still keep their data in a database.
     boolean hasTerms = elections.stream().anyMatch(one -> one.view.containsKey("voted_for"));
-    service = Stores.usedBy(classes).filter(_ -> !hasTerms).map(store -> new Service(classes, files, store, name)).orElse(null);
+    service =
+        Stores.usedBy(classes)
+            .filter(_ -> !hasTerms)
+            .map(store -> new Service(classes, files, store, name))
+            .orElse(null);
   }
 
   /** Returns the name, place and shape of each class that fits, the likeliest first. */
@@ -91,7 +95,8 @@ public final class Drafter {
     operation(classes, type, text, "stop", "stop|shutdown");
   }
 
-  private static void operation(Classes classes, Type type, Text text, String name, String pattern) {
+  private static void operation(
+      Classes classes, Type type, Text text, String name, String pattern) {
     methodCalled(classes, type, pattern, 0)
         .filter(one -> one.flags().has(AccessFlag.PUBLIC) && !throwsThrowable(one))
         .filter(one -> one.methodTypeSymbol().parameterCount() == 0)
@@ -102,7 +107,8 @@ public final class Drafter {
             });
   }
 
-  private static Optional<MethodModel> methodCalled(Classes classes, Type type, String pattern, int parametersMin) {
+  private static Optional<MethodModel> methodCalled(
+      Classes classes, Type type, String pattern, int parametersMin) {
     return classes
         .methods(type)
         .filter(one -> one.methodName().toString().matches(pattern))
@@ -114,7 +120,8 @@ public final class Drafter {
     Optional<MethodModel> init = methodCalled(classes, type, "init|initiali[sz]e", 0);
     Optional<MethodModel> start = methodCalled(classes, type, "start|start[uU]p|begin|launch", 0);
     Optional<MethodModel> run =
-        methodCalled(classes, type, "run", 0).filter(one -> one.methodTypeSymbol().parameterCount() == 0);
+        methodCalled(classes, type, "run", 0)
+            .filter(one -> one.methodTypeSymbol().parameterCount() == 0);
     for (MethodModel method : Stream.concat(init.stream(), start.stream()).toList()) {
       String list = arguments.listFor(method);
       text.guessUntilTrial("start", method.methodName() + " sets the node going, and returns");

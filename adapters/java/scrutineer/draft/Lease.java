@@ -99,6 +99,8 @@ record Lease(Type user, Type owner, String member, Kind kind, boolean isStatic) 
   /** Returns the code that reads the role from this object or class. */
   String roleIn(String holder) {
     String read = "Sim." + (kind == Kind.FLAG ? "field(" : "invoke(") + holder + ", \"";
-    return member.equals("getContext") ? holder + ".getContext().isLeader()" : read + member + "\")";
+    return member.equals("getContext")
+        ? holder + ".getContext().isLeader()"
+        : read + member + "\")";
   }
 }

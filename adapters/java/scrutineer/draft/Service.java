@@ -34,7 +34,12 @@ final class Service {
         .map(
             one ->
                 Json.object(
-                    "name", one.name(), "place", classes.sourceOf(one.user()), "shape", one.shape()))
+                    "name",
+                    one.name(),
+                    "place",
+                    classes.sourceOf(one.user()),
+                    "shape",
+                    one.shape()))
         .toList();
   }
 

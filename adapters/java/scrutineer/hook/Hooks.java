@@ -5,6 +5,7 @@ import java.lang.reflect.Proxy;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.Lock;
 import javax.management.MBeanServer;
 import scrutineer.clock.Alarms;
@@ -145,6 +146,18 @@ public final class Hooks {
       lock.unlock();
       Scheduler.current.locks--;
       Preemptions.afterUnlock();
+    }
+  }
+
+  public static void signal(Condition condition) {
+    if (Scheduler.isInThread()) {
+      condition.signal();
+    }
+  }
+
+  public static void signalAll(Condition condition) {
+    if (Scheduler.isInThread()) {
+      condition.signalAll();
     }
   }
 

@@ -7,7 +7,9 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 import scrutineer.sched.Scheduler;
 
-/** Keeps the latest object of some classes, so that a view can read what the code's main has made. */
+/**
+ * Keeps the latest object of some classes, so that a view can read what the code's main has made.
+ */
 public final class Instances {
   /** The constructors of these classes end with a call of {@link #note}. */
   public static final Set<String> NAMES = new HashSet<>();

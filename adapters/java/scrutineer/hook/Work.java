@@ -14,7 +14,8 @@ import scrutineer.step.Trail;
 
 /**
  * Watches the methods that only a leader may run. Beside a store, a node leads while a thread is
- * inside one. Among peers, a deposed leader may rightly still be inside, so only an entry is judged.
+ * inside one. Among peers, a deposed leader may rightly still be inside, so only an entry is
+ * judged.
  */
 public final class Work {
   /** Each name is that of a class, a dot, and a method. */

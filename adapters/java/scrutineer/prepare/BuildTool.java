@@ -11,7 +11,9 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** Lets Maven or Gradle compile a copy of the project, so nothing is written into the user's tree. */
+/**
+ * Lets Maven or Gradle compile a copy of the project, so nothing is written into the user's tree.
+ */
 enum BuildTool {
   MAVEN("Maven", "mvn"),
   GRADLE("Gradle", "gradle");
@@ -55,8 +57,10 @@ enum BuildTool {
   private List<String> command(Path folder) {
     List<String> words = new ArrayList<>(programIn(folder));
     if (this == GRADLE) {
-      String script = Path.of(System.getProperty("scrutineer.sources"), "classpath.gradle").toString();
-      words.addAll(List.of("--quiet", "--no-daemon", "--init-script", script, "scrutineerClassPath"));
+      String script =
+          Path.of(System.getProperty("scrutineer.sources"), "classpath.gradle").toString();
+      words.addAll(
+          List.of("--quiet", "--no-daemon", "--init-script", script, "scrutineerClassPath"));
     } else {
       words.addAll(List.of("--batch-mode", "--quiet", "compile", "dependency:build-classpath"));
       words.add("-Dmdep.outputFile=" + LIST);
@@ -93,7 +97,8 @@ enum BuildTool {
     }
     if (errors != null) {
       throw new Mistake(
-          title + " cannot compile "
+          title
+              + " cannot compile "
               + root
               + ":\n"
               + String.join("\n", errors).replace(folder.toString(), root.toString()));
@@ -114,7 +119,8 @@ enum BuildTool {
     } catch (IOException absent) {
       throw new Mistake(
           "'%s' cannot be started; install %s%s, or set %s to its path"
-              .formatted(words.getFirst(), title, this == MAVEN ? " (Debian's maven)" : "", name()));
+              .formatted(
+                  words.getFirst(), title, this == MAVEN ? " (Debian's maven)" : "", name()));
     }
     process.getOutputStream().close();
     List<String> lines =

@@ -136,6 +136,8 @@ final class CallRewriter {
       code.invokestatic(Emit.HOOKS, name, type);
     } else if (name.equals("timedWait") && owner.equals("java/util/concurrent/TimeUnit")) {
       code.invokestatic(Emit.HOOKS, name, type.insertParameterTypes(0, call.owner().asSymbol()));
+    } else if (name.startsWith("signal") && owner.equals("java/util/concurrent/locks/Condition")) {
+      code.invokestatic(Emit.HOOKS, name, type.insertParameterTypes(0, call.owner().asSymbol()));
     } else if (LOCKS.contains(owner)
         && OF_LOCK.contains(name)
         && call.opcode() != Opcode.INVOKESPECIAL) {

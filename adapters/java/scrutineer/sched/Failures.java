@@ -95,7 +95,9 @@ public final class Failures {
     List<Place> places = Place.allOf(failure.getStackTrace());
     if (failure instanceof LinkageError && !(failure instanceof ExceptionInInitializerError)) {
       Ending.refuseMissingClass(failure + Place.suffix(places) + "; check the class path");
-    } else if (!places.isEmpty() && !(failure instanceof AssertionError) && places.getFirst().isInAdapter()) {
+    } else if (!places.isEmpty()
+        && !(failure instanceof AssertionError)
+        && places.getFirst().isInAdapter()) {
       Ending.refuse("the adapter throws " + failure + " at " + places.getFirst());
     } else {
       String cause = failure.getCause() == null ? "" : ", caused by " + failure.getCause();

@@ -83,7 +83,8 @@ public final class Monitors {
    * A thread may wait for a socket inside a monitor of the JDK, as in a BufferedReader. A second
    * thread would then block the one real thread for ever, so it waits here instead.
    */
-  @Patch.Entering(in = {"java.io.BufferedReader", "sun.nio.ch.SelectorImpl", "sun.nio.cs.StreamDecoder"})
+  @Patch.Entering(
+      in = {"java.io.BufferedReader", "sun.nio.ch.SelectorImpl", "sun.nio.cs.StreamDecoder"})
   public static void awaitFreeInJdk(Object object) {
     while (Scheduler.current != null && Internals.isLockedByOther(object)) {
       BEHIND_JDK.put(Scheduler.current, object);

@@ -149,7 +149,10 @@ final class Reflection {
   static Object field(Object holder, String path) {
     // A service's class may start threads as it is initialised, which a view must not do for it.
     boolean isEarly = Declarations.store != null && !Scheduler.isInThread();
-    Object value = isEarly && holder instanceof Class<?> type && ProjectStatics.awaitsUse(type) ? null : holder;
+    Object value =
+        isEarly && holder instanceof Class<?> type && ProjectStatics.awaitsUse(type)
+            ? null
+            : holder;
     for (String name : path.split("\\.")) {
       Slot slot = value == null ? null : slotOf(value, name);
       value = slot == null ? null : slot.get(baseOf(slot, value));

@@ -88,7 +88,9 @@ public final class Names {
     return socket.remote;
   }
 
-  /** RFC 1035 has the format. The answer repeats the question, and only the type A gets a record. */
+  /**
+   * RFC 1035 has the format. The answer repeats the question, and only the type A gets a record.
+   */
   private static ByteBuffer answerTo(ByteBuffer query) throws UnknownHostException {
     List<String> labels = new ArrayList<>();
     query.position(BYTES_OF_HEADER);

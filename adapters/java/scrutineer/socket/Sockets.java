@@ -142,7 +142,8 @@ public final class Sockets {
       return 1;
     } else if (!Scheduler.isInThread()) {
       throw Ending.refuse(
-          "the view, a static initialiser or the adapter's main dials", "only a node's threads can");
+          "the view, a static initialiser or the adapter's main dials",
+          "only a node's threads can");
     } else if (Cluster.nodes.contains(Names.nameOf(host))) {
       throw Ending.refuse(
           "the code dials the node " + Names.nameOf(host),

@@ -64,6 +64,7 @@ public final class Tls {
   @Patch.Before("sun.security.ssl.SSLEngineImpl.wrap")
   public static void wrap() {
     throw Ending.refuse(
-        "the code speaks TLS through an SSLEngine", "let the adapter give it an address without TLS");
+        "the code speaks TLS through an SSLEngine",
+        "let the adapter give it an address without TLS");
   }
 }

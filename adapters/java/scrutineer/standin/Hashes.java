@@ -30,7 +30,10 @@ public final class Hashes {
       return type.getName().hashCode(); // Many a hashCode begins with the hash of its class.
     }
     int hash = key.hashCode();
-    boolean isOfNode = key.getClass().getClassLoader() != null || key instanceof Future || key instanceof SelectionKey;
+    boolean isOfNode =
+        key.getClass().getClassLoader() != null
+            || key instanceof Future
+            || key instanceof SelectionKey;
     return isOfNode && hash == System.identityHashCode(key) ? 1 : hash;
   }
 

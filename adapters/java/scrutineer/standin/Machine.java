@@ -49,7 +49,9 @@ public final class Machine {
     }
   }
 
-  /** An exception ends the process, since a supervisor would restart a service that cannot start. */
+  /**
+   * An exception ends the process, since a supervisor would restart a service that cannot start.
+   */
   public static void runMain(Runnable main) {
     try {
       main.run();
@@ -108,7 +110,9 @@ public final class Machine {
         : Ending.panic(text, Place.here());
   }
 
-  /** Many a service exits if it loses its lease. Scrutineer notices one that exits without cause. */
+  /**
+   * Many a service exits if it loses its lease. Scrutineer notices one that exits without cause.
+   */
   private static boolean isIntended(int status) {
     return status == 0 || Ending.hasHadFault || Declarations.store != null;
   }

@@ -20,11 +20,14 @@ public final class References {
 
   @Patch.Instead("java.lang.ref.ReferenceQueue.remove")
   public static Object awaitReference(Object queue, long milliseconds) throws InterruptedException {
-    Threads.waitFor(milliseconds == 0 ? Alarms.FOREVER : TimeUnit.MILLISECONDS.toNanos(milliseconds));
+    Threads.waitFor(
+        milliseconds == 0 ? Alarms.FOREVER : TimeUnit.MILLISECONDS.toNanos(milliseconds));
     return null;
   }
 
-  /** The JVM's thread would run a library's action at any time, even for a node that has crashed. */
+  /**
+   * The JVM's thread would run a library's action at any time, even for a node that has crashed.
+   */
   @Patch.Instead("java.lang.ref.Cleaner.register")
   public static Cleaner.Cleanable register(Cleaner cleaner, Object object, Runnable action) {
     if (Declarations.store == null || action.getClass().getClassLoader() == null) {

@@ -144,7 +144,9 @@ public final class LibraryStatics {
     Deque<Object> open = new ArrayDeque<>(objects);
     while (!open.isEmpty()) {
       Object object = open.pop();
-      if (isReadable(object.getClass()) && isCopied(object) && KNOWN.putIfAbsent(object, root) == null) {
+      if (isReadable(object.getClass())
+          && isCopied(object)
+          && KNOWN.putIfAbsent(object, root) == null) {
         Copy copy = new Copy(root, object, Shape.of(object.getClass()).slots);
         if (copy.canChange()) {
           COPIES.add(copy);

@@ -4,7 +4,9 @@ import io.kubernetes.client.util.ClientBuilder;
 import scrutineer.program.Declarations;
 import scrutineer.sim.Sim;
 
-/** Inside a cluster, the official client reads files that only a pod has. It gets our kubeconfig. */
+/**
+ * Inside a cluster, the official client reads files that only a pod has. It gets our kubeconfig.
+ */
 final class InCluster {
   private InCluster() {}
 

@@ -52,7 +52,8 @@ final class Beans {
     Class<?> half = Sim.type(CONDITION + "$ThreadedOutcomesResolver");
     Object[] resolver = {null};
     Sim.replace(half, "<init>", (self, arguments) -> resolver[0] = arguments[0]);
-    Sim.replace(half, "resolveOutcomes", (self, none) -> Sim.invoke(resolver[0], "resolveOutcomes"));
+    Sim.replace(
+        half, "resolveOutcomes", (self, none) -> Sim.invoke(resolver[0], "resolveOutcomes"));
   }
 
   private static Object load(Object application, Object[] arguments) {
