@@ -1,4 +1,5 @@
 """Runs Java on a plain JVM, or as a node program whose requests a test writes itself."""
+import contextlib
 import functools
 import hashlib
 import json
@@ -60,18 +61,38 @@ def answers(folder, *requests, **settings):
     return [json.loads(line) for line in output.split("\n")[1:-1]]
 
 
+class SimulatedNode:
+    """Asks a node with real timers, and keeps its last answer."""
+
+    def __init__(self, process, seed):
+        self.process, self.seed, self.now, self.answer = process, seed, 0, {}
+
+    def ask(self, request):
+        print(json.dumps({"seed": self.seed, "now": self.now, **request}), file=self.process.stdin,
+              flush=True)
+        self.answer = json.loads(self.process.stdout.readline())
+        return self.answer
+
+    def fire_timer(self):
+        assert "timer" in self.answer, self.answer
+        self.now = self.answer["next"]
+        return self.ask({"type": "timer", "timer": self.answer["timer"]})
+
+
+@contextlib.contextmanager
+def simulated(folder, seed, settings=(), **variables):
+    """Gives a node that has started."""
+    with subprocess.Popen(command_of(folder), stdin=subprocess.PIPE, stdout=subprocess.PIPE,
+                          text=True, env={**os.environ, **variables}) as process:
+        node = SimulatedNode(process, seed)
+        node.ask({**HELLO, "settings": dict(settings)})
+        if "begin" in node.ask(START).get("inputs", ()):
+            node.ask({"type": "input", "name": "begin"})
+        yield node
+
+
 def simulated_views(folder, timers, **settings):
     """Returns the views of a simulated node whose earliest timer fires so many times."""
-    with subprocess.Popen(command_of(folder), stdin=subprocess.PIPE, stdout=subprocess.PIPE,
-                          text=True) as process:
-        def ask(request):
-            print(json.dumps(request), file=process.stdin, flush=True)
-            return json.loads(process.stdout.readline())
-
-        ask({**HELLO, "settings": settings})
-        found = [ask({**START, "seed": 1, "now": 0})]
-        for _ in range(timers):
-            last = found[-1]
-            found.append(ask({"type": "timer", "timer": last["timer"], "seed": 1,
-                              "now": last["next"]}))
+    with simulated(folder, 1, settings) as node:
+        found = [node.answer, *(node.fire_timer() for _ in range(timers))]
     return [one["view"] for one in found if "view" in one]

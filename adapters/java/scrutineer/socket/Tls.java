@@ -18,6 +18,7 @@ public final class Tls {
     static final Class<?> TYPE = Internals.type(SOCKET);
     static final Slot CONTEXT = Slot.of(TYPE, "conContext");
     static final Slot SESSION = Slot.of(CONTEXT.field.getType(), "conSession");
+    static final Slot IS_CLOSED = Slot.of(TYPE, "tlsIsClosed");
     static final MethodHandle INPUT = inherited("getInputStream");
     static final MethodHandle OUTPUT = inherited("getOutputStream");
     static final MethodHandle CLOSE = inherited("close");
@@ -52,6 +53,7 @@ public final class Tls {
 
   @Patch.Instead(SOCKET + ".close")
   public static void close(Object socket) throws Throwable {
+    Plain.IS_CLOSED.set(socket, true);
     Plain.CLOSE.invoke(socket);
   }
 

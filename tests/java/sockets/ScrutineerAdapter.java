@@ -1,0 +1,15 @@
+import scrutineer.sim.Sim;
+
+final class ScrutineerAdapter {
+  private ScrutineerAdapter() {}
+
+  public static void main(String[] arguments) {
+    Sim.useStore("redis");
+    Sim.main(
+        "sockets",
+        () -> {
+          Sim.runMain(Scripts.class, "1", "2", "3");
+          return () -> Sim.object("role", false);
+        });
+  }
+}
