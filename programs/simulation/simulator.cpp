@@ -84,12 +84,12 @@ class ProgramSimulator final : public Simulator {
   std::optional<Found> go_on(const Effort& effort) override {
     Workers workers(effort.threads);
     try {
-      if (!baseline_) begin(effort);
+      if (!baseline_) begin(workers, effort);
       while (found_.empty() && tally_.obstacle.empty() && tally_.runs < effort.runs_max &&
              effort.goes_on(tally_)) {
         // Code that has begun to flood its store may never finish the runs of its gate.
         if (!request_.kept.empty() && !has_costs_) {
-          add_costs(effort);
+          add_costs(workers, effort);
           continue;
         }
         if (records_.empty()) take_batch(workers, effort);
@@ -162,12 +162,20 @@ class ProgramSimulator final : public Simulator {
     renewed_remarks_ = std::ssize(latest);
   }
 
-  void begin(const Effort& effort) {
+  void begin(Workers& workers, const Effort& effort) {
     // A measurement cannot be resumed, so it may overrun its share. A second try gets all the time.
     Deadline deadline = effort.of_finding;
     if (!std::exchange(has_begun_, true))
       deadline = deadline.not_after(effort.deadline.later_by(effort.deadline.left()).end());
-    const Baseline& baseline = baseline_.emplace(measure_baseline(setup_, deadline, measure_));
+    // A whole client may need seconds to load. So the idle threads repeat the first runs meanwhile.
+    NumberedRuns batch(setup_.has_sockets ? workers.threads() : 1);
+    (void)batch.take(workers, [&](std::size_t k) {
+      Baseline own = measure_baseline(setup_, deadline, k == 0 ? measure_ : Measure::election);
+      if (k == 0) baseline_ = std::move(own);
+      return k == 0;
+    });
+    batch.rethrow(0);
+    const Baseline& baseline = *baseline_;
     if (!baseline.obstacle.empty()) {
       tally_.obstacle = "runs with real timers show nothing, since " + baseline.obstacle;
       if (baseline.is_refused && setup_.has_sockets) tally_.void_runs.add(baseline.obstacle);
@@ -216,9 +224,9 @@ class ProgramSimulator final : public Simulator {
       records_.push_back(std::move(records[k]));
   }
 
-  void add_costs(const Effort& effort) {
+  void add_costs(Workers& workers, const Effort& effort) {
     if (setup_.terms)
-      tally_.figures.merge(measure_costs(setup_, baseline_->election, effort.deadline));
+      tally_.figures.merge(measure_costs(setup_, baseline_->election, workers, effort.deadline));
     has_costs_ = true;
     if (const auto stop = tally_.figures.find("stop_in_outage");
         stop != tally_.figures.end() && stop->second > grace_seconds) {
@@ -230,7 +238,7 @@ class ProgramSimulator final : public Simulator {
 
   void measure(Workers& workers, const Effort& effort) {
     if (!tally_.awaits_figures || has_finding_) return;
-    if (!has_costs_) add_costs(effort);
+    if (!has_costs_) add_costs(workers, effort);
     Measurement all = measure_margins(setup_, *baseline_, request_, workers, effort.deadline);
     tally_.figures.merge(all.figures);
     tally_.overlaps_at = all.overlaps_at;

@@ -23,26 +23,43 @@ Time step_of_margins(const Setup& setup, Time election) {
   }
 }
 
+// Takes runs in parallel, until one returns true. Returns how many count, as one thread would.
+std::size_t take_until(Workers& workers, std::size_t count, FunctionRef<bool(std::size_t)> run) {
+  NumberedRuns batch(count);
+  const std::size_t taken = batch.take(workers, run);
+  if (taken > 0) batch.rethrow(taken - 1);
+  return taken;
+}
+
 class MarginMeasurer {
  public:
   MarginMeasurer(const Setup& setup, Time election, const Request& request, std::size_t k,
-                 const Deadline& deadline)
+                 Workers& workers, const Deadline& deadline)
       : setup_(setup),
         election_(election),
         request_(request),
         fault_(faults_of_time.at(k)),
         name_(figure_rows.at(k).name),
+        workers_(workers),
         deadline_(deadline) {}
 
   /// The lease may break at the `suspect` length, even if it survives longer ones.
   Measurement run(std::optional<Time> suspect) && {
     if (request_.kept.contains(name_))
-      (void)first_overlap(setup_.time_of(request_.kept.at(name_)), 0);
+      (void)first_overlap(up_to(setup_.time_of(request_.kept.at(name_)), 0));
     if (request_.seeks_margins) seek(suspect);
     return std::move(result_);
   }
 
  private:
+  // Each run has the length of its fault, and its number among the runs with that length.
+  using Runs = std::vector<std::pair<Time, int>>;
+
+  static Runs runs_at(Time length, int count, Runs earlier = {}) {
+    for (int k = 0; k < count && length > Time(); ++k) earlier.emplace_back(length, k);
+    return earlier;
+  }
+
   // A bisection with few runs gives an upper bound. Many runs then confirm it, or lower it.
   void seek(std::optional<Time> suspect) {
     const Time longest = std::min(2 * election_, drift_max * setup_.tick());
@@ -51,15 +68,14 @@ class MarginMeasurer {
     auto low = Time::rep{0}, high = top + 1;
     while (high - low > 1) {
       const auto middle = (low + high) / 2;
-      (has_overlap(middle * step_, 0) || has_overlap(middle * step_, 1) ? high : low) = middle;
+      (first_overlap(runs_at(middle * step_, 2)) ? high : low) = middle;
     }
-    for (int k = 0; k < runs_at_suspect && suspect && *suspect / step_ < high; ++k) {
-      if (has_overlap(*suspect, k)) high = *suspect / step_;
-    }
+    if (suspect && *suspect / step_ < high && first_overlap(runs_at(*suspect, runs_at_suspect)))
+      high = *suspect / step_;
     // A gate takes fewer runs, so that it seldom finds what the sweep has missed.
     constexpr int spare_runs = 8;
     while (high > 1) {
-      const auto failing = first_overlap((high - 1) * step_, high > top ? 0 : spare_runs);
+      const auto failing = first_overlap(up_to((high - 1) * step_, high > top ? 0 : spare_runs));
       if (!failing) break;
       high = *failing / step_;
     }
@@ -69,39 +85,50 @@ class MarginMeasurer {
     if (void_runs_ * 2 > runs_) result_ = {};  // A run that ends early survives nothing.
   }
 
-  // Returns a length up to `margin` that breaks the lease. A call that is slower than its timeout
-  // merely fails, so a shorter one may do more harm.
-  std::optional<Time> first_overlap(Time margin, int spare_runs) {
+  // A call that is slower than its timeout merely fails, so a shorter one may do more harm.
+  [[nodiscard]] Runs up_to(Time margin, int spare_runs) const {
     constexpr int runs_at_margin = 16, runs_below = 3;
+    Runs runs;
     for (Time less = step_; less < margin && fault_ == Fault::slow_call;
-         less += std::max(less / step_ / 2, Time::rep{1}) * step_) {
-      for (int k = 0; k < runs_below; ++k) {
-        if (has_overlap(less, k)) return less;
-      }
-    }
-    for (int k = 0; k < runs_at_margin + spare_runs && margin > Time(); ++k) {
-      if (has_overlap(margin, k)) return margin;
-    }
-    return std::nullopt;
+         less += std::max(less / step_ / 2, Time::rep{1}) * step_)
+      runs = runs_at(less, runs_below, std::move(runs));
+    return runs_at(margin, runs_at_margin + spare_runs, std::move(runs));
   }
 
+  // Returns the length in the first run that breaks the lease.
+  std::optional<Time> first_overlap(const Runs& runs) {
+    std::vector<Outcome> outcomes(runs.size());
+    outcomes.resize(take_until(workers_, runs.size(), [&](std::size_t k) {
+      outcomes[k] = take_run(runs[k].first, runs[k].second);
+      return outcomes[k].overlap.has_value();
+    }));
+    runs_ += std::ssize(outcomes);
+    void_runs_ += std::ranges::count_if(outcomes, &Outcome::is_void);
+    if (outcomes.empty() || !outcomes.back().overlap) return std::nullopt;
+    result_.overlaps = {*std::move(outcomes.back().overlap)};
+    return runs[outcomes.size() - 1].first;
+  }
+
+  struct Outcome {
+    bool is_void = false;
+    std::optional<Measurement::Overlap> overlap = {};
+  };
+
   // Other bugs are left to the usual runs, and may have been accepted.
-  bool has_overlap(Time length, int number) {
+  [[nodiscard]] Outcome take_run(Time length, int number) const {
     Lengths lengths;
     lengths[fault_] = length;
     const auto setup = std::make_shared<const Setup>(setup_.demanding(lengths));
     Cluster cluster(*setup, deadline_);
     cause_worst_case(cluster, election_, hash_of(request_.seed, fault_, length.count(), number),
                      lengths);
-    ++runs_;
-    if (!cluster.void_reason.empty()) ++void_runs_;
+    Outcome outcome{!cluster.void_reason.empty()};
     const auto found = std::ranges::find(cluster.violations, setup->overlap_property.value(),
                                          &Violation::property);
-    if (found == cluster.violations.end() ||
-        cluster.overlaps->bug->symptom != OverlapWatch::outlasts_lease)
-      return false;
-    result_.overlaps = {{setup, std::move(cluster.steps), *found, name_}};
-    return true;
+    if (found != cluster.violations.end() &&
+        cluster.overlaps->bug->symptom == OverlapWatch::outlasts_lease)
+      outcome.overlap = {setup, std::move(cluster.steps), *found, name_};
+    return outcome;
   }
 
   const Setup& setup_;
@@ -109,9 +136,10 @@ class MarginMeasurer {
   const Request& request_;
   const Fault fault_;
   const std::string_view name_;
+  Workers& workers_;
   const Deadline& deadline_;
   const Time step_ = step_of_margins(setup_, election_);
-  int runs_ = 0, void_runs_ = 0;
+  std::ptrdiff_t runs_ = 0, void_runs_ = 0;
   Measurement result_;
 };
 
@@ -145,28 +173,34 @@ double leaked_threads(Driver& driver) {
 
 }  // namespace
 
-Figures measure_costs(const Setup& setup, Time election, const Deadline& deadline) {
+Figures measure_costs(const Setup& setup, Time election, Workers& workers,
+                      const Deadline& deadline) {
   constexpr int runs = 8;
   const Setup unbounded = setup.demanding({});
-  Figures all;
   std::uint64_t seed = 0;
-  const auto with_cluster = [&](FunctionRef<void(Driver&)> work) {
+  const auto with_cluster = [&](std::size_t k, const auto& work) {
     Cluster cluster(unbounded, deadline);
     cluster.leave_bounds();
-    work(*fault_free_driver(cluster, election, ++seed));
+    return work(*fault_free_driver(cluster, election, seed + k + 1));
   };
-  with_cluster([&](Driver& driver) { all["calls_a_minute"] = calls_a_minute(driver); });
-  with_cluster([&](Driver& driver) { all["leaked_threads"] = leaked_threads(driver); });
+  std::array<double, 2> costs{};
+  seed += take_until(workers, costs.size(), [&](std::size_t k) {
+    costs.at(k) = with_cluster(k, k == 0 ? calls_a_minute : leaked_threads);
+    return false;
+  });
+  Figures all = {{"calls_a_minute", costs[0]}, {"leaked_threads", costs[1]}};
   // The times depend on the moment between two polls, so each figure is the worst of several runs.
   const auto add_worst = [&](std::string_view name,
                              FunctionRef<std::optional<Time>(Driver&, int)> time_of) {
-    bool has_time = setup.servers > 1;
-    for (int k = 0; k < runs && has_time; ++k) {
-      with_cluster([&](Driver& driver) {
-        const std::optional<Time> time = time_of(driver, k);
-        has_time = time.has_value();
-        if (time) all[name] = std::max(all[name], setup.seconds(*time));
-      });
+    std::vector<std::optional<Time>> times(setup.servers > 1 ? runs : 0);
+    times.resize(take_until(workers, times.size(), [&](std::size_t k) {
+      times[k] =
+          with_cluster(k, [&](Driver& driver) { return time_of(driver, static_cast<int>(k)); });
+      return !times[k];
+    }));
+    seed += times.size();
+    for (const std::optional<Time> time : times) {
+      if (time) all[name] = std::max(all[name], setup.seconds(*time));
     }
   };
   add_worst("failover_after_stop", [](Driver& driver, int) { return failover_after_stop(driver); });
@@ -190,21 +224,16 @@ Measurement measure_margins(const Setup& setup, const Baseline& baseline, const 
   std::array<Measurement, faults_of_time.size()> parts;
   const auto measure = [&](std::size_t k, std::optional<Time> suspect) {
     if (setup.overlap_property && setup.servers > 1)
-      parts.at(k) = MarginMeasurer(setup, baseline.election, request, k, deadline).run(suspect);
+      parts.at(k) =
+          MarginMeasurer(setup, baseline.election, request, k, workers, deadline).run(suspect);
   };
   // A late reply delays a leader's deadline as a slow clock does. But a still later one only fails,
   // so a bisection may miss the few lengths that do harm.
   static_assert(faults_of_time[0] == Fault::slow_call && faults_of_time[2] == Fault::slow_clock);
-  NumberedRuns batch(2);
-  (void)batch.take(workers, [&](std::size_t k) {
-    measure(k + 1, {});
-    if (k == 0) return false;
-    const Figures& drift = parts[2].overlaps_at;
-    measure(0, drift.empty() ? std::nullopt : std::optional(setup.time_of(drift.begin()->second)));
-    return false;
-  });
-  batch.rethrow(0);
-  batch.rethrow(1);
+  measure(1, {});
+  measure(2, {});
+  const Figures& drift = parts[2].overlaps_at;
+  measure(0, drift.empty() ? std::nullopt : std::optional(setup.time_of(drift.begin()->second)));
   Measurement all;
   for (std::size_t k = 0; k < parts.size(); ++k) {
     all.figures.merge(parts.at(k).figures);

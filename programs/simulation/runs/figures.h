@@ -29,6 +29,7 @@ struct Measurement {
                                           const Deadline& deadline);
 
 /// Measures the calls, the threads, the stops and a lost lease. REQUIRES: the setup has terms.
-[[nodiscard]] Figures measure_costs(const Setup& setup, Time election, const Deadline& deadline);
+[[nodiscard]] Figures measure_costs(const Setup& setup, Time election, Workers& workers,
+                                    const Deadline& deadline);
 
 }  // namespace scrutineer::simulation
