@@ -10,25 +10,24 @@ import org.springframework.integration.jdbc.lock.DefaultLockRepository;
 import org.springframework.integration.jdbc.lock.JdbcLockRegistry;
 import org.springframework.integration.jdbc.lock.LockRepository;
 import org.springframework.integration.leader.event.OnGrantedEvent;
-import org.springframework.integration.leader.event.OnRevokedEvent;
+import org.springframework.integration.leader.Context;
 import org.springframework.integration.support.leader.LockRegistryLeaderInitiator;
 import org.springframework.stereotype.Component;
 
-/** Follows the events of Spring Integration's elector, whose lock is a row. */
+/** Asks Spring Integration's elector, whose lock is a row. */
 @SpringBootApplication
 public class Integration {
   @Component
   public static class Billing {
-    private volatile boolean leader;
+    private volatile Context election;
 
     @EventListener
     public void win(OnGrantedEvent event) {
-      leader = true;
+      election = event.getContext();
     }
 
-    @EventListener
-    public void lose(OnRevokedEvent event) {
-      leader = false;
+    public boolean isLeader() {
+      return election != null && election.isLeader();
     }
   }
 

@@ -14,11 +14,11 @@ import java.util.stream.Stream;
  * owner, or else a method that only a leader runs.
  */
 record Lease(Type user, Type owner, String member, Kind kind, boolean isStatic) {
-  /** The code acts on its own flag, so that says more than a library's. */
+  /** The code acts on its own test, so that says more than a flag, or than a library's role. */
   enum Kind {
     JOB,
-    FLAG,
     GETTER,
+    FLAG,
     LOCKED_CALL,
     LIBRARY
   }
@@ -62,7 +62,9 @@ record Lease(Type user, Type owner, String member, Kind kind, boolean isStatic) 
     boolean isStatic = method.flags().has(AccessFlag.STATIC);
     if (Classes.hasAnnotation(method, ".*/SchedulerLock;") || name.equals("takeLeadership")) {
       all.add(new Lease(type, type, name, Kind.JOB, isStatic));
-    } else if (method.methodType().equalsString("()Z") && name.matches("(?i)" + LEADS)) {
+    } else if (method.methodType().equalsString("()Z")
+        && name.matches("(?i)" + LEADS)
+        && !asksStore(method)) {
       all.add(new Lease(type, type, name, Kind.GETTER, isStatic));
     }
     boolean holds = false;
@@ -77,6 +79,19 @@ record Lease(Type user, Type owner, String member, Kind kind, boolean isStatic) 
         }
       }
     }
+  }
+
+  /** A view must not wait, and a client answers only the question for its role from memory. */
+  private static boolean asksStore(MethodModel method) {
+    return method
+        .code()
+        .orElseThrow()
+        .elementStream()
+        .anyMatch(
+            one ->
+                one instanceof InvokeInstruction call
+                    && Stores.isClient(call.owner().asInternalName())
+                    && !call.name().toString().matches("(?i)" + LEADS));
   }
 
   boolean isWork() {

@@ -24,6 +24,10 @@ final class Stores {
 
   private Stores() {}
 
+  static boolean isClient(String className) {
+    return CLIENTS.stream().anyMatch(one -> className.matches(one.pattern));
+  }
+
   /** A service may keep its data elsewhere, so a class about locks or leaders counts most. */
   static Optional<String> usedBy(Classes classes) {
     return CLIENTS.stream()

@@ -1,9 +1,10 @@
 package scrutineer.clients.spring;
 
+import org.springframework.context.support.DefaultLifecycleProcessor;
+import org.springframework.context.SmartLifecycle;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.beans.factory.support.AbstractBeanDefinition;
 import org.springframework.beans.factory.support.DefaultListableBeanFactory;
@@ -48,6 +49,11 @@ final class Beans {
             "org.springframework.boot.logging.LoggingSystem", "none");
     quiet.forEach(System.getProperties()::putIfAbsent);
     Sim.replace(SpringApplication.class, "load", Beans::load);
+    // Spring would make and start even a lazy bean that has a life cycle, such as a consumer.
+    Sim.replace(
+        DefaultLifecycleProcessor.class,
+        "matchesBeanType",
+        (self, arguments) -> arguments[0] != SmartLifecycle.class && Sim.<Boolean>invoke(self, "matchesBeanType", arguments));
     // Spring would test half of the conditions in a thread, which no node could own.
     Class<?> half = Sim.type(CONDITION + "$ThreadedOutcomesResolver");
     Object[] resolver = {null};
@@ -96,11 +102,8 @@ final class Beans {
     BeanDefinition definition = beans.getBeanDefinition(name);
     String maker = definition.getFactoryBeanName();
     Class<?> type = beans.getType(name, false);
-    return type != null && SmartInitializingSingleton.class.isAssignableFrom(type)
-        || Declarations.BEANS.stream()
-            .anyMatch(
-                one ->
-                    type != null && one.isAssignableFrom(type)
-                        || maker != null && beans.isTypeMatch(maker, one));
+    return Declarations.BEANS.stream()
+        .anyMatch(
+            one -> type != null && one.isAssignableFrom(type) || maker != null && beans.isTypeMatch(maker, one));
   }
 }
