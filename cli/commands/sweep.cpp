@@ -101,10 +101,17 @@ class SweepCommand final : public Command {
     limit_builds(Deadline::after(limits_.time_max, begun_));
     if (limits_.time_max) options_.time_of_lease = *limits_.time_max;
     options_.accepts_causes = !accepted_.empty();
-    if (!limits_.time_max) limits_.time_max = std::chrono::minutes(2);
+    const bool has_own_limit = limits_.time_max.has_value();
+    if (!has_own_limit) limits_.time_max = std::chrono::minutes(2);
     limit_programs(Deadline::after(limits_.time_max, begun_), limits_.memory_bytes_max);
     limit_first_walks();
     const Check check = first_check(streams);
+    // A sampled lease ends as soon as it has a pass, and a client with a slow start needs longer.
+    if (!has_own_limit && !options_.wants_proof && check.protocol->has_simulator() &&
+        sweep::offer_of(check).finds_margins()) {
+      limits_.time_max = std::chrono::minutes(5);
+      limit_programs(Deadline::after(limits_.time_max, begun_), limits_.memory_bytes_max);
+    }
     const sweep::Target target{
         [&](const sweep::Assignments& more) { return check_with(more, streams); },
         check.simulation.given_keys};

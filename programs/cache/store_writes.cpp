@@ -107,20 +107,19 @@ void StoreWrites::note(const std::vector<std::string>& targets) {
 }
 
 std::string unchecked_fencing_text(const Environment& environment, const Code& code) {
+  std::string text =
+      "fencing is not checked, so an old leader's late write to the store would go unnoticed";
   const char* advice = "give the store's view the members term and write_term";
   if (environment.has_connections) {
     advice = "give the adapter's store a view that selects term and write_term";
-  } else if (environment.hosted == "zookeeper") {
-    advice = "give the adapter's store the path of the election as its lease";
+  } else if (environment.hosted == "zookeeper" || code.language == "java") {
+    return text;
   } else if (code.language == "go") {
     advice = "set Lease and Protected in sim.StoreOptions, which etcd and sim.UseStore take";
   } else if (code.language == "python") {
     advice = "pass protects= to the store, which Redis and SQLite take";
   }
-  return std::string(
-             "fencing is not checked, so an old leader's late write to the store would go "
-             "unnoticed; to check it, ") +
-         advice;
+  return text + "; to check it, " + advice;
 }
 
 }  // namespace scrutineer::node

@@ -108,7 +108,7 @@ class AgainstPlainJava(unittest.TestCase):
     def test_skipping_idle_ticks_changes_no_timeout(self):
         folder = folder_of(self) / "wheel"
         shutil.copytree(HERE / "wheel", folder)
-        (folder / "pom.xml").write_text(pom(["io.netty:netty-common:4.2.21.Final"]))
+        (folder / "pom.xml").write_text(pom(["io.netty:netty-transport:4.2.21.Final"]))
 
         def timeouts(script, **variables):
             with simulated(folder, 1, {"script": script}, **variables) as node:

@@ -1,3 +1,5 @@
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.local.LocalIoHandler;
 import io.netty.util.HashedWheelTimer;
 import io.netty.util.Timeout;
 import java.util.ArrayList;
@@ -13,14 +15,16 @@ final class ScrutineerAdapter {
   private static void useTimer(int seed, List<String> fired) throws InterruptedException {
     var random = new SplittableRandom(seed);
     var timer = new HashedWheelTimer(100, TimeUnit.MILLISECONDS, 16);
+    var loop = new MultiThreadIoEventLoopGroup(1, LocalIoHandler.newFactory());
     long start = System.nanoTime();
     for (int i = 0; i < 40; i++) {
       String name = i + " at ";
+      Runnable note = () -> fired.add(name + (System.nanoTime() - start) / 10_000_000);
       Timeout timeout =
-          timer.newTimeout(
-              _ -> fired.add(name + (System.nanoTime() - start) / 10_000_000),
-              random.nextInt(6000),
-              TimeUnit.MILLISECONDS);
+          timer.newTimeout(_ -> note.run(), random.nextInt(6000), TimeUnit.MILLISECONDS);
+      if (i % 4 == 1) {
+        loop.schedule(note, 10 * random.nextInt(600) + 2, TimeUnit.MILLISECONDS);
+      }
       // No sleep ends with a tick, where the order of threads would decide.
       Thread.sleep(10 * random.nextInt(300) + (i == 0 ? 5 : 0));
       if (random.nextInt(4) == 0) {

@@ -25,7 +25,7 @@ record Lease(Type user, Type owner, String member, Kind kind, boolean isStatic) 
 
   private static final String LEADS =
       "(is|am|iAm|has|holds)?(leader(ship)?|master|primary|leading|elected)"
-          + "|(has|holds)(lock|lease)|(lock|lease)(held|acquired)";
+          + "|(has|holds)(lock|lease)|(lock|lease)(held|acquired)|is(lock)?owner";
   private static final String TAKES = "(?i)(try)?(lock(Interruptibly)?|acquire)";
   private static final String FREES = "unlock|release";
   private static final String LATCH = "org.apache.curator.framework.recipes.leader.LeaderLatch";
@@ -60,8 +60,11 @@ record Lease(Type user, Type owner, String member, Kind kind, boolean isStatic) 
   private static void addMethod(Classes classes, Type type, MethodModel method, List<Lease> all) {
     String name = method.methodName().toString();
     boolean isStatic = method.flags().has(AccessFlag.STATIC);
-    if (Classes.hasAnnotation(method, ".*/SchedulerLock;") || name.equals("takeLeadership")) {
+    if (name.equals("takeLeadership")) {
       all.add(new Lease(type, type, name, Kind.JOB, isStatic));
+    } else if (Classes.hasAnnotation(method, ".*/SchedulerLock;")) {
+      boolean runsByItself = Classes.hasAnnotation(method, ".*/Scheduled;");
+      all.add(new Lease(type, type, name, runsByItself ? Kind.JOB : Kind.LOCKED_CALL, isStatic));
     } else if (method.methodType().equalsString("()Z")
         && name.matches("(?i)" + LEADS)
         && !asksStore(method)) {
@@ -74,7 +77,10 @@ record Lease(Type user, Type owner, String member, Kind kind, boolean isStatic) 
         String called = call.name().toString();
         if (called.matches(TAKES + "|" + FREES)) {
           holds = called.matches(TAKES) && !callee.simpleName().matches("Reentrant.*|Semaphore");
-        } else if (holds && classes.hasCode(callee, called) && !called.matches("<.*|get.*")) {
+        } else if (holds
+            && classes.hasCode(callee, called)
+            && !called.matches("<.*|get.*|.*[$].*")
+            && !classes.hasCode(callee, "unlock")) {
           all.add(new Lease(type, callee, called, Kind.LOCKED_CALL, false));
         }
       }

@@ -17,6 +17,10 @@ final class Clients {
           new Part("io/grpc/internal/AbstractServerImplBuilder", "grpc", "OldBuilders"),
           new Part("io/kubernetes/client/util/ClientBuilder", "kubernetes", "InCluster"),
           new Part("io/netty/util/HashedWheelTimer", "netty", "Wheels"),
+          new Part(
+              "net/javacrumbs/shedlock/provider/redis/support/InternalRedisLockProvider",
+              "shedlock",
+              "Releases"),
           new Part("org/springframework/boot/SpringApplication", "spring", "Beans"));
 
   private Clients() {}

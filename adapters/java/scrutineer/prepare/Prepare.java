@@ -3,6 +3,7 @@ package scrutineer.prepare;
 import java.io.IOException;
 import java.lang.classfile.ClassFile;
 import java.lang.classfile.ClassModel;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -116,6 +117,7 @@ final class Prepare {
       roots = project.roots();
     }
     Compiler.compile(files, roots, classPath, compiled);
+    markAsJava17(compiled);
     Map<String, Object> plan = rewriteInto(compiled);
     plan.put("clients", Clients.compile(sources, classPath, fresh.resolve("clients")));
     plan.put("patched", runtime.resolve(Install.PATCHED_JDK).toString());
@@ -137,6 +139,14 @@ final class Prepare {
     options.addAll(List.of("-cp", Compiler.joined(classPath), target.mainClass()));
     options.replaceAll(one -> '"' + one.replace("\\", "\\\\").replace("\"", "\\\"") + '"');
     Files.write(fresh.resolve("options"), options);
+  }
+
+  /** Spring scans the adapter's package, and fails at a class that is newer than Spring itself. */
+  private static void markAsJava17(Path folder) throws IOException {
+    for (Path file : Tree.classesOf(folder)) {
+      ByteBuffer bytes = ByteBuffer.wrap(Files.readAllBytes(file));
+      Files.write(file, bytes.putShort(6, (short) ClassFile.JAVA_17_VERSION).array());
+    }
   }
 
   /**

@@ -61,6 +61,7 @@ final class Reflection {
                 (one.getModifiers() & (Modifier.ABSTRACT | Modifier.NATIVE)) == 0
                     && !one.isSynthetic())
         .map(Method::getName)
+        .filter(name -> !name.startsWith("scrutineer$"))
         .distinct()
         .sorted()
         .toList();

@@ -20,6 +20,11 @@ public final class Ending {
     Stop(String text) {
       super(text, null, false, false); // From the adapter's main, a stack would hide the text.
     }
+
+    @Override
+    public String toString() {
+      return getMessage();
+    }
   }
 
   /** A static initialiser has been refused for this reason, or for none if it is null. */

@@ -1,6 +1,7 @@
 package scrutineer.clients.netty;
 
 import io.netty.util.HashedWheelTimer;
+import io.netty.util.concurrent.SingleThreadEventExecutor;
 import java.util.Queue;
 import java.util.concurrent.locks.LockSupport;
 import scrutineer.clock.Clock;
@@ -18,6 +19,8 @@ final class Wheels {
     if (Declarations.store == null) {
       return;
     }
+    // An idle event loop wakes each second too, only to drop cancelled tasks.
+    Sim.setField(SingleThreadEventExecutor.class, "SCHEDULE_PURGE_INTERVAL", 2 * Clock.JUMP);
     Sim.replace(
         Sim.type(HashedWheelTimer.class.getName() + "$Worker"),
         "waitForNextTick",

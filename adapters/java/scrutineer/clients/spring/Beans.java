@@ -1,16 +1,17 @@
 package scrutineer.clients.spring;
 
-import org.springframework.context.support.DefaultLifecycleProcessor;
-import org.springframework.context.SmartLifecycle;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.beans.factory.support.AbstractBeanDefinition;
 import org.springframework.beans.factory.support.DefaultListableBeanFactory;
 import org.springframework.boot.SpringApplication;
+import org.springframework.context.SmartLifecycle;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
 import org.springframework.context.annotation.ConfigurationClassPostProcessor;
+import org.springframework.context.support.DefaultLifecycleProcessor;
 import org.springframework.context.support.GenericApplicationContext;
 import scrutineer.program.Cluster;
 import scrutineer.program.Declarations;
@@ -31,6 +32,19 @@ final class Beans {
 
   /** The settings of a hello may change what the adapter gives Spring. */
   private static final Map<Object, DefaultListableBeanFactory> PARSED = new LinkedHashMap<>();
+
+  private static BeanFactory ofNode;
+
+  /** A definition may keep the factory that has parsed it, and ask that for the node's beans. */
+  @SuppressWarnings("serial")
+  private static final class Shared extends DefaultListableBeanFactory {
+    @Override
+    protected <T> T doGetBean(String name, Class<T> type, Object[] arguments, boolean onlyTests) {
+      return Scheduler.isInThread()
+          ? Sim.invoke(ofNode, "doGetBean", name, type, arguments, onlyTests)
+          : super.doGetBean(name, type, arguments, onlyTests);
+    }
+  }
 
   private Beans() {}
 
@@ -53,7 +67,9 @@ final class Beans {
     Sim.replace(
         DefaultLifecycleProcessor.class,
         "matchesBeanType",
-        (self, arguments) -> arguments[0] != SmartLifecycle.class && Sim.<Boolean>invoke(self, "matchesBeanType", arguments));
+        (self, arguments) ->
+            arguments[0] != SmartLifecycle.class
+                && Sim.<Boolean>invoke(self, "matchesBeanType", arguments));
     // Spring would test half of the conditions in a thread, which no node could own.
     Class<?> half = Sim.type(CONDITION + "$ThreadedOutcomesResolver");
     Object[] resolver = {null};
@@ -69,6 +85,7 @@ final class Beans {
     if (!PARSED.containsKey(key)) {
       PARSED.put(key, Scheduler.outside(() -> parse(application, context, sources)));
     }
+    ofNode = context.getBeanFactory();
     DefaultListableBeanFactory parsed = PARSED.get(key);
     for (String name : parsed.getBeanDefinitionNames()) {
       if (!context.containsBeanDefinition(name)) {
@@ -85,7 +102,7 @@ final class Beans {
 
   private static DefaultListableBeanFactory parse(
       Object application, GenericApplicationContext real, Object[] sources) {
-    var context = new AnnotationConfigApplicationContext();
+    var context = new AnnotationConfigApplicationContext(new Shared());
     context.setEnvironment(real.getEnvironment());
     Sim.invoke(application, "load", context, sources);
     DefaultListableBeanFactory beans = context.getDefaultListableBeanFactory();
@@ -104,6 +121,8 @@ final class Beans {
     Class<?> type = beans.getType(name, false);
     return Declarations.BEANS.stream()
         .anyMatch(
-            one -> type != null && one.isAssignableFrom(type) || maker != null && beans.isTypeMatch(maker, one));
+            one ->
+                type != null && one.isAssignableFrom(type)
+                    || maker != null && beans.isTypeMatch(maker, one));
   }
 }
