@@ -58,6 +58,8 @@ class Small(Case):
         expect(run("check", "--java", self.folder), 65, "sweep")
         expect(simulate(), 0, "SAMPLED")
         self.expect_mistake("Latch", simulate)
+        edit(self.folder / "ScrutineerAdapter.java", '"zookeeper"', '"zookeeper", "path", "/a"')
+        expect(simulate(), 65, "unknown option 'path' at ScrutineerAdapter.java:", "accepted: lease")
 
 
 @only_with_all
@@ -66,6 +68,14 @@ class Sweeps(Case):
         self.draft("ShedLockRedis")
         edit(self.source, ".safeUpdate(true)", "")
         expect(self.sweep(), 1, "takes away the live lease", "set safeUpdate(true)")
+
+    def test_a_nightly_job_is_red_only_without_its_lock(self):
+        self.draft("ShedLockJdbc")
+        edit(self.source, "fixedDelay = 10_000", 'cron = "0 0 3 * * *"')
+        edit(self.source, '"20s"', '"2h", lockAtLeastFor = "1h"')
+        expect(self.sweep(), 0, "PASSED (sampled)")
+        edit(self.source, '@EnableSchedulerLock(defaultLockAtMostFor = "1m")', "")
+        expect(self.sweep(), 1, "single_leader")
 
     def test_a_shutdown_hook_is_red_only_if_it_never_ends(self):
         self.draft("Latch")

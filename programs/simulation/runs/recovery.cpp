@@ -78,9 +78,10 @@ class Waiter {
            !result_.is_cut_short;
   }
   [[nodiscard]] Time thorough_end() const {
-    if (cluster_.setup.is_lease)
-      return begin_ +
-             cluster_.setup.tick() * longest_backoff / (result_.late == Goal::nothing ? 1 : 4);
+    const Time backoff = cluster_.setup.tick() * longest_backoff;
+    if (cluster_.setup.is_lease && result_.late != Goal::nothing) return begin_ + backoff / 4;
+    // A lock may be taken for an hourly job.
+    if (cluster_.setup.is_lease) return begin_ + std::max(backoff, 2 * cluster_.longest_timer);
     return begin_ + longest_timers * cluster_.longest_timer * conditions_.slowdown / 100;
   }
 
@@ -307,7 +308,9 @@ Recovery await_recovery(Driver& driver, const recovery::Demand& demand, const Pa
   SCRUTINEER_REQUIRES(driver.is_fault_free);
   Recovery result = Waiter(driver, demand, patience).run();
   result.is_thorough = patience.is_thorough;
-  if (!patience.is_thorough || !result.has_failed() || driver.setup.is_lease) return result;
+  if (!patience.is_thorough || !result.has_failed()) return result;
+  if (driver.setup.is_lease && (!driver.setup.has_sockets || result.late != Goal::nothing))
+    return result;
   // The user may have disabled a timer by making it very long, although recovery depends on it.
   std::vector<std::string> fired;
   for (ServerId i = 1; i <= driver.setup.servers; ++i) {

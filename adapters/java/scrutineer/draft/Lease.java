@@ -79,7 +79,7 @@ record Lease(Type user, Type owner, String member, Kind kind, boolean isStatic) 
           holds = called.matches(TAKES) && !callee.simpleName().matches("Reentrant.*|Semaphore");
         } else if (holds
             && classes.hasCode(callee, called)
-            && !called.matches("<.*|get.*|.*[$].*")
+            && !called.matches("<.*|(get|set|become|on)[A-Z].*|.*[$].*")
             && !classes.hasCode(callee, "unlock")) {
           all.add(new Lease(type, callee, called, Kind.LOCKED_CALL, false));
         }

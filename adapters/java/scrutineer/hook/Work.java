@@ -67,5 +67,6 @@ public final class Work {
   /** Each of the methods ends with this call, also if it throws. */
   public static void leave() {
     INSIDE.remove(Scheduler.current);
+    Hooks.wrote();
   }
 }

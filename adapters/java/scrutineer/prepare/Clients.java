@@ -17,10 +17,8 @@ final class Clients {
           new Part("io/grpc/internal/AbstractServerImplBuilder", "grpc", "OldBuilders"),
           new Part("io/kubernetes/client/util/ClientBuilder", "kubernetes", "InCluster"),
           new Part("io/netty/util/HashedWheelTimer", "netty", "Wheels"),
-          new Part(
-              "net/javacrumbs/shedlock/provider/redis/support/InternalRedisLockProvider",
-              "shedlock",
-              "Releases"),
+          new Part("net/javacrumbs/shedlock/core/LockProvider", "shedlock", "Locks"),
+          new Part("org/springframework/scheduling/support/CronExpression", "schedules", "Jobs"),
           new Part("org/springframework/boot/SpringApplication", "spring", "Beans"));
 
   private Clients() {}

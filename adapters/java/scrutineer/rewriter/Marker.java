@@ -3,10 +3,12 @@ package scrutineer.rewriter;
 import java.lang.classfile.ClassTransform;
 import java.lang.classfile.CodeBuilder;
 import java.lang.classfile.CodeElement;
+import java.lang.classfile.CodeModel;
 import java.lang.classfile.CodeTransform;
 import java.lang.classfile.Label;
 import java.lang.classfile.MethodModel;
 import java.lang.classfile.MethodTransform;
+import java.lang.classfile.instruction.LineNumber;
 import java.lang.classfile.instruction.ReturnInstruction;
 import java.lang.constant.ClassDesc;
 import java.lang.constant.MethodTypeDesc;
@@ -18,12 +20,20 @@ final class Marker implements CodeTransform {
   private final String className;
   private final String method;
   private final boolean isWork;
+  private final int firstLine;
   private Label body;
 
-  private Marker(String className, String method) {
+  private Marker(String className, MethodModel model) {
     this.className = className;
-    this.method = method;
+    method = model.methodName().stringValue();
     isWork = !method.equals("<init>");
+    firstLine =
+        model.code().stream()
+            .flatMap(CodeModel::elementStream)
+            .mapToInt(one -> one instanceof LineNumber number ? number.line() : 0)
+            .filter(line -> line > 0)
+            .findFirst()
+            .orElse(0);
   }
 
   static byte[] apply(String className, byte[] bytes) {
@@ -33,7 +43,7 @@ final class Marker implements CodeTransform {
               && (one.methodName().equalsString("<init>")
                   ? Instances.NAMES.contains(className)
                   : Work.NAMES.contains(className + "." + one.methodName().stringValue()))) {
-            Marker marker = new Marker(className, one.methodName().stringValue());
+            Marker marker = new Marker(className, one);
             type.transformMethod(one, MethodTransform.transformingCode(marker));
           } else {
             type.with(element);
@@ -49,6 +59,7 @@ final class Marker implements CodeTransform {
   @Override
   public void atStart(CodeBuilder code) {
     if (isWork) {
+      code.lineNumber(firstLine);
       call(code.loadConstant(method), Work.class, "enter", "(Ljava/lang/String;)V");
       body = code.newBoundLabel();
     }

@@ -111,7 +111,8 @@ public final class Failures {
     for (int i = 0; root.getCause() != null && i < CAUSES_MAX; i++) {
       root = root.getCause();
     }
-    return root + Place.suffix(Place.allOf(root.getStackTrace()));
+    return root.toString().strip().replaceAll("\\s+", " ")
+        + Place.suffix(Place.allOf(root.getStackTrace()));
   }
 
   /** Is called when a future takes an exception that its task has thrown. */

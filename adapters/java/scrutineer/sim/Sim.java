@@ -12,7 +12,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
-import scrutineer.clock.Clock;
 import scrutineer.codec.Decoder;
 import scrutineer.codec.Encoder;
 import scrutineer.disk.Disk;
@@ -71,15 +70,12 @@ public final class Sim {
   // ---- These describe the program, before main.
 
   /**
-   * Lets each socket lead to this store: "kubernetes", "postgres", "redis", "zookeeper" or "etcd".
-   * The names and values of its options alternate.
+   * Lets each socket lead to this store: "kubernetes", "postgres", "redis" or "zookeeper". The
+   * names and values of its options alternate.
    */
   public static void useStore(String name, Object... options) {
     requireDeclaring("useStore");
-    Clock.origin = Clock.START - Clock.START % Clock.SECOND;
-    Map<String, Object> own = Json.object(options);
-    own.put("epoch", Clock.origin / Clock.SECOND);
-    Declarations.store = Json.object("service", "store", "tick", "1s", "sockets", true, name, own);
+    Store.declare(name, Json.object(options));
   }
 
   /** Lets Spring Boot start only these beans, those that they declare, and all that they need. */

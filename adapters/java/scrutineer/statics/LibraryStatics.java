@@ -63,7 +63,8 @@ public final class LibraryStatics {
               + initialising().getName()
               + ", which runs only once, reads the node's "
               + what,
-          "read it in a method, or let the adapter set that field in each start");
+          "read it in a method, or let the adapter set that field in each start, or a property"
+              + " before Sim.main");
     }
   }
 

@@ -49,6 +49,8 @@ final class Beans {
   private Beans() {}
 
   static void install() {
+    // Spring Boot 2 sets this in each start, and then an initialiser reads it.
+    System.getProperties().putIfAbsent("spring.beaninfo.ignore", "true");
     if (Declarations.BEANS.isEmpty()) {
       return;
     }
