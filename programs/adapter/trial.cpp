@@ -43,7 +43,8 @@ class TrialRun {
     driver_->start_all();
     do {
       note_leaders();
-    } while (!is_settled() && cluster_.requests < requests_max && driver_->advance(Time::max()));
+    } while (!is_settled() && cluster_.requests < requests_max && !cluster_.fails_each_start() &&
+             driver_->advance(Time::max()));
     note_opening();
     Trial trial = result();
     trial.store = stores::store_addressed_by(opening_);
@@ -139,6 +140,7 @@ class TrialRun {
 
   [[nodiscard]] std::string now_text() const { return setup_.text_of(cluster_.now); }
   [[nodiscard]] std::string span_text() const {
+    if (cluster_.fails_each_start()) return ", since each node keeps exiting";
     return cluster_.requests < requests_max ? ", and no timer is left" : " within " + now_text();
   }
 

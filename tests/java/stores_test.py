@@ -58,6 +58,8 @@ class Small(Case):
         expect(run("check", "--java", self.folder), 65, "sweep")
         expect(simulate(), 0, "SAMPLED")
         self.expect_mistake("Latch", simulate)
+        edit(self.source, "client.start();", 'Integer.parseInt(System.getenv("PORT"));')
+        expect(self.sweep(), 2, "since each node keeps exiting", "NumberFormatException")
         edit(self.folder / "ScrutineerAdapter.java", '"zookeeper"', '"zookeeper", "path", "/a"')
         expect(simulate(), 65, "unknown option 'path' at ScrutineerAdapter.java:", "accepted: lease")
 

@@ -328,7 +328,10 @@ void Cluster::apply(Step& step, ServerId i, const Reply& reply) {
   if (step.kind == Kind::serve && sent.size() != 1 && setup.program.environment().hosted.empty())
     throw kit::Refusal("the store does not answer a call; accepted: exactly one message");
   for (const std::string_view one : sent) post(step, one);
-  if (!reply.exit.empty()) parties_[at(i)].last_exit = first_line(text_in(reply.exit));
+  if (!reply.exit.empty()) {
+    parties_[at(i)].last_exit = first_line(text_in(reply.exit));
+    ++exits;
+  }
   if (setup.speaks_of_clients && !reply.replies.empty())
     hear_replies(i, reply.replies_before(crash_point), reply.view);
   if (step.kind == Kind::crash || twist.has_crash_point || !reply.exit.empty())

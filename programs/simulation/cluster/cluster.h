@@ -144,6 +144,10 @@ class Cluster {
   /// Returns a sentence if each node with a whole client has exited, or else "". Early in a run
   /// without faults, that means that the adapter lacks something.
   [[nodiscard]] std::string crash_loop() const;
+  /// Returns whether the nodes have exited so often before any election that none will come.
+  [[nodiscard]] bool fails_each_start() const {
+    return elections == 0 && exits >= 3 * setup.servers && !crash_loop().empty();
+  }
   [[nodiscard]] std::uint64_t top_term() const;
   [[nodiscard]] bool is_within_bounds() const { return is_within_bounds_; }
   /// Returns whether `events` and `steps` have all that has happened.
@@ -216,6 +220,7 @@ class Cluster {
   bool has_panic = false;
   bool has_lost_state = false;  // A node without a disk has gone down.
   std::uint64_t requests = 0, elections = 0, leader_changes = 0;
+  int exits = 0;
   std::uint64_t role_changes = 0;          // A new term counts too.
   ServerSet removed;                       // These nodes may have left the cluster at some time.
   ServerId standing_outsider = no_server;  // It has stood for election, and knew it was no member.

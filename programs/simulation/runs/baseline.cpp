@@ -28,7 +28,9 @@ std::optional<Time> time_until(Driver& driver, FunctionRef<bool()> is_met, Time 
   const Time begin = driver.cluster.now;
   const std::uint64_t last = driver.cluster.requests + requests_of_measure;
   while (!is_met()) {
-    if (driver.cluster.requests >= last || !driver.advance(end)) return std::nullopt;
+    if (driver.cluster.requests >= last || driver.cluster.fails_each_start() ||
+        !driver.advance(end))
+      return std::nullopt;
   }
   return driver.cluster.now - begin;
 }
