@@ -53,9 +53,10 @@ struct Call {
 struct Output {
   ConnectionId connection = 0;
   std::string bytes = {};
-  std::string label = {};  // A trace shows this, as in "OK". Only `Options::explains` needs it.
-  bool closes = false;     // The store then closes the connection, and has forgotten it.
-  int grant = 0;           // For fencing: the reply tells its node that it holds this grant.
+  std::string label = {};   // A trace shows this, as in "OK". Only `Options::explains` needs it.
+  bool closes = false;      // The store then closes the connection, and has forgotten it.
+  int grant = 0;            // For fencing: the reply tells its node that it holds this grant.
+  bool has_waited = false;  // The reply comes late, as after a wait for a lock.
 };
 
 /// What the store has done since the caller last cleared this.

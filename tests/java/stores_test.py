@@ -10,10 +10,10 @@ from service_projects import LIBRARIES, lay_out, source_in
 # Each has the right text, the wrong one, and a part of the line that the finding must name.
 MISTAKES = {
     "Latch": ("    leader = false;", "", "leader = true"),
-    "Selector": ("        return;", "        lost.printStackTrace();", "while (true)"),
+    "Selector": ("        return;", "        lost.printStackTrace();", "Thread.sleep"),
     "JedisLock": ("TTL_MILLIS - 3000", "TTL_MILLIS + 3000", "leadsUntil = asked"),
     "LettuceLock": ("plusSeconds(12)", "plusSeconds(20)", "plusSeconds"),
-    "RedissonJob": ("tryLock(1, ", "tryLock(1, 1, ", "sendInvoices();"),
+    "RedissonJob": ("tryLock(1, ", "tryLock(1, 1, ", "Thread.sleep(2000)"),
     "AdvisoryLock": (" && row.getBoolean(1)", "", "leader = row"),
     "RowLease": ("== 1", ">= 0", "take.executeUpdate()"),
     "Fabric8": ("    leader = false;", "", "leader = true"),
@@ -49,6 +49,14 @@ class Small(Case):
             with self.subTest(name):
                 self.draft(name)
 
+    @only_with_all
+    def test_a_class_without_main_is_constructed(self):
+        self.folder = lay_out(folder_of(self), "JedisLock")
+        edit(source_in(self.folder, "JedisLock"), "static void main(String[] arguments) {\n"
+             "    JedisLock lock = new JedisLock();", "void start() { JedisLock lock = this;")
+        expect(run("init", "java", self.folder), 0, "leads after")
+        self.assertNotIn("Sim.remote", (self.folder / "ScrutineerAdapter.java").read_text())
+
     def test_a_latch_is_red_only_with_its_mistake(self):
         def simulate():
             return run("simulate", "--java", self.folder, "--property", "recovers", "--seed", 1,
@@ -70,6 +78,13 @@ class Sweeps(Case):
         self.draft("ShedLockRedis")
         edit(self.source, ".safeUpdate(true)", "")
         expect(self.sweep(), 1, "takes away the live lease", "set safeUpdate(true)")
+
+    def test_a_wait_behind_a_slow_transaction_is_a_slow_call(self):
+        self.draft("ShedLockJdbc")
+        edit(self.source, "fixedDelay = 10_000", 'cron = "0 * * * * *"')
+        edit(self.source, '"20s"', '"50s", lockAtLeastFor = "5s"')
+        edit(self.folder / "src/main/resources/application.properties", "&socketTimeout=5", "")
+        expect(self.sweep(), 0, "PASSED (sampled)")
 
     def test_a_nightly_job_is_red_only_without_its_lock(self):
         self.draft("ShedLockJdbc")

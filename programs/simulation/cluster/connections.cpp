@@ -295,6 +295,16 @@ void Connections::note_delay(Connection& connection, const Segment& segment) {
   slowest = std::max(slowest, connection.delay);
 }
 
+// A fault of one node also slows the calls that wait behind its transaction. But if the lease is a
+// lock of the session, waiting for it is the election.
+void Connections::note_wait(const Connection& connection) {
+  const bool has_fault = std::ranges::any_of(faults_.all, [](int count) { return count > 0; });
+  if (!has_fault || !connection.waits_since || !setup_.terms || setup_.terms->goes_with_session)
+    return;
+  Time& slowest = links_[at(connection.node)].slowest_call;
+  slowest = std::max(slowest, now_ - *connection.waits_since);
+}
+
 bool Connections::is_held_up(ServerId i) const {
   return std::ranges::any_of(all_, [&](const auto& one) {
     return one.second.node == i && one.second.has_node &&
@@ -408,6 +418,7 @@ void Connections::collect_outputs() {
     const auto found = all_.find(one.connection);
     if (found == all_.end() || !found->second.has_store) continue;
     Connection& connection = found->second;
+    if (one.has_waited) note_wait(connection);
     if (!one.bytes.empty())
       send_down(connection, {.bytes = std::move(one.bytes), .grant = one.grant}, one.label);
     if (!one.closes) continue;

@@ -149,6 +149,7 @@ class Connections {
               Time left);
   [[nodiscard]] Time delay_max(const Connection& connection, const Segment& segment) const;
   void note_delay(Connection& connection, const Segment& segment);
+  void note_wait(const Connection& connection);
   void fail(Connection& connection, Segment::Kind failure);
   void lose(std::deque<Segment>& segments);
   void collect_outputs();

@@ -71,14 +71,14 @@ public final class Drafter {
   private Draft draft(String heading, Election election) {
     Type type = election.type;
     Text text = new Text(type.packageName());
-    Network network = new Network(classes, type, text);
-    makeNode(classes, type, network, text);
+    makeNode(classes, type, text, true);
     view(text, election.view);
     return text.draft(heading, type);
   }
 
   /** Adds the lines that make the variable node, and start it. */
-  static void makeNode(Classes classes, Type type, Network network, Text text) {
+  static void makeNode(Classes classes, Type type, Text text, boolean hasPeers) {
+    Network network = new Network(classes, type, text);
     String name = text.nameOf(type);
     Arguments arguments = new Arguments(classes, type, network, text);
     String made = arguments.construct(type);
@@ -89,7 +89,9 @@ public final class Drafter {
         .ifPresent(
             one -> text.add("node." + one.methodName() + "(" + arguments.listFor(one) + ");"));
     text.add("");
-    network.listen();
+    if (hasPeers) {
+      network.listen();
+    }
     start(classes, type, text, arguments);
     operation(classes, type, text, "resign", "stepDown|resign|abdicate|(yield|transfer)Leadership");
     operation(classes, type, text, "stop", "stop|shutdown");

@@ -62,7 +62,7 @@ final class Service {
       text.guessUntilTrial("start", "main needs no arguments, and no variable from Sim.setEnv");
       text.add("Sim.runMain(" + classOf(main.get(), user, text) + ");");
     } else {
-      Drafter.makeNode(classes, user, new Network(classes, user, text), text);
+      Drafter.makeNode(classes, user, text, false);
     }
     if (role != null && lease != null) {
       text.guess("view", "the node acts on " + lease.member() + ", so that says who leads");

@@ -135,7 +135,7 @@ public final class Server {
       simulation = isSimulated ? new Simulation(explains) : null;
     }
     if (simulation == null && Declarations.store != null) {
-      String text = "only a simulation can run Java beside a store; use sweep or simulate";
+      String text = "only a simulation can run Java beside a store";
       return Json.object("unsupported", text, "search_only", true);
     }
     return simulation != null ? simulation.answer(request) : search.answer(request);

@@ -75,7 +75,7 @@ public final class Sim {
    */
   public static void useStore(String name, Object... options) {
     requireDeclaring("useStore");
-    Store.declare(name, Json.object(options));
+    Store.declare(name, object(options));
   }
 
   /** Lets Spring Boot start only these beans, those that they declare, and all that they need. */
@@ -330,6 +330,9 @@ public final class Sim {
 
   /** Returns an object for the view, from names and values that alternate. Values may be null. */
   public static Map<String, Object> object(Object... pairs) {
+    if (pairs.length % 2 != 0) {
+      throw Ending.refuse("the adapter gives a name without a value", "let the two alternate");
+    }
     return Json.object(pairs);
   }
 
