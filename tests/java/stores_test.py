@@ -22,6 +22,7 @@ MISTAKES = {
     "ShedLockRedis": ('"20s"', '"2s"', "Thread.sleep"),
     "Integration": (" && election.isLeader()", "", "election = event"),
 }
+PROPERTIES = "org.springframework.boot.context.properties"
 # The others use a library that one of these has too.
 SMALL = set(LIBRARIES) - {"Selector", "RowLease", "ShedLockJdbc"}
 
@@ -56,6 +57,20 @@ class Small(Case):
              "    JedisLock lock = new JedisLock();", "void start() { JedisLock lock = this;")
         expect(run("init", "java", self.folder), 0, "leads after")
         self.assertNotIn("Sim.remote", (self.folder / "ScrutineerAdapter.java").read_text())
+
+    @only_with_all
+    def test_old_and_new_spring_boot_bind_properties(self):
+        for boot, shedlock, kind in ("2.7.18", "4.48.0", "static class Zone {}"), \
+                ("4.2.0", "7.12.0", "record Zone(String name) {}"):
+            folder = lay_out(folder_of(self), "ShedLockJdbc")
+            edit(folder / "pom.xml", "4.2.0", boot)
+            edit(folder / "pom.xml", "7.12.0", shedlock)
+            source = source_in(folder, "ShedLockJdbc")
+            edit(source, "import javax", f"import {PROPERTIES}.*;\nimport javax")
+            edit(source, "@EnableScheduling", "@EnableScheduling @ConfigurationPropertiesScan")
+            edit(source, "  @Bean", f'@ConfigurationProperties("zone") public {kind} @Bean')
+            edit(source, "DataSource database", "DataSource database, Zone zone")
+            expect(run("init", "java", folder), 0, "leads after")
 
     def test_a_latch_is_red_only_with_its_mistake(self):
         def simulate():
