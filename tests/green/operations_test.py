@@ -37,6 +37,9 @@ class Lease(unittest.TestCase):
         for seed in range(1, 6):
             expect(sweep("--seed", seed, by="operation" if seed % 2 else "signal"), 0)
 
+    def test_a_release_may_leave_the_last_second_of_the_lease(self):
+        expect(sweep(shortens="true"), 0)
+
     def test_each_broken_stop_is_red(self):
         bugs = (("holds_after_stop", "a-stopped-node-keeps-the-lease-for-ever"),
                 ("hangs_at_stop", "a-stop-never-ends"),

@@ -88,7 +88,10 @@ bool StopWatch::follow(Cluster& cluster, ServerId i, Holding& holding) {
         holding.was_busy && cluster.now <= holding.stop.time + usual_latency;
     holding.holds = is_held_by(grant, i);
     holding.is_in_write |= is_own && was_sent_before && connections.has_written;
-    if (is_own && was_held && !holding.holds && cluster.now < holding.end) {
+    // A release may keep the holder's name, and cut the lease to the least that Kubernetes allows.
+    const bool is_cut_short = end - cluster.now <= std::min<Time>(std::chrono::seconds(1),
+                                                                  (holding.end - cluster.now) / 2);
+    if (is_own && was_held && (!holding.holds || is_cut_short) && cluster.now < holding.end) {
       has_freed_lease = true;
       return false;
     }

@@ -10,14 +10,15 @@ import redis
 
 IF_OWN = "if redis.call('get', KEYS[1]) == ARGV[1] then return redis.call({}) end return 0"
 RENEW, FREE = IF_OWN.format("'expire', KEYS[1], 4"), IF_OWN.format("'del', KEYS[1]")
+SHORTEN = IF_OWN.format("'expire', KEYS[1], 1")
 BUGS = ["none", "holds_after_stop", "leads_after_stop", "hangs_at_stop", "keeps_key",
         "skips_release", "slow_stop", "spins", "flaps", "names_old_leader", "trusts_its_key",
         "leaves_thread"]
 
 
 class Candidate:
-    def __init__(self, name, bug):
-        self.name, self.bug = name, bug
+    def __init__(self, name, bug, release):
+        self.name, self.bug, self.release = name, bug, release
         self.store = redis.Redis(retry=None, decode_responses=True, socket_timeout=1,
                                  socket_connect_timeout=1)
         self.until = self.holder = None
@@ -65,7 +66,8 @@ class Candidate:
             threading.Event().wait()
         try:
             if not self.skips_release:
-                self.store.eval(FREE, 1, "leader", "none" if self.bug == "keeps_key" else self.name)
+                token = "none" if self.bug == "keeps_key" else self.name
+                self.store.eval(self.release, 1, "leader", token)
         except redis.RedisError:
             pass
         time.sleep(5 if self.bug == "slow_stop" else 0)
@@ -83,7 +85,8 @@ def report():
 
 
 def start(host):
-    node = Candidate(host.name, host.settings["bug"])
+    release = SHORTEN if host.settings["shortens"] else FREE
+    node = Candidate(host.name, host.settings["bug"], release)
     shown = {"leads": node.leads, "view": lambda: {"leader": node.holder}}
     if host.settings["by"] == "signal":
         return sim.Node(run=node.main, **shown)
@@ -94,4 +97,5 @@ def start(host):
 
 sim.main("stopped-lease", start, store=sim.redis.Store(lease="leader"), settings={
     "bug": {"default": "none", "choices": BUGS},
+    "shortens": {"default": False},
     "by": {"default": "signal", "choices": ["signal", "operation"]}})
