@@ -2,6 +2,7 @@
 
 The release with the fix must pass a sweep, and the release before it must fail that sweep's gate.
 """
+import functools
 import pathlib
 import shutil
 import subprocess
@@ -9,6 +10,7 @@ import sys
 import unittest
 
 from client_project import CACHE
+from releases import expect_fix
 from running import ROOT, expect, run
 
 CASES = pathlib.Path(__file__).resolve().parent / "museum"
@@ -46,13 +48,7 @@ def project_with(library, version):
 
 class Go(unittest.TestCase):
     def pair(self, library, before, after, words, unfixed=()):
-        gate = CACHE / "museum/gate.toml"
-        gate.unlink(missing_ok=True)
-        accepted = [word for cause in unfixed for word in ("--accept", cause)]
-        expect(run("sweep", "--go", project_with(library, after), *accepted, "--write-suite", gate),
-               0)
-        project_with(library, before)
-        expect(run("suite", gate), 3, words)
+        expect_fix("--go", functools.partial(project_with, library), before, after, words, unfixed)
 
     def test_redsync_a3a2370(self):
         self.pair("redsync", "1.2.0", "1.3.0", "two-nodes-lead-for-ever")
