@@ -1,5 +1,5 @@
 cmake_minimum_required(VERSION 3.22)
-project(scrutineer VERSION 0.19.0 LANGUAGES CXX
+project(scrutineer VERSION 0.20.0 LANGUAGES CXX
         DESCRIPTION "An exhaustive checker of leader elections")
 
 option(SCRUTINEER_TESTS "Build the tests" ${PROJECT_IS_TOP_LEVEL})

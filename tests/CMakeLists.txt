@@ -295,6 +295,7 @@ foreach(name ${files})
   add_entry(java/${name} ${here}/java/run.sh
     $<TARGET_FILE:scrutineer_program> ${artefacts}/java-cache ${name})
 endforeach()
+set_tests_properties(java/stores PROPERTIES TIMEOUT 7200)  # With --all, it takes thirty sweeps.
 foreach(name redis kubernetes postgres python)
   add_entry(newest/${name} ${here}/newest/run.sh
     $<TARGET_FILE:scrutineer_program> ${artefacts}/go-cache ${name})
