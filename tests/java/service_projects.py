@@ -32,7 +32,8 @@ RESOURCES = {
         "application.properties": DATABASE,
         "db/migration/V1__locks.sql":
             "CREATE TABLE shedlock (name text PRIMARY KEY, lock_until timestamp, "
-            "locked_at timestamp, locked_by text);\n"},
+            "locked_at timestamp, locked_by text);\n"
+            "INSERT INTO shedlock VALUES ('invoices', '2020-01-01', '2020-01-01', '');\n"},
     "ShedLockRedis": {"application.properties": "spring.data.redis.host=redis\n"
                                                 "spring.data.redis.timeout=3s\n"},
     "Integration": {
