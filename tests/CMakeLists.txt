@@ -295,7 +295,8 @@ foreach(name ${files})
   add_entry(java/${name} ${here}/java/run.sh
     $<TARGET_FILE:scrutineer_program> ${artefacts}/java-cache ${name})
 endforeach()
-set_tests_properties(java/stores PROPERTIES TIMEOUT 7200)  # With --all, it takes thirty sweeps.
+# This takes thirty default sweeps, and those of Spring need both cores for their pass.
+set_tests_properties(java/sweeps PROPERTIES TIMEOUT 7200 RUN_SERIAL ON)
 foreach(name redis kubernetes postgres python)
   add_entry(newest/${name} ${here}/newest/run.sh
     $<TARGET_FILE:scrutineer_program> ${artefacts}/go-cache ${name})

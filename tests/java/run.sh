@@ -9,7 +9,7 @@ here=$(CDPATH='' cd -- "$(dirname -- "$0")" && pwd)
 . "$here/../skipping.sh"
 JDK=$("$here/../../adapters/java/run" jdk) || need_tools "JDK 25"
 need_tools mvn
-[ "$3" != stores ] || { need_tools redis-server && need_package postgresql; }
+case $3 in stores | sweeps | museum) need_tools redis-server && need_package postgresql ;; esac
 export JDK SCRUTINEER="$1" XDG_CACHE_HOME="$2" PYTHONPATH="$here/../green"
 file=$here/$3_test.py
 shift 3
