@@ -186,8 +186,6 @@ class Simulating final : public Strategy {
       table.evidence = {};
       table.reason = "no simulated run came to its end in time";
     }
-    if (!all.empty() && all[0]->lacks_first_run() && !scheduler.can_search())
-      table.sample_shortcoming = "no simulated run came to its end in time";
     auto attempt = table.simulations.begin();
     for (const auto& session : all) {
       if (session->has_runs())

@@ -82,7 +82,8 @@ class Small(Case):
         edit(self.source, "client.start();", 'Integer.parseInt(System.getenv("PORT"));')
         expect(self.sweep(), 2, "since each node keeps exiting", "NumberFormatException")
         edit(self.folder / "ScrutineerAdapter.java", '"zookeeper"', '"zookeeper", "path", "/a"')
-        expect(simulate(), 65, "unknown option 'path' at ScrutineerAdapter.java:", "accepted: lease")
+        expect(simulate(), 65, "unknown option 'path' at ScrutineerAdapter.java:",
+               "accepted: lease")
 
 
 if __name__ == "__main__":

@@ -18,6 +18,7 @@ class Sweeps(Case):
     def test_a_wait_behind_a_slow_transaction_is_a_slow_call(self):
         self.draft("ShedLockJdbc")
         edit(self.source, "fixedDelay = 10_000", 'cron = "0 * * * * *"')
+        edit(self.source, ".usingDbTime()", "")
         edit(self.source, '"20s"', '"50s", lockAtLeastFor = "5s"')
         edit(self.folder / "src/main/resources/application.properties", "&socketTimeout=5", "")
         expect(self.sweep(), 0, "PASSED (sampled)")

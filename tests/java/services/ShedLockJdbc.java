@@ -8,6 +8,7 @@ import net.javacrumbs.shedlock.spring.annotation.SchedulerLock;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.SpringBootApplication;
 import org.springframework.context.annotation.Bean;
+import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.scheduling.annotation.EnableScheduling;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.stereotype.Component;
@@ -28,7 +29,9 @@ public class ShedLockJdbc {
 
   @Bean
   LockProvider locks(DataSource database) {
-    return new JdbcTemplateLockProvider(database);
+    var settings = JdbcTemplateLockProvider.Configuration.builder().usingDbTime();
+    return new JdbcTemplateLockProvider(
+        settings.withJdbcTemplate(new JdbcTemplate(database)).build());
   }
 
   public static void main(String[] arguments) {
