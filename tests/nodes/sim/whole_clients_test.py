@@ -188,6 +188,9 @@ class RealRedis(WithNode):
     def relay(self, number, data):
         self.link(number).sendall(data)
         yield number, self.link(number).recv(65536)
+        # Redis may write to subscribers after its reply, but before it reads another request.
+        self.link("probe").sendall(b"PING\r\n")
+        self.link("probe").recv(16)
         for other, link in list(self.links.items()):
             try:
                 yield other, link.recv(65536, socket.MSG_DONTWAIT)
