@@ -56,7 +56,7 @@ struct Output {
   std::string label = {};   // A trace shows this, as in "OK". Only `Options::explains` needs it.
   bool closes = false;      // The store then closes the connection, and has forgotten it.
   int grant = 0;            // For fencing: the reply tells its node that it holds this grant.
-  bool has_waited = false;  // The reply comes late, as after a wait for a lock.
+  std::int64_t waited = 0;  // The reply has waited so many microseconds, as for a lock.
 };
 
 /// What the store has done since the caller last cleared this.

@@ -297,12 +297,11 @@ void Connections::note_delay(Connection& connection, const Segment& segment) {
 
 // A fault of one node also slows the calls that wait behind its transaction. But if the lease is a
 // lock of the session, waiting for it is the election.
-void Connections::note_wait(const Connection& connection) {
+void Connections::note_wait(const Connection& connection, Time wait) {
   const bool has_fault = std::ranges::any_of(faults_.all, [](int count) { return count > 0; });
-  if (!has_fault || !connection.waits_since || !setup_.terms || setup_.terms->goes_with_session)
-    return;
+  if (!has_fault || !setup_.terms || setup_.terms->goes_with_session) return;
   Time& slowest = links_[at(connection.node)].slowest_call;
-  slowest = std::max(slowest, now_ - *connection.waits_since);
+  slowest = std::max(slowest, wait);
 }
 
 bool Connections::is_held_up(ServerId i) const {
@@ -418,7 +417,7 @@ void Connections::collect_outputs() {
     const auto found = all_.find(one.connection);
     if (found == all_.end() || !found->second.has_store) continue;
     Connection& connection = found->second;
-    if (one.has_waited) note_wait(connection);
+    if (one.waited > 0) note_wait(connection, Time(one.waited));
     if (!one.bytes.empty())
       send_down(connection, {.bytes = std::move(one.bytes), .grant = one.grant}, one.label);
     if (!one.closes) continue;

@@ -149,7 +149,7 @@ class Connections {
               Time left);
   [[nodiscard]] Time delay_max(const Connection& connection, const Segment& segment) const;
   void note_delay(Connection& connection, const Segment& segment);
-  void note_wait(const Connection& connection);
+  void note_wait(const Connection& connection, Time wait);
   void fail(Connection& connection, Segment::Kind failure);
   void lose(std::deque<Segment>& segments);
   void collect_outputs();

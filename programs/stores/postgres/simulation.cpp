@@ -224,7 +224,7 @@ void Simulation::pass_replies(ConnectionId id, Client& client) {
                               : is_event ? "a notification"
                                          : postgres::label_of(replies.shown);
     effects_.outputs.push_back(
-        {id, std::move(replies.bytes), label, closes, 0, !is_event && client.asked != clock_});
+        {id, std::move(replies.bytes), label, closes, 0, is_event ? 0 : clock_ - client.asked});
   }
   while (client.stall != Stall::none && !is_busy) end_stall(client);
   const ServerId node = client.node;
