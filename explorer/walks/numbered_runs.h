@@ -57,4 +57,14 @@ class NumberedRuns {
   std::atomic<std::size_t> end_;
 };
 
+/// Takes one batch, and returns how many of its runs count. Throws what the last of them has
+/// thrown.
+inline std::size_t take_until(Workers& workers, std::size_t count,
+                              FunctionRef<bool(std::size_t)> run) {
+  NumberedRuns batch(count);
+  const std::size_t taken = batch.take(workers, run);
+  if (taken > 0) batch.rethrow(taken - 1);
+  return taken;
+}
+
 }  // namespace scrutineer

@@ -168,13 +168,11 @@ class ProgramSimulator final : public Simulator {
     if (!std::exchange(has_begun_, true))
       deadline = deadline.not_after(effort.deadline.later_by(effort.deadline.left()).end());
     // A whole client may need seconds to load. So the idle threads repeat the first runs meanwhile.
-    NumberedRuns batch(setup_.has_sockets ? workers.threads() : 1);
-    (void)batch.take(workers, [&](std::size_t k) {
+    take_until(workers, setup_.has_sockets ? workers.threads() : 1, [&](std::size_t k) {
       Baseline own = measure_baseline(setup_, deadline, k == 0 ? measure_ : Measure::election);
       if (k == 0) baseline_ = std::move(own);
       return k == 0;
     });
-    batch.rethrow(0);
     const Baseline& baseline = *baseline_;
     if (!baseline.obstacle.empty()) {
       tally_.obstacle = "runs with real timers show nothing, since " + baseline.obstacle;

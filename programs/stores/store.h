@@ -53,10 +53,10 @@ struct Call {
 struct Output {
   ConnectionId connection = 0;
   std::string bytes = {};
-  std::string label = {};   // A trace shows this, as in "OK". Only `Options::explains` needs it.
-  bool closes = false;      // The store then closes the connection, and has forgotten it.
-  int grant = 0;            // For fencing: the reply tells its node that it holds this grant.
-  std::int64_t waited = 0;  // The reply has waited so many microseconds, as for a lock.
+  std::string label = {};  // A trace shows this, as in "OK". Only `Options::explains` needs it.
+  bool closes = false;     // The store then closes the connection, and has forgotten it.
+  int grant = 0;           // For fencing: the reply tells its node that it holds this grant.
+  Time waited = {};        // The reply has waited this long, as for a lock.
 };
 
 /// What the store has done since the caller last cleared this.

@@ -417,7 +417,7 @@ void Connections::collect_outputs() {
     const auto found = all_.find(one.connection);
     if (found == all_.end() || !found->second.has_store) continue;
     Connection& connection = found->second;
-    if (one.waited > 0) note_wait(connection, Time(one.waited));
+    if (one.waited > Time()) note_wait(connection, one.waited);
     if (!one.bytes.empty())
       send_down(connection, {.bytes = std::move(one.bytes), .grant = one.grant}, one.label);
     if (!one.closes) continue;

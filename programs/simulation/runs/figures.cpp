@@ -23,14 +23,6 @@ Time step_of_margins(const Setup& setup, Time election) {
   }
 }
 
-// Takes runs in parallel, until one returns true. Returns how many count, as one thread would.
-std::size_t take_until(Workers& workers, std::size_t count, FunctionRef<bool(std::size_t)> run) {
-  NumberedRuns batch(count);
-  const std::size_t taken = batch.take(workers, run);
-  if (taken > 0) batch.rethrow(taken - 1);
-  return taken;
-}
-
 class MarginMeasurer {
  public:
   MarginMeasurer(const Setup& setup, Time election, const Request& request, std::size_t k,

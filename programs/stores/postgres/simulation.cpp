@@ -223,8 +223,8 @@ void Simulation::pass_replies(ConnectionId id, Client& client) {
     const std::string label = !explains_ ? ""
                               : is_event ? "a notification"
                                          : postgres::label_of(replies.shown);
-    effects_.outputs.push_back(
-        {id, std::move(replies.bytes), label, closes, 0, is_event ? 0 : clock_ - client.asked});
+    const stores::Time waited(is_event ? 0 : clock_ - client.asked);
+    effects_.outputs.push_back({id, std::move(replies.bytes), label, closes, 0, waited});
   }
   while (client.stall != Stall::none && !is_busy) end_stall(client);
   const ServerId node = client.node;
