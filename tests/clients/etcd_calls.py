@@ -7,13 +7,13 @@ import subprocess
 import tempfile
 
 from driver import Driver
-from etcd_servers import WholeClient, our_server, real_server, run_until
+from etcd_servers import RealEtcd, WholeClient, our_server, run_until
 from kubernetes_calls import free_port
 
 
 def real(program, seed):
     """Takes a plain build."""
-    with real_server() as server:
+    with RealEtcd() as server:
         done = subprocess.run([program, f"http://127.0.0.1:{server.port}", str(seed)],
                               capture_output=True, text=True, timeout=600, check=False)
     assert done.returncode == 0, done.stderr

@@ -8,7 +8,7 @@ import asyncio
 import contextlib
 import time
 
-from etcd_servers import WholeClient, our_server, real_server, run_until
+from etcd_servers import RealEtcd, WholeClient, our_server, run_until
 
 TTL_S = 9
 
@@ -97,5 +97,5 @@ async def end(node: asyncio.subprocess.Process) -> None:
 
 
 def real(program: str) -> tuple[float, float]:
-    with real_server() as server:
+    with RealEtcd() as server:
         return asyncio.run(behind_proxies(program, server.port))

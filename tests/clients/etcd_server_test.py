@@ -8,7 +8,7 @@ from typing import Any
 from driver import Driver
 from etcd_python import cases
 from etcd_requests import Client, encoded
-from etcd_servers import WholeClient, our_server, real_server, run_until
+from etcd_servers import RealEtcd, WholeClient, our_server, run_until
 from running import RUNS_ALL, expect, python, run, sets
 
 threading.excepthook = id  # The watcher of python-etcd3 fails when its client is closed.
@@ -29,7 +29,7 @@ class Case(unittest.TestCase):
 
 class BesideRealServer(Case):
     def setUp(self) -> None:
-        self.ours, self.real = self.enterContext(our_server()), self.enterContext(real_server())
+        self.ours, self.real = self.enterContext(our_server()), self.enterContext(RealEtcd())
 
     def test_seeded_requests_get_the_same_replies_and_events(self) -> None:
         seen = []

@@ -1,36 +1,33 @@
 """Starts a real etcd or ours, and lets nodes reach ours on their simulated sockets."""
 import contextlib
-import json
+import functools
 import os
 import select
 import socket
 import subprocess
-import tempfile
 import time
 import urllib.request
-from collections.abc import Callable, Iterator
+from collections.abc import Callable
 from typing import Any
 from unittest import mock
 
-from driver import STORE_PROGRAM, Driver
+from driver import Driver
 from kubernetes_calls import free_port
+from servers import SECOND, OurServer, RealServer, our_store
 
 os.environ["no_proxy"] = "127.0.0.1"
-SECOND = 1_000_000
 
 
-class RealServer:
-    def __init__(self, folder: str) -> None:
-        self.folder, self.port = folder, free_port()
-        self.peers = f"http://127.0.0.1:{free_port()}"
-        self.start()
+class RealEtcd(RealServer):
+    def __init__(self) -> None:
+        self.port, self.peers = free_port(), f"http://127.0.0.1:{free_port()}"
 
-    def start(self) -> None:
+    def start(self, folder: str) -> None:
         url = f"http://127.0.0.1:{self.port}"
         self.process = subprocess.Popen(
             ["etcd", "--enable-v2", "--listen-client-urls", url, "--advertise-client-urls", url,
              "--listen-peer-urls", self.peers],
-            cwd=self.folder, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
+            cwd=folder, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
         while self.process.poll() is None:
             with contextlib.suppress(OSError), urllib.request.urlopen(url + "/version") as reply:
                 if b"not_decided" not in reply.read():
@@ -38,49 +35,8 @@ class RealServer:
             time.sleep(0.05)
         raise AssertionError("etcd has ended")
 
-    def stop(self) -> None:
-        self.process.kill()
-        self.process.wait()
 
-    def restart(self) -> None:
-        self.stop()
-        self.start()
-
-    def sleep(self, seconds: float) -> None:
-        time.sleep(seconds)
-
-
-@contextlib.contextmanager
-def real_server() -> Iterator[RealServer]:
-    with tempfile.TemporaryDirectory() as folder:
-        server = RealServer(folder)
-        try:
-            yield server
-        finally:
-            server.stop()
-
-
-class OurServer:
-    def __init__(self, process: Any) -> None:
-        self.process, self.port = process, int(process.stdout.readline())
-
-    def command(self, line: str) -> Any:
-        print(line, file=self.process.stdin, flush=True)
-        return json.loads(self.process.stdout.readline())
-
-    def restart(self) -> None:
-        self.command("restart")
-
-    def sleep(self, seconds: float) -> None:
-        self.command(f"advance {round(seconds * SECOND)}")
-
-
-@contextlib.contextmanager
-def our_server(**options: Any) -> Iterator[OurServer]:
-    with subprocess.Popen([STORE_PROGRAM, json.dumps({"etcd": options})], text=True,
-                          stdin=subprocess.PIPE, stdout=subprocess.PIPE,
-                          stderr=subprocess.DEVNULL) as process:
-        yield OurServer(process)
+our_server = functools.partial(our_store, "etcd")
 
 
 class WholeClient(Driver):

@@ -2,13 +2,12 @@
 import contextlib
 import json
 import pathlib
-import subprocess
 import unittest
 
 import kubernetes_calls
-from driver import STORE_PROGRAM
 from kubernetes_requests import RECORDED_SEEDS, Sequence, Server, lines_of, real_server
 from running import folder_of, only_with_all
+from servers import our_store
 
 LEASES = "/apis/coordination.k8s.io/v1/namespaces/default/leases"
 RECORD = "control-plane.alpha.kubernetes.io/leader"
@@ -29,14 +28,8 @@ DEFAULTED = {"count": 3, "limits": {"cpu": "1"}, "steps": [{"tries": 2}, {"tries
 @contextlib.contextmanager
 def our_server(**options):
     """Gives the port, and a function that takes a command of scrutineer_store."""
-    with subprocess.Popen([STORE_PROGRAM, json.dumps({"kubernetes": options})], text=True,
-                          stdin=subprocess.PIPE, stdout=subprocess.PIPE,
-                          stderr=subprocess.DEVNULL) as process:
-        def command(line):
-            print(line, file=process.stdin, flush=True)
-            return json.loads(process.stdout.readline())
-
-        yield int(process.stdout.readline()), command
+    with our_store("kubernetes", **options) as server:
+        yield server.port, server.command
 
 
 def first_calls(server):

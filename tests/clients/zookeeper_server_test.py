@@ -1,7 +1,6 @@
 """Our ZooKeeper on a real port, beside a real one."""
 import contextlib
 import functools
-import json
 import os
 import pathlib
 import socket
@@ -12,10 +11,9 @@ import unittest
 from collections.abc import Iterator
 from typing import Any
 
-from driver import STORE_PROGRAM
-from etcd_servers import OurServer
 from kubernetes_calls import free_port
 from running import RUNS_ALL, only_with_all
+from servers import RealServer, our_store
 from zookeeper_requests import CONTAINER, EPHEMERAL, OPEN, OPS, SEQUENTIAL, Client, Sequence
 
 POM = pathlib.Path(__file__).resolve().with_name("zookeeper_server") / "pom.xml"
@@ -33,16 +31,15 @@ def class_path() -> str:
         return pathlib.Path(listed.name).read_text()
 
 
-class RealServer:
-    def __init__(self, folder: str, reaping_ms: int) -> None:
+class RealZooKeeper(RealServer):
+    def __init__(self, reaping_ms: int = 10**9) -> None:
         self.port, self.reaping_ms = free_port(), reaping_ms
+
+    def start(self, folder: str) -> None:
         self.settings, self.log = pathlib.Path(folder, "zoo.cfg"), pathlib.Path(folder, "log")
         self.settings.write_text(
             f"tickTime=2000\ndataDir={folder}\nclientPortAddress=127.0.0.1\n"
             f"clientPort={self.port}\nadmin.enableServer=false\nforceSync=no\npreAllocSize=1024\n")
-        self.start()
-
-    def start(self) -> None:
         with self.log.open("w") as log:
             self.process = subprocess.Popen(
                 ["java", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-cp", class_path(),
@@ -65,33 +62,8 @@ class RealServer:
                 return b"Mode: standalone" in reply.read()
         return False
 
-    def stop(self) -> None:
-        self.process.kill()
-        self.process.wait()
 
-    def restart(self) -> None:
-        self.stop()
-        self.start()
-
-    def sleep(self, seconds: float) -> None:
-        time.sleep(seconds)
-
-
-@contextlib.contextmanager
-def real_server(reaping_ms: int = 10**9) -> Iterator[RealServer]:
-    with tempfile.TemporaryDirectory() as folder:
-        server = RealServer(folder, reaping_ms)
-        try:
-            yield server
-        finally:
-            server.stop()
-
-
-@contextlib.contextmanager
-def our_server(log: Any = subprocess.DEVNULL, **options: Any) -> Iterator[OurServer]:
-    with subprocess.Popen([STORE_PROGRAM, json.dumps({"zookeeper": options})], text=True,
-                          stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=log) as process:
-        yield OurServer(process)
+our_server = functools.partial(our_store, "zookeeper")
 
 
 class Case(unittest.TestCase):
@@ -109,13 +81,13 @@ class Case(unittest.TestCase):
 
 class BesideRealServer(Case):
     def compare(self, play: Any, **options: int) -> Any:
-        with our_server() as ours, real_server(**options) as real:
+        with our_server() as ours, RealZooKeeper(**options) as real:
             wanted = list(play(real))
             self.assertEqual(list(play(ours)), wanted)
         return wanted
 
     def test_seeded_requests_get_the_same_replies_and_events(self) -> None:
-        ours, real = self.enterContext(our_server()), self.enterContext(real_server())
+        ours, real = self.enterContext(our_server()), self.enterContext(RealZooKeeper())
         our_owners, real_owners, seen = [0], [0], []
         for seed in range(60 if RUNS_ALL else 4):
             for one, wanted in zip(Sequence(ours.port, our_owners, seed).run(500),
