@@ -39,8 +39,9 @@ target_sources(scrutineer_postgres PRIVATE
   stores/postgres/backend.cpp stores/postgres/protocol.cpp stores/postgres/relay.cpp stores/postgres/simulation.cpp)
 
 target_sources(scrutineer_redis PRIVATE
-  stores/redis/calls.cpp stores/redis/keyspace.cpp stores/redis/provider.cpp
-  stores/redis/refusals.cpp stores/redis/resp.cpp stores/redis/server.cpp stores/redis/sessions.cpp)
+  stores/redis/calls.cpp stores/redis/comparisons.cpp stores/redis/keyspace.cpp
+  stores/redis/provider.cpp stores/redis/refusals.cpp stores/redis/resp.cpp stores/redis/server.cpp
+  stores/redis/sessions.cpp)
 
 target_sources(scrutineer_etcd PRIVATE
   stores/etcd/data.cpp stores/etcd/keys.cpp stores/etcd/messages.cpp stores/etcd/provider.cpp

@@ -14,7 +14,6 @@ QUICKLY = "-gcflags=github.com/...=-N -l -dwarf=false"  # These flags shorten th
 VERSION_8 = "github.com/go-redis/redis/v8@v8.11.5"
 OLD_REDSYNC = "github.com/go-redsync/redsync/v4@v4.8.1"
 ROUNDS = redis_rounds.rounds(shared.ROUNDS * (2 if RUNS_ALL else 1))
-HAS_CONDITIONS = redis_rounds.server_version() >= (8, 4)
 REFUSALS = {
     "subscribe": "a subscription of Redis", "block": "BLPOP is used", "multi": "MULTI is used",
     "time": "TIME is used", "script_time": "TIME is used", "date": "a timestamp goes to Redis",
@@ -114,7 +113,7 @@ class Current(unittest.TestCase):
                     self.assertEqual(*(shared.essence(step[0], one) for one in both), step)
 
     def test_sound_clients_hold(self):
-        for case in ("sound", *["if_equal"] * HAS_CONDITIONS, "watch", "transaction", "redsync"):
+        for case in ("sound", "if_equal", "watch", "transaction", "redsync"):
             with self.subTest(case):
                 renews = case in ("sound", "if_equal")
                 done = self.check(case, max_failures=2 if renews else 1)
@@ -129,7 +128,7 @@ class Current(unittest.TestCase):
 
     def test_mistakes_are_found(self):
         for case in ("wrong_watch", "pipeline", "only_error", "get_then_set", "get_then_expire",
-                     "zero_is_true", "trusts_ttl", *["if_not_equal"] * HAS_CONDITIONS):
+                     "zero_is_true", "trusts_ttl", "if_not_equal"):
             with self.subTest(case):
                 done = self.check(case, max_delay=int(case == "get_then_expire"))
                 expect(done, 1, "VIOLATED: single_leader")

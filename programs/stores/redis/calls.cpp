@@ -2,6 +2,7 @@
 
 #include <re2/re2.h>
 
+#include "programs/stores/redis/comparisons.h"
 #include "programs/stores/redis/refusals.h"
 #include "programs/wire/reading.h"
 
@@ -166,6 +167,7 @@ Value Calls::reply_of(Server& server, const std::vector<Words>& commands, const 
   if (is_search_ && mentions(commands, dated)) check_denial("SET with a date", true);
   std::vector<Words> all = commands;
   for (Words& one : all) {
+    one = with_comparison_as_script(std::move(one), server.installed);
     check_command(one, server.installed);
     // These would outlast the call's connection.
     if (one[0] == "MULTI" || one[0] == "AUTH" || one[0] == "HELLO" || one[0] == "RESET" ||

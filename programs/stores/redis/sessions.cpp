@@ -6,6 +6,7 @@
 #include <poll.h>
 #include <re2/re2.h>
 
+#include "programs/stores/redis/comparisons.h"
 #include "programs/stores/redis/refusals.h"
 
 namespace scrutineer::redis {
@@ -109,7 +110,7 @@ void Sessions::serve_waiting() {
 }
 
 void Sessions::run(ConnectionId id, Session& session, const Request& request) {
-  const Words& command = request.command;
+  const Words command = with_comparison_as_script(request.command, server_->installed);
   check_command(command, server_->installed);
   const std::string bytes = bytes_of(for_server(id, command));
   if (request.is_rejected) server_->ask({{"CONFIG", "SET", "min-replicas-to-write", "1"}});
@@ -127,7 +128,7 @@ void Sessions::run(ConnectionId id, Session& session, const Request& request) {
   check_denial(server_->denied_command(), false);
   const bool is_queued = !replies.empty() && replies[0].bytes == "+QUEUED\r\n";
   for (Value& reply : replies) {
-    check_reply(command, reply.plain, server_->installed);
+    check_reply(request.command, reply.plain, server_->installed);
     if (request.is_rejected && becomes_read_only(reply)) effects_.has_rejected = true;
     if (command[0] == "HELLO" && reply.plain.is_array()) {
       RE2::Replace(&reply.bytes, R"(\nid\r\n:\d+)", fmt::format("\nid\r\n:{}", id));

@@ -1,21 +1,13 @@
 """A search restores the keys for each call. Its replies must be those of a server that runs on."""
 import ast
-import itertools
 import unittest
 
 import redis
 
 from driver import Driver
 from expiry_test import start_server
-from redis_cases import ENDS, FIRST, FORMS, ROUNDS, SCRIPTS, commands_around, commands_for, essence
-
-# Redis has these from 8.4 on.
-COMPARISONS = [
-    *(["SET", key, "new", test, value, *more.split()] for key, test, value, more
-      in itertools.product(("string", "hash", "none"), ("IFEQ", "ifne"), ("1", "NX"),
-                           ("", "GET EX 100", "KEEPTTL"))),
-    *(["DELEX", key, *more.split()] for key in ("string", "hash", "none")
-      for more in ("", "IFEQ 1", "ifeq 2", "IFNE 1", "IFNE 2"))]
+from redis_cases import (COMPARISONS, ENDS, FIRST, FORMS, ROUNDS, SCRIPTS, commands_around,
+                         commands_for, essence)
 
 
 class RealRedis(unittest.TestCase):

@@ -1,4 +1,5 @@
 """The cases by which the stores for Python and Go are compared with a real redis-server."""
+import itertools
 import random
 import re
 import socket
@@ -31,6 +32,13 @@ FIRST = [["FLUSHALL"], ["SET", "string", "1", "EX", "200"], ["HSET", "hash", "b"
          ["ZADD", "zset", "1", "a", "2", "b"], ["SET", "text", "a"], ["EXPIRE", "hash", "200"]]
 KEYS = ["string", "hash", "list", "set", "zset", "text", "none"]
 ENDS = [[name, key] for key in KEYS for name in ("TYPE", "PTTL")]
+# Redis has these from 8.4 on.
+COMPARISONS = [
+    *(["SET", key, "new", test, value, *more.split()] for key, test, value, more
+      in itertools.product(("string", "hash", "none"), ("IFEQ", "ifne"), ("1", "NX"),
+                           ("", "GET EX 100", "KEEPTTL"))),
+    *(["DELEX", key, *more.split()] for key in ("string", "hash", "none")
+      for more in ("", "IFEQ 1", "ifeq 2", "IFNE 1", "IFNE 2"))]
 UNORDERED = ("KEYS", "SDIFF", "SINTER", "SMEMBERS", "SUNION")
 SCRIPTS = """
 return {1, 2.9, -2.9, true, false, 'x', {'nested'}, nil, 'lost'}

@@ -8,10 +8,11 @@ import tempfile
 import time
 import unittest
 from pathlib import Path
+from unittest import mock
 
 from driver import STORE_PROGRAM
-from redis_cases import (ENDS, FIRST, ROUNDS, SCRIPTS, commands_around, commands_for, essence,
-                         port_of_new_server)
+from redis_cases import (COMPARISONS, ENDS, FIRST, ROUNDS, SCRIPTS, commands_around, commands_for,
+                         essence, port_of_new_server)
 
 SET_IN_SCRIPT = "return redis.call('set', 'a', 1)"
 ENDED = "(the connection has ended)"
@@ -97,6 +98,22 @@ class BesideRealServer(unittest.TestCase):
         scripts = [*SCRIPTS, "return cjson.encode({a = cjson.decode('[null]')})"]
         for commands in [*map(commands_for, range(ROUNDS)), *map(commands_around, scripts)]:
             self.compare(FIRST + commands + ENDS)
+
+    def test_an_old_server_compares_as_a_new_one(self):
+        if not self.real("COMMAND INFO DELEX")[0]:
+            self.skipTest("this redis-server is older than 8.4; newest/redis has a newer one")
+        with mock.patch.dict(os.environ, SCRUTINEER_REDIS="/usr/bin/redis-server"):
+            self.ours = Store(self).client()
+        self.assertEqual(self.ours("COMMAND INFO DELEX"), [None])
+        for protocol in 2, 3:
+            self.ours("HELLO", protocol), self.real("HELLO", protocol)
+            for command in COMPARISONS:
+                for form in [command], [["MULTI"], command]:
+                    self.compare(FIRST + form)
+                    if form != [command]:
+                        ours, real = self.ours("EXEC"), self.real("EXEC")
+                        self.assertEqual(ours, real, command)
+                    self.compare([["MGET", command[1]], ["PTTL", command[1]]])
 
     def test_a_command_may_be_a_plain_line(self):
         for line in (b"ping\r\n", b"SET a  'b c' NX PX 4000 \n", b"GET a\r\n", b'ECHO ""\r\n',
@@ -246,7 +263,7 @@ class Alone(unittest.TestCase):
     def test_what_the_server_lacks_names_its_version(self):
         store = Store(self)
         version = re.search(r"version:(\d+)\.(\d+)", store.client()("INFO")).groups()
-        for words in ["SET a 1 IFEQ 2"], ["EVAL", "redis.pcall('delex', 'a')", 0]:
+        for words in ["SET a 1 IFDEQ 0123456789abcdef"], ["EVAL", "redis.pcall('delex', 'a')", 0]:
             if tuple(map(int, version)) < (8, 4):
                 self.assertIn("needs Redis 8.4", store.refusal(*words))
             else:

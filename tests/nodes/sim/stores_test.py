@@ -183,10 +183,6 @@ except redis.exceptions.NoScriptError:
             self.store.tick()
 
     def test_a_comparison_renews_releases_and_fences(self):
-        if "what" in (reply := self.store.serve({"type": "DELEX", "args": ["a"]})):
-            self.assertEqual(reply["what"], "the Redis command DELEX needs Redis 8.4")
-            return
-
         def send(command, name):
             renews = self.renews(f"{self.client}r.get('leader'), r.execute_command({command!r})",
                                  name)
