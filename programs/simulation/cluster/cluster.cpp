@@ -134,11 +134,14 @@ std::int64_t Cluster::threads(ServerId i) {
 std::vector<std::string> Cluster::fire_long_timers(ServerId i) {
   if (!(*this)[i].is_up || is_over()) return {};
   leave_bounds();
+  if (connections) parties_[at(i)].clock = std::max((*this)[i].clock, now - (*this)[i].lag);
   const std::string answer =
       processes.ask(i, fmt::format("{{\"type\":\"long_timers\",\"seed\":1,\"now\":{}}}\n",
                                    (*this)[i].clock.count()));
   Step timer{.kind = Kind::timer, .node = i, .time = now, .skew = (*this)[i].clock - now};
-  apply(timer, i, Reply::of(answer));
+  const Reply reply = Reply::of(answer);
+  if (connections) connections->post(i, reply.sockets, false);
+  apply(timer, i, reply);
   return lines_in(answer, R"("fired")");
 }
 

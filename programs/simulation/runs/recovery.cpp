@@ -13,7 +13,7 @@ namespace {
 
 using recovery::Goal;
 
-constexpr std::uint64_t requests_of_recovery = 60'000;
+constexpr std::uint64_t requests_of_recovery = 60'000, requests_of_idle_wait = 200;
 constexpr int longest_timers = 3;  // A thorough run lasts this many times its longest timer.
 // A lease does not report its timers, so a thorough run waits this many ticks for a leader.
 constexpr int longest_backoff = 2048;
@@ -49,6 +49,10 @@ class Waiter {
     if (cluster_.setup.is_lease)
       end = std::max(short_end, std::min(end, begin_ + usual_wait_max * cluster_.setup.tick()));
     if (end > short_end && recovers_by(end)) return result_;
+    // A lock may be taken for an hourly job. The wait for it is cheap while the nodes are idle.
+    if (cluster_.setup.has_sockets && result_.late == Goal::nothing && goes_on() &&
+        cluster_.requests < first_request_ + requests_of_idle_wait && recovers_by(thorough_end()))
+      return result_;
     if (cluster_.now < end && !cluster_.is_over() && !result_.is_cut_short) {
       result_.inconclusive_reason = fmt::format("a run with real timers takes {} steps for {}",
                                                 count_text(requests_of_recovery), elapsed());
@@ -74,13 +78,12 @@ class Waiter {
     return cluster_.setup.text_of(cluster_.now - begin_);
   }
   [[nodiscard]] bool goes_on() const {
-    return !cluster_.is_over() && cluster_.requests < last_request_ && !is_blocked_ &&
-           !result_.is_cut_short;
+    return !cluster_.is_over() && cluster_.requests < first_request_ + requests_of_recovery &&
+           !is_blocked_ && !result_.is_cut_short;
   }
   [[nodiscard]] Time thorough_end() const {
     const Time backoff = cluster_.setup.tick() * longest_backoff;
     if (cluster_.setup.is_lease && result_.late != Goal::nothing) return begin_ + backoff / 4;
-    // A lock may be taken for an hourly job.
     if (cluster_.setup.is_lease) return begin_ + std::max(backoff, 2 * cluster_.longest_timer);
     return begin_ + longest_timers * cluster_.longest_timer * conditions_.slowdown / 100;
   }
@@ -278,7 +281,7 @@ class Waiter {
   // if it also comes when the node has half of the run.
   const Time end_of_grace_ =
       begin_ + driver_.election * (patience_.is_thorough ? patience_.span / 2 : 1);
-  const std::uint64_t last_request_ = cluster_.requests + requests_of_recovery;
+  const std::uint64_t first_request_ = cluster_.requests;
   const std::uint64_t first_term_ = cluster_.top_term(), first_elections_ = cluster_.elections;
   std::size_t late_messages_ = 0;
   std::uint64_t late_term_ = 0;
@@ -313,10 +316,13 @@ Recovery await_recovery(Driver& driver, const recovery::Demand& demand, const Pa
     return result;
   // The user may have disabled a timer by making it very long, although recovery depends on it.
   std::vector<std::string> fired;
+  const std::uint64_t elections = driver.cluster.elections;
   for (ServerId i = 1; i <= driver.setup.servers; ++i) {
     if (auto own = driver.cluster.fire_long_timers(i); fired.empty()) fired = std::move(own);
   }
-  if (!fired.empty() && Waiter(driver, demand, {}).run().is_recovered) {
+  // A nightly job holds its lock so briefly that it is over before the waiter counts a leader.
+  if (!fired.empty() && (Waiter(driver, demand, {}).run().is_recovered ||
+                         (driver.setup.is_lease && driver.cluster.elections > elections))) {
     result.inconclusive_reason = fmt::format(
         "the cluster recovers only after {}, which lasts over an hour", fmt::join(fired, " and "));
   }
