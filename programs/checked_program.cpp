@@ -435,6 +435,10 @@ std::shared_ptr<const Rules> CheckedProgram::rules(const Settings& values, bool 
     family.rules.clear();
   }
   if (is_live() && directed_runs_in(values) > 0) share_words(values, family);
+  if (!simulated_words_.roles.empty()) {
+    family.needed->add_views(simulated_words_);
+    (void)learn_words(values);
+  }
   const int terms = values["max_term"];
   const std::pair key(terms, keeps_leaders);
   // Only a family's first rules get walks. Later rules must keep the same vocabulary, so that
@@ -481,10 +485,17 @@ void CheckedProgram::require_unrefused(const Settings& values) {
   if (!refusal.empty()) throw kit::Refusal(refusal);
 }
 
-void CheckedProgram::require_runnable(const Settings& values) try {
+bool CheckedProgram::is_only_simulated(const Settings& values) try {
   require_unrefused(values);
+  return false;
 } catch (const kit::Refusal& refusal) {
   if (search_obstacle_in(refusal.what()).empty()) throw;
+  return true;
+}
+
+void CheckedProgram::learn_views(Vocabulary words) {
+  const std::lock_guard lock(mutex_);
+  simulated_words_ = std::move(words);
 }
 
 bool CheckedProgram::lacks_words(const Settings& values) {

@@ -107,7 +107,11 @@ class CheckedProgram {
   /// Throws kit::Refusal if the first walks under these settings have refused the program.
   void require_unrefused(const Settings& values);
   /// The same, but it ignores a refusal that stops only a search.
-  void require_runnable(const Settings& values);
+  void require_runnable(const Settings& values) { (void)is_only_simulated(values); }
+  /// The same, but it returns whether there is such a refusal.
+  [[nodiscard]] bool is_only_simulated(const Settings& values);
+  /// Gives all later rules the roles and the members that a simulation has shown.
+  void learn_views(Vocabulary words);
   /// Returns what the first walks saw growing without limit under these settings.
   [[nodiscard]] Growth growth(const Settings& values);
   /// Suggests a value for max_entries if the log grows without limit under these settings.
@@ -202,7 +206,7 @@ class CheckedProgram {
   std::map<std::string, std::shared_ptr<NeededWords>> directed_words_;
   std::map<unsigned, std::shared_ptr<const Rules>> by_parts_;
   std::shared_ptr<Program> recorded_;
-  Vocabulary recorded_words_;
+  Vocabulary recorded_words_, simulated_words_;
   std::optional<SimulatedRun> simulated_run_;
   std::vector<std::pair<const Program*, Run>> runs_;
 };

@@ -43,11 +43,13 @@ class TrialRun {
     driver_->start_all();
     do {
       note_leaders();
+      note_views();
     } while (!is_settled() && cluster_.requests < requests_max && !cluster_.fails_each_start() &&
              driver_->advance(Time::max()));
     note_opening();
     Trial trial = result();
     trial.store = stores::store_addressed_by(opening_);
+    trial.words = words_;
     if (trial.stage != Stage::elected && !cluster_.is_over()) describe_nodes(trial.nodes);
     // A search also asks whether the term has another name, but a trial has no vocabulary.
     if (trial.stage == Stage::elected && !setup_.is_lease && !cluster_[1].view.has_term)
@@ -78,6 +80,16 @@ class TrialRun {
       election_ = {leaders[0], cluster_.now, cluster_.requests};
     }
     note_opening();
+  }
+
+  void note_views() {
+    for (ServerId i = 1; i <= setup_.servers; ++i) {
+      const simulation::View& view = cluster_[i].view;
+      if (!cluster_[i].is_up || !views_.insert(view.text).second) continue;
+      words_.roles.insert(view.role);
+      const nlohmann::json members = object_in(view.text);
+      for (const auto& one : members.items()) words_.members.insert(one.key());
+    }
   }
 
   // A service may set up its database before it elects, and a leader's work may call anything. So
@@ -193,6 +205,8 @@ class TrialRun {
   std::optional<Election> election_;
   std::vector<ServerId> rivals_;
   std::string opening_;
+  std::set<std::string> views_;
+  Vocabulary words_;
 };
 
 // Code often catches the error that an adapter causes, and only logs it. Logs slow a run down, so

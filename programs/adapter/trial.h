@@ -38,6 +38,7 @@ struct Trial {
   std::vector<std::string> log = {};  // These lines quote the end of one node's log.
   std::string warning = {};           // It says what the adapter lacks, although a node leads.
   std::string store = {};             // The first bytes on a socket were meant for this store.
+  Vocabulary words = {};              // It has only the roles and the members of the nodes' views.
 };
 
 /// Throws kit::Refusal. REQUIRES: the program has a simulation.

@@ -83,6 +83,13 @@ struct Vocabulary {
 
 /// Collects the words that steps have needed. Several Rules share it, under the mutex.
 struct NeededWords {
+  /// Adds the roles and the members of the other vocabulary.
+  void add_views(const Vocabulary& other) {
+    const std::lock_guard lock(mutex);
+    words.roles.insert(other.roles.begin(), other.roles.end());
+    words.members.insert(other.members.begin(), other.members.end());
+  }
+
   std::mutex mutex;
   Vocabulary words;
 };

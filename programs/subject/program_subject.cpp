@@ -10,6 +10,7 @@
 #include "checks/subject/search_obstacle.h"
 #include "explorer/work_clock.h"
 #include "model/packed/known.h"
+#include "programs/adapter/trial.h"
 #include "programs/cache/coverage.h"
 #include "programs/directed/directed_hunt.h"
 #include "programs/properties/view_properties.h"
@@ -63,7 +64,11 @@ ProgramSubject::ProgramSubject(std::shared_ptr<CheckedProgram> program, ServedPr
       phrases_(std::move(phrases)),
       offer_(sweep_offer_of(program_)) {}
 
+// The user's property may name a role or a member. If no walk can see them, an election shows them.
 std::unique_ptr<served::KitSubject> ProgramSubject::copy_for(ServedProtocol protocol) const {
+  const Values& usual = variants.front().settings;
+  if (has_simulator() && program_->is_only_simulated(usual))
+    program_->learn_views(try_election(*program_, usual, program_->pool().deadline).words);
   return std::unique_ptr<KitSubject>(new ProgramSubject(program_, std::move(protocol), phrases_));
 }
 
