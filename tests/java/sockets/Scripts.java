@@ -14,6 +14,9 @@ import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLEngineResult.HandshakeStatus;
+import javax.net.ssl.SSLEngineResult.Status;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509TrustManager;
 
@@ -174,6 +177,34 @@ public final class Scripts {
       socket.close();
       see(socket.isClosed(), plain.isClosed());
     }
+    useEngine(
+        context.createSSLEngine(), SocketChannel.open(new InetSocketAddress("localhost", port)));
+  }
+
+  private static void useEngine(SSLEngine engine, SocketChannel channel) throws IOException {
+    engine.setUseClientMode(true);
+    engine.beginHandshake();
+    ByteBuffer question = ByteBuffer.wrap("echo\n".getBytes());
+    ByteBuffer sent = ByteBuffer.allocate(engine.getSession().getPacketBufferSize());
+    ByteBuffer received = ByteBuffer.allocate(sent.capacity()).flip();
+    ByteBuffer answer = ByteBuffer.allocate(sent.capacity());
+    while (answer.position() < question.capacity()) {
+      HandshakeStatus need = engine.getHandshakeStatus();
+      if (need == HandshakeStatus.NEED_TASK) {
+        engine.getDelegatedTask().run();
+      } else if (need == HandshakeStatus.NEED_WRAP
+          || need == HandshakeStatus.NOT_HANDSHAKING && question.hasRemaining()) {
+        engine.wrap(question, sent.clear());
+        channel.write(sent.flip());
+      } else if (engine.unwrap(received, answer).getStatus() == Status.BUFFER_UNDERFLOW) {
+        channel.read(received.compact());
+        received.flip();
+      }
+    }
+    see("engine", new String(answer.array(), 0, 4), engine.getApplicationProtocol());
+    engine.closeOutbound();
+    see(engine.wrap(question, sent.clear()).getStatus(), engine.isOutboundDone());
+    channel.close();
   }
 
   /** The hooks run side by side, and the other threads go on meanwhile. */

@@ -7,7 +7,6 @@ import java.net.Socket;
 import scrutineer.jvm.Internals;
 import scrutineer.jvm.Patch;
 import scrutineer.jvm.Slot;
-import scrutineer.step.Ending;
 
 /** Lets a socket of TLS pass plain bytes, as the stores expect. It has no certificates. */
 public final class Tls {
@@ -60,13 +59,5 @@ public final class Tls {
   @Patch.Instead(SOCKET + ".getSession")
   public static Object session(Object socket) {
     return Plain.SESSION.get(Plain.CONTEXT.get(socket));
-  }
-
-  /** Netty reads the records of TLS itself, so plain bytes would not pass. */
-  @Patch.Before("sun.security.ssl.SSLEngineImpl.wrap")
-  public static void wrap() {
-    throw Ending.refuse(
-        "the code speaks TLS through an SSLEngine",
-        "let the adapter give it an address without TLS");
   }
 }
