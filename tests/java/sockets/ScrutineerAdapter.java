@@ -9,7 +9,8 @@ final class ScrutineerAdapter {
         "sockets",
         () -> {
           Sim.runMain(Scripts.class, "1", "2", "3");
-          return () -> Sim.object("role", false);
+          long[] ids = {Thread.currentThread().threadId(), new Thread().threadId()};
+          return () -> Sim.object("role", false, "first", ids[0], "second", ids[1]);
         });
   }
 }

@@ -21,8 +21,10 @@ import scrutineer.program.Libraries;
 final class CallRewriter {
   private static final ClassDesc LOGS = ClassDesc.of("scrutineer.hook.Logs");
   private static final ClassDesc HASHES = ClassDesc.of("scrutineer.standin.Hashes");
+  private static final ClassDesc THREADS = ClassDesc.of("scrutineer.standin.Threads");
   private static final ClassDesc LOCK = ClassDesc.of("java.util.concurrent.locks.Lock");
   private static final Set<String> CLOCKS = Set.of("nanoTime", "currentTimeMillis");
+  private static final Set<String> IDS = Set.of("getId", "threadId");
   private static final Map<String, String> OF_OBJECT =
       Map.of(
           "wait()V",
@@ -132,6 +134,10 @@ final class CallRewriter {
       code.invokestatic(HASHES, "of", type.insertParameterTypes(0, ConstantDescs.CD_Object));
     } else if (name.equals("identityHashCode") && owner.equals("java/lang/System")) {
       code.invokestatic(HASHES, name, type);
+    } else if (owner.equals("java/lang/Thread")
+        && IDS.contains(name)
+        && call.opcode() == Opcode.INVOKEVIRTUAL) {
+      code.invokestatic(THREADS, "idOf", type.insertParameterTypes(0, call.owner().asSymbol()));
     } else if (name.equals("getPlatformMBeanServer") && isStatic) {
       code.invokestatic(Emit.HOOKS, name, type);
     } else if (name.equals("timedWait") && owner.equals("java/util/concurrent/TimeUnit")) {

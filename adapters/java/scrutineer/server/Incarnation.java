@@ -24,6 +24,7 @@ import scrutineer.socket.Sockets;
 import scrutineer.standin.Environment;
 import scrutineer.standin.Machine;
 import scrutineer.standin.Pools;
+import scrutineer.standin.Threads;
 import scrutineer.statics.LibraryStatics;
 import scrutineer.statics.ProjectStatics;
 import scrutineer.statics.SystemProperties;
@@ -45,6 +46,7 @@ final class Incarnation {
     Clock.restart();
     Clock.isReal = isSimulated;
     Alarms.restart();
+    Threads.restart();
     Pools.restart();
     Calls.restart(isSimulated);
     Sockets.restart();

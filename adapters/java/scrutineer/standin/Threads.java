@@ -2,10 +2,13 @@ package scrutineer.standin;
 
 import java.lang.invoke.MethodHandle;
 import java.lang.reflect.Constructor;
+import java.util.IdentityHashMap;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import scrutineer.clock.Alarms;
 import scrutineer.clock.Clock;
 import scrutineer.jvm.Internals;
+import scrutineer.jvm.Mode;
 import scrutineer.jvm.Patch;
 import scrutineer.jvm.Slot;
 import scrutineer.sched.Fiber;
@@ -24,6 +27,9 @@ public final class Threads {
   private static final int RUNNABLE = 5;
   private static final int TERMINATED = 2;
 
+  /** The JVM's own threads have lower ids. */
+  private static final long FIRST_ID = 30;
+
   private static final Class<?> HOLDER_TYPE = Internals.type("java.lang.Thread$FieldHolder");
   private static final Slot HOLDER = Slot.of(Thread.class, "holder");
   private static final Slot STATUS = Slot.of(HOLDER_TYPE, "threadStatus");
@@ -36,7 +42,24 @@ public final class Threads {
     NEW_VIRTUAL.setAccessible(true);
   }
 
+  private static final Map<Thread, Long> IDS = new IdentityHashMap<>();
+
   private Threads() {}
+
+  public static void restart() {
+    IDS.clear();
+  }
+
+  /**
+   * Each start counts its threads anew, as a new process does. The JVM's own id depends on earlier
+   * runs, and would hide that a thread of another node has the same one.
+   */
+  public static long idOf(Thread thread) {
+    if (!Clock.isReal || !Mode.isOn() || thread == Mode.carrier()) {
+      return thread.threadId();
+    }
+    return IDS.computeIfAbsent(thread, _ -> FIRST_ID + IDS.size());
+  }
 
   /** Refuses work that no node would own, unless the adapter or a logger has no need for it. */
   static boolean mayBegin(String what) {
