@@ -10,7 +10,7 @@ import subprocess
 import threading
 import unittest
 
-from nodes import HERE, compile_plainly, simulated
+from nodes import HERE, START, compile_plainly, simulated
 from running import folder_of, only_with_all
 from service_projects import pom
 
@@ -104,6 +104,13 @@ class AgainstPlainJava(unittest.TestCase):
         for seed in range(1, 4):
             self.assertEqual(seen_in_simulation(seed), real)
 
+    def test_each_start_has_the_same_ids_of_threads(self):
+        with simulated(HERE / "sockets", 1) as node:
+            first = node.answer["view"]
+            self.assertNotEqual(first["first"], first["second"])
+            node.ask({**START, "node": "n2"})
+            self.assertEqual(node.ask({"type": "input", "name": "begin"})["view"], first)
+
     @only_with_all
     def test_skipping_idle_ticks_changes_no_timeout(self):
         folder = folder_of(self) / "wheel"
@@ -116,10 +123,12 @@ class AgainstPlainJava(unittest.TestCase):
                 while not node.answer.get("view", {}).get("fired"):
                     node.fire_timer()
                     steps += 1
-                return node.answer["view"]["fired"], steps
+                return node.answer["view"]["fired"], steps, "timer" in node.answer
 
         for script in range(5):
-            (plain, all_steps), (quick, steps) = timeouts(script), timeouts(script, WITH_STORE="1")
+            plain, all_steps, wakes = timeouts(script)
+            quick, steps, still_wakes = timeouts(script, WITH_STORE="1")
+            self.assertEqual((wakes, still_wakes), (True, False), "the idle event loop")
             self.assertGreater(len(plain), 25)
             self.assertEqual(quick, plain)
             self.assertLess(steps, all_steps / 2)

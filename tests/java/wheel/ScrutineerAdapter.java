@@ -32,6 +32,7 @@ final class ScrutineerAdapter {
       }
     }
     Thread.sleep(7000);
+    timer.stop();
     fired.add("end");
   }
 

@@ -51,6 +51,7 @@ final class Prepare {
   private static final List<String> FLAGS_BESIDE_STORE =
       List.of(
           "--finalization=disabled", // A finaliser would act on a node that has crashed.
+          "-XX:+UseTransparentHugePages", // The JVMs take turns, and each turn misses the caches.
           "-XX:+UnlockDiagnosticVMOptions",
           "-XX:-BytecodeVerificationRemote",
           // Each start would fill Netty's pools anew, and ask the real machine who it is.
@@ -60,6 +61,7 @@ final class Prepare {
           "-Dio.netty.leakDetection.level=disabled",
           "-Dio.netty.recycler.maxCapacityPerThread=0",
           "-Dio.netty.jfr.enabled=false",
+          "-Dio.netty.handler.ssl.noOpenSsl=true",
           "-Dio.netty.machineId=02:00:00:00:00:01",
           "-Dio.netty.processId=1");
 

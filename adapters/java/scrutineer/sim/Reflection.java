@@ -120,9 +120,11 @@ final class Reflection {
 
   private static Slot slotOf(Object holder, String name) {
     try {
-      return SLOTS
-          .get(classOf(holder))
-          .computeIfAbsent(name, unknown -> Slot.of(classOf(holder), name));
+      Map<String, Slot> known = SLOTS.get(classOf(holder));
+      if (!known.containsKey(name)) {
+        known.put(name, Slot.of(classOf(holder), name));
+      }
+      return known.get(name);
     } catch (IllegalArgumentException absent) {
       throw Ending.refuse("the adapter names the field " + name, absent.getMessage());
     }
@@ -174,12 +176,11 @@ final class Reflection {
           "no such method takes these arguments");
     }
     String owner = method.getDeclaringClass().getName();
-    if (Replacements.ALL.stream()
-        .anyMatch(
-            one ->
-                one.className().equals(owner)
-                    && (one.method().equals(name) || one.method().equals("*")))) {
-      Replacements.skipNext();
+    for (Replacements.Entry one : Replacements.ALL) {
+      if (one.className().equals(owner)
+          && (one.method().equals(name) || one.method().equals("*"))) {
+        Replacements.skipNext();
+      }
     }
     return Internals.call(method, holder, arguments);
   }
