@@ -9,11 +9,12 @@ import org.springframework.scheduling.config.Task;
 import org.springframework.scheduling.support.CronExpression;
 import org.springframework.scheduling.support.CronTrigger;
 import scrutineer.hook.Work;
+import scrutineer.program.Declarations;
 import scrutineer.sim.Sim;
 
 /**
- * Lets Spring run the leader's work each minute, if its schedule is rarer. A run could never wait
- * for many nights. Other tasks keep their times, since one of them may renew a lease.
+ * Lets Spring run the work under a store's lock each minute, if its schedule is rarer. A run could
+ * never wait for many nights. Other tasks keep their times, since one of them may renew a lease.
  */
 final class Jobs {
   private static final Duration LONGEST = Duration.ofMinutes(1);
@@ -21,7 +22,7 @@ final class Jobs {
   private Jobs() {}
 
   static void install() {
-    if (Work.NAMES.isEmpty()) {
+    if (Declarations.store == null || Work.NAMES.isEmpty()) {
       return;
     }
     Sim.assume("a job of Spring that is the leader's work is due at least once a minute");
