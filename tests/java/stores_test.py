@@ -1,9 +1,13 @@
 """Each service of services/ elects a leader with its unedited draft."""
+import json
+import re
+import shutil
 import unittest
 
-from projects import edit
-from running import expect, folder_of, only_with_all, run
-from service_projects import LIBRARIES, lay_out, source_in
+from nodes import simulated
+from projects import HERE, edit, write
+from running import expect, folder_of, only_with_all, run, sets
+from service_projects import LIBRARIES, RESOURCES, lay_out, pom, source_in
 
 # Each has the right text, the wrong one, and a part of the line that the finding must name.
 MISTAKES = {
@@ -33,6 +37,10 @@ class Case(unittest.TestCase):
 
     def sweep(self):
         return run("sweep", "--java", self.folder, calls="")  # It must pass without any option.
+
+    def simulate(self, *words, walks=2):
+        return run("simulate", "--java", self.folder, "--seed", 1, "--walks", walks, "--threads", 1,
+                   *words)
 
     def expect_mistake(self, name, command):
         right, wrong, blamed = MISTAKES[name]
@@ -70,10 +78,45 @@ class Small(Case):
             edit(source, "DataSource database", "DataSource database, Zone zone")
             expect(run("init", "java", folder), 0, "leads after")
 
+    @only_with_all
+    def test_a_rare_job_comes_sooner_only_beside_a_store(self):
+        folder = shutil.copytree(HERE / "schedule", folder_of(self) / "schedule")
+        write(folder, {"pom.xml": pom(["org.springframework:spring-context:7.1.0"])})
+        for variables, seconds in ({}, 600), ({"WITH_STORE": "1"}, 60):
+            with simulated(folder, 1, **variables) as node:
+                while node.answer.get("view", {}).get("runs") != 2:
+                    node.fire_timer()
+                self.assertEqual(node.now, seconds * 1_000_000)
+
+    @only_with_all
+    def test_netty_speaks_tls(self):
+        for name in "LettuceLock", "RedissonJob":
+            folder = lay_out(folder_of(self), name)
+            edit(source_in(folder, name), "redis://", "rediss://")
+            expect(run("init", "java", folder), 0, "leads after")
+
+    @only_with_all
+    def test_a_field_that_has_the_lock_is_the_role(self):
+        folder = lay_out(folder_of(self), "RedissonJob")
+        source = source_in(folder, "RedissonJob")
+        edit(source, "private RedissonJob() {}", "private RLock held;")
+        edit(source, "static void attempt", "void attempt")
+        edit(source, "    while (true)", "    var job = new RedissonJob();\n    while (true)")
+        edit(source, "attempt(lock);", "job.attempt(lock);")
+        edit(source, "sendInvoices();", "held = lock; sendInvoices();")
+        edit(source, "lock.unlock();", "held = null; lock.unlock();")
+        expect(run("init", "java", folder), 0, "leads after")
+        self.assertIn('"held") != null', (folder / "ScrutineerAdapter.java").read_text())
+
+    @only_with_all
+    def test_the_id_of_a_thread_is_no_token(self):
+        self.draft("JedisLock")
+        edit(self.source, "UUID.randomUUID().toString()", '"" + Thread.currentThread().getId()')
+        expect(self.simulate("--property", "single_leader", *sets(max_delay=0)), 1, "single_leader")
+
     def test_a_latch_is_red_only_with_its_mistake(self):
         def simulate():
-            return run("simulate", "--java", self.folder, "--property", "recovers", "--seed", 1,
-                       "--walks", 30, "--threads", 1)
+            return self.simulate("--property", "recovers", walks=30)
 
         self.draft("Latch")
         expect(run("check", "--java", self.folder), 65, "sweep")
@@ -84,6 +127,49 @@ class Small(Case):
         edit(self.folder / "ScrutineerAdapter.java", '"zookeeper"', '"zookeeper", "path", "/a"')
         expect(simulate(), 65, "unknown option 'path' at ScrutineerAdapter.java:",
                "accepted: lease")
+
+
+@only_with_all
+class Options(Case):
+    def use(self, *options):
+        adapter = self.folder / "ScrutineerAdapter.java"
+        adapter.write_text(re.sub(r'(?<=useStore\()("\w+").*\);',
+                                  lambda call: f"{call[1]}, {json.dumps(options)[1:-1]});",
+                                  adapter.read_text()))
+
+    def expect_holder(self, name):
+        expect(self.simulate("--holds", f'store.holder ~= "{name}"'), 1, "VIOLATED")
+
+    def test_a_property_reads_each_member_and_role_of_the_view(self):
+        self.draft("JedisLock")
+        edit(self.folder / "ScrutineerAdapter.java", "Sim.object(", 'Sim.object("zone", Sim.me(), ')
+        expect(self.simulate("--holds", 'a.role ~= "leader" or a.zone == nil'), 1, "VIOLATED")
+        done = self.simulate("--holds", 'a.role ~= "peer" or a.zone ~= nil')
+        expect(done, 2, "no violation")
+        self.assertNotIn("ended early", done.stdout)
+
+    def test_lease_chooses_among_keys(self):
+        self.draft("JedisLock")
+        edit(self.source, "    try {", '    try { redis.setex("seen", 60, token);')
+        question = "--holds", "store.ttl <= 15", *sets(max_delay=0)
+        self.use("lease", "seen")
+        expect(self.simulate(*question), 1, "VIOLATED")
+        self.use("lease", "leader")
+        expect(self.simulate(*question), 2, "no violation")
+
+    def test_schema_makes_the_table_and_view_reads_it(self):
+        self.draft("RowLease")
+        self.use("schema", RESOURCES["RowLease"]["schema.sql"],
+                 "view", "SELECT CASE WHEN count(*) > 0 THEN 'a row' END AS holder FROM lease")
+        self.expect_holder("a row")
+
+    def test_files_exist_at_the_start(self):
+        self.draft("Official")
+        write(self.folder, {"lease.yaml": "apiVersion: coordination.k8s.io/v1\nkind: Lease\n"
+                            "metadata: {name: billing}\nspec: {holderIdentity: gone, "
+                            "leaseDurationSeconds: 15, leaseTransitions: 0}\n"})
+        self.use("files", "lease.yaml")
+        self.expect_holder("gone")
 
 
 if __name__ == "__main__":

@@ -1,12 +1,17 @@
 package scrutineer.draft;
 
 import java.lang.classfile.CodeElement;
+import java.lang.classfile.FieldModel;
+import java.lang.classfile.Instruction;
 import java.lang.classfile.MethodModel;
+import java.lang.classfile.Opcode;
+import java.lang.classfile.instruction.FieldInstruction;
 import java.lang.classfile.instruction.InvokeInstruction;
 import java.lang.reflect.AccessFlag;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 
 /**
@@ -19,6 +24,8 @@ record Lease(Type user, Type owner, String member, Kind kind, boolean isStatic) 
     JOB,
     GETTER,
     FLAG,
+    /** The field has the lock's object while the node holds it, and is null otherwise. */
+    HELD_LOCK,
     LOCKED_CALL,
     LIBRARY
   }
@@ -43,6 +50,7 @@ record Lease(Type user, Type owner, String member, Kind kind, boolean isStatic) 
             .filter(one -> one.type().content().is("[bB]oolean") && one.isNamed(LEADS))
             .forEach(one -> all.add(new Lease(type, type, one.name(), Kind.FLAG, isStatic)));
       }
+      classes.fields(type, false).forEach(field -> addHeldLock(classes, type, field, all));
       classes.declaredMethods(type).forEach(method -> addMethod(classes, type, method, all));
       for (String[] known : new String[][] {{LATCH, "hasLeadership"}, {SPRING, "getContext"}}) {
         if (classes.namesType(type, known[0].replace('.', '/'))) {
@@ -55,6 +63,30 @@ record Lease(Type user, Type owner, String member, Kind kind, boolean isStatic) 
         Comparator.comparing((Lease one) -> !classes.namesType(one.user, Stores.ELECTORS))
             .thenComparing(Lease::kind));
     return all.stream().distinct().toList();
+  }
+
+  private static void addHeldLock(Classes classes, Type type, FieldModel field, List<Lease> all) {
+    Classes.Variable one = Classes.variableOf(field);
+    boolean isAtomic = one.type().is("AtomicReference");
+    if (one.type().content().simpleName().matches("(?!Reentrant).*(Lock|Lease)")
+        && (isAtomic || isCleared(classes, type, one.name()))) {
+      all.add(
+          new Lease(type, type, one.name() + (isAtomic ? ".value" : ""), Kind.HELD_LOCK, false));
+    }
+  }
+
+  private static boolean isCleared(Classes classes, Type type, String field) {
+    return classes
+        .declaredMethods(type)
+        .filter(method -> !method.methodName().equalsString("<init>"))
+        .flatMap(method -> method.code().orElseThrow().elementStream())
+        .gather(Gatherers.windowSliding(2))
+        .anyMatch(
+            pair ->
+                pair.getFirst() instanceof Instruction first
+                    && first.opcode() == Opcode.ACONST_NULL
+                    && pair.getLast() instanceof FieldInstruction write
+                    && write.name().equalsString(field));
   }
 
   private static void addMethod(Classes classes, Type type, MethodModel method, List<Lease> all) {
@@ -119,6 +151,9 @@ record Lease(Type user, Type owner, String member, Kind kind, boolean isStatic) 
 
   /** Returns the code that reads the role from this object or class. */
   String roleIn(String holder) {
+    if (kind == Kind.HELD_LOCK) {
+      return "Sim.field(" + holder + ", \"" + member + "\") != null";
+    }
     String read = "Sim." + (kind == Kind.FLAG ? "field(" : "invoke(") + holder + ", \"";
     return member.equals("getContext")
         ? holder + ".getContext().isLeader()"
