@@ -81,7 +81,8 @@ class SweepCommand final : public Command {
     add(option::max_memory, &limits_.memory_bytes_max,
         "the memory for each search: 512M, 4G; default: 90% of the machine's");
     add(option::time_limit, &limits_.time_max,
-        "the time for all searches together: 30s, 10m, 1h; default: 2m, and for a lease about 30s");
+        "the time for all searches together: 30s, 10m, 1h; default: 2m; a lease takes about "
+        "30s, and up to 5m if its pass needs that");
     add(option::json, &json_);
     add(option::trace, &trace_, "write the trace of the first finding to a file, for 'replay'");
     add(option::write_suite, &suite_file_);
