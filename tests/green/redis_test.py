@@ -6,7 +6,7 @@ import sys
 import threading
 import unittest
 
-from running import HERE, ROOT, expect, folder_of, run, sets
+from running import HERE, ROOT, expect, folder_of, only_with_all, run, sets
 
 sys.path += [str(ROOT / "tests/nodes/sim"), str(HERE / "stores")]
 port_of_new_server = importlib.import_module("redis_cases").port_of_new_server
@@ -90,6 +90,19 @@ class WholeClients(unittest.TestCase):
 
     def test_a_follower_may_wait_for_the_expiry(self):
         expect(self.simulate("listens", max_delay=0), 2, "met no violation")
+
+    def test_eager_standbys_do_not_end_a_run_before_the_lease(self):
+        words = ("simulate", "--python", HERE / "stores/eager.py", "--seed", 1, "--walks", 4,
+                 "--threads", 1, "--property", "single_leader", *sets(max_delay=0))
+        expect(run(*words), 2, "met no violation")
+        expect(run(*words, *sets(trust=10)), 1, "VIOLATED: single_leader")
+
+    @only_with_all
+    def test_eager_standbys_hide_no_margin(self):
+        gate = folder_of(self) / "gate.toml"
+        gate.write_text(f'[[run]]\npython = "{HERE}/stores/eager.py"\nsearch = "simulate"\n'
+                        'runs = 1\nallow_limits = true\nmargins.clock_drift = "4s"\n')
+        expect(run("suite", gate), 3, "the lease does not survive margins.clock_drift")
 
     def test_other_servers_are_refused(self):
         for case, text in (("redlock", "an earlier call went to"), ("sentinel", "Sentinel is used"),

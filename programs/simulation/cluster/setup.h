@@ -53,6 +53,7 @@ struct Habits {
   std::set<std::string> leaders_work = {};
   std::map<std::string, Stop> stops = {};  // The key is the input that stops a node.
   bool takes_writes = false;               // The input `write` adds an entry to the leader's log.
+  std::uint64_t steps_of_election = 0;  // A lease takes so many steps in the time of an election.
 };
 
 /// Runs only read it, so any number of threads may share it.

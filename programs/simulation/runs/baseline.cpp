@@ -238,6 +238,9 @@ class Measurer {
         std::ranges::sort(times);
         result_.election = times[times.size() / 2];
         requests += cluster.requests;
+        if (setup_.is_lease && second)
+          result_.habits.steps_of_election = static_cast<std::uint64_t>(
+              result_.election * std::ssize(cluster.steps) / std::max(cluster.now, shortest));
         const auto affordable =
             cluster.now * requests_of_watch / cluster.requests / result_.election;
         span_ = std::clamp(static_cast<int>(affordable),

@@ -21,6 +21,11 @@ void count_faults(const Step& step, FaultCounts& counts) {
   if (step.kind == Kind::cut) ++counts[Fault::broken_connection];
 }
 
+// Code that floods its store only after a fault gets no further steps by that.
+std::uint64_t steps_for(const Setup& setup, int elections) {
+  return setup.habits.steps_of_election * at(elections) * setup.depth_max / Request().depth_max;
+}
+
 }  // namespace
 
 void Driver::start_all() {
@@ -97,7 +102,8 @@ void Driver::send_signal(ServerId i) {
 bool Driver::run_until(Time span, FunctionRef<bool()> is_met) {
   const Time end = cluster.now + span;
   const std::size_t steps_max =
-      cluster.steps.size() + setup.depth_max * static_cast<std::size_t>(1 + span / election);
+      cluster.steps.size() + std::max(setup.depth_max, steps_for(setup, 2)) *
+                                 static_cast<std::size_t>(1 + span / election);
   while (!is_met()) {
     if (cluster.steps.size() >= steps_max || !advance(end)) return false;
   }
@@ -105,9 +111,11 @@ bool Driver::run_until(Time span, FunctionRef<bool()> is_met) {
 }
 
 // A long lease needs many steps for one handover, so its runs get more.
-bool Driver::may_go_on() const {
+bool Driver::may_go_on(int elections) const {
   const auto ticks = static_cast<int>(election / setup.tick());
-  return cluster.steps.size() < setup.depth_max * at(1 + ticks / 16) && cluster.is_within_bounds();
+  return cluster.steps.size() <
+             std::max(setup.depth_max * at(1 + ticks / 16), steps_for(setup, elections)) &&
+         cluster.is_within_bounds();
 }
 
 void Driver::crash(ServerId i) {

@@ -43,8 +43,10 @@ class Driver {
   /// returns whether a timer of the node is about to fire before `end`, and goes to that moment.
   virtual bool cause(ServerId /*i*/, Trouble /*trouble*/) { return false; }
   virtual bool comes_to_timer(ServerId /*i*/, Time /*end*/) { return false; }
-  /// Returns whether a lease's run may have more steps.
-  [[nodiscard]] bool may_go_on() const;
+  /// Returns whether a lease's run may have more steps. However often the nodes poll, it gets the
+  /// steps for this many elections. A planned outage shows nothing unless it reaches its end.
+  [[nodiscard]] bool may_go_on(int elections = elections_of_plan) const;
+  static constexpr int elections_of_plan = 8, elections_of_random_run = 3;
   /// Gives the node this input, signal or operation, if it offers it and the bounds allow it.
   bool give(ServerId i, std::string input) {
     return take({.kind = Step::Kind::input, .node = i, .input = std::move(input)});

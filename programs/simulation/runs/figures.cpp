@@ -112,9 +112,9 @@ class MarginMeasurer {
     lengths[fault_] = length;
     const auto setup = std::make_shared<const Setup>(setup_.demanding(lengths));
     Cluster cluster(*setup, deadline_);
-    cause_worst_case(cluster, election_, hash_of(request_.seed, fault_, length.count(), number),
-                     lengths);
-    Outcome outcome{!cluster.void_reason.empty()};
+    const bool is_whole = cause_worst_case(
+        cluster, election_, hash_of(request_.seed, fault_, length.count(), number), lengths);
+    Outcome outcome{!cluster.void_reason.empty() || (!is_whole && cluster.violations.empty())};
     const auto found = std::ranges::find(cluster.violations, setup->overlap_property.value(),
                                          &Violation::property);
     if (found != cluster.violations.end() &&

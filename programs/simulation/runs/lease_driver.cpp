@@ -168,7 +168,7 @@ class LeaseFaults final : LeaseDriver {
     for (Client& one : clients_)
       one.next_input = chance.percent(50) ? Time() : chance.up_to(election);
     const Time end = election * chance.one_of({2, 4, 8, 12});
-    while (may_go_on() && advance(end)) {
+    while (may_go_on(elections_of_random_run) && advance(end)) {
     }
   }
 

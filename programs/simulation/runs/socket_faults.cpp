@@ -61,7 +61,7 @@ class SocketFaults final : TroubleMaker {
     start_apart(chance.percent(70) ? election : Time());
     const Time end = election * chance.one_of({2, 4, 8, 12});
     Time next_strike = chance.up_to(election * strike_gap_), next_routine = election / 3;
-    while (may_go_on() && !cluster.is_over() && cluster.now < end) {
+    while (may_go_on(elections_of_random_run) && !cluster.is_over() && cluster.now < end) {
       step_before(std::min({end, next_strike, next_routine}));
       if (cluster.now >= next_strike) {
         strike(likely_leader(70));

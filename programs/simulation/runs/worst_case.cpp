@@ -101,8 +101,10 @@ class WorstCase {
 
 }  // namespace
 
-void cause_worst_case(Cluster& cluster, Time election, std::uint64_t seed, const Lengths& lengths) {
-  WorstCase(*fault_free_driver(cluster, election, seed), lengths).run();
+bool cause_worst_case(Cluster& cluster, Time election, std::uint64_t seed, const Lengths& lengths) {
+  const auto driver = fault_free_driver(cluster, election, seed);
+  WorstCase(*driver, lengths).run();
+  return driver->may_go_on() || !cluster.is_within_bounds();
 }
 
 }  // namespace scrutineer::simulation

@@ -7,7 +7,8 @@
 
 namespace scrutineer::simulation {
 
-/// Starts a new cluster, and strikes its first leader with faults of time of these lengths.
-void cause_worst_case(Cluster& cluster, Time election, std::uint64_t seed, const Lengths& lengths);
+/// Starts a new cluster, and strikes its first leader with faults of time of these lengths. Returns
+/// false if the run has used up its steps before its end.
+bool cause_worst_case(Cluster& cluster, Time election, std::uint64_t seed, const Lengths& lengths);
 
 }  // namespace scrutineer::simulation
