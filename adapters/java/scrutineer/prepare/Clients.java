@@ -17,7 +17,8 @@ final class Clients {
           new Part("io/grpc/internal/AbstractServerImplBuilder", "grpc", "OldBuilders"),
           new Part("io/kubernetes/client/util/ClientBuilder", "kubernetes", "InCluster"),
           new Part("io/netty/util/HashedWheelTimer", "netty", "Wheels"),
-          new Part("io/netty/handler/ssl/SslHandler", "nettytls", "Records"),
+          // An older Netty than this class reads its records in another method.
+          new Part("io/netty/handler/ssl/SslMasterKeyHandler", "nettytls", "Records"),
           new Part("net/javacrumbs/shedlock/core/LockProvider", "shedlock", "Locks"),
           new Part("org/springframework/scheduling/support/CronExpression", "schedules", "Jobs"),
           new Part("org/springframework/boot/SpringApplication", "spring", "Beans"));
