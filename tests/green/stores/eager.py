@@ -1,4 +1,4 @@
-"""The standbys ask for the lease a hundred times a second, so one lease takes thousands of steps."""
+"""The standbys ask a hundred times a second, so one lease takes thousands of steps."""
 import time
 
 import sim.redis
