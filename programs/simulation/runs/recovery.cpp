@@ -13,7 +13,7 @@ namespace {
 
 using recovery::Goal;
 
-constexpr std::uint64_t requests_of_recovery = 60'000, requests_of_idle_wait = 200;
+constexpr std::uint64_t requests_of_recovery = 60'000, requests_of_idle_wait = 3000;
 constexpr int longest_timers = 3;  // A thorough run lasts this many times its longest timer.
 // A lease does not report its timers, so a thorough run waits this many ticks for a leader.
 constexpr int longest_backoff = 2048;
@@ -49,10 +49,7 @@ class Waiter {
     if (cluster_.setup.is_lease)
       end = std::max(short_end, std::min(end, begin_ + usual_wait_max * cluster_.setup.tick()));
     if (end > short_end && recovers_by(end)) return result_;
-    // A lock may be taken for an hourly job. The wait for it is cheap while the nodes are idle.
-    if (cluster_.setup.has_sockets && result_.late == Goal::nothing && goes_on() &&
-        cluster_.requests < first_request_ + requests_of_idle_wait && recovers_by(thorough_end()))
-      return result_;
+    if (may_await_job() && recovers_by(end_of_job())) return result_;
     if (cluster_.now < end && !cluster_.is_over() && !result_.is_cut_short) {
       result_.inconclusive_reason = fmt::format("a run with real timers takes {} steps for {}",
                                                 count_text(requests_of_recovery), elapsed());
@@ -81,10 +78,19 @@ class Waiter {
     return !cluster_.is_over() && cluster_.requests < first_request_ + requests_of_recovery &&
            !is_blocked_ && !result_.is_cut_short;
   }
+  // A lock may be taken for an hourly job. Each run waits for it, if the nodes are nearly idle.
+  [[nodiscard]] Time end_of_job() const { return begin_ + 2 * cluster_.longest_timer; }
+  [[nodiscard]] bool may_await_job() const {
+    const Time waited = cluster_.now - begin_;
+    return cluster_.setup.has_sockets && result_.late == Goal::nothing && goes_on() &&
+           cluster_.longest_timer > waited &&
+           (cluster_.requests - first_request_) * (end_of_job() - begin_) <
+               requests_of_idle_wait * waited;
+  }
   [[nodiscard]] Time thorough_end() const {
     const Time backoff = cluster_.setup.tick() * longest_backoff;
     if (cluster_.setup.is_lease && result_.late != Goal::nothing) return begin_ + backoff / 4;
-    if (cluster_.setup.is_lease) return begin_ + std::max(backoff, 2 * cluster_.longest_timer);
+    if (cluster_.setup.is_lease) return std::max(begin_ + backoff, end_of_job());
     return begin_ + longest_timers * cluster_.longest_timer * conditions_.slowdown / 100;
   }
 
