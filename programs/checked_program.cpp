@@ -485,12 +485,18 @@ void CheckedProgram::require_unrefused(const Settings& values) {
   if (!refusal.empty()) throw kit::Refusal(refusal);
 }
 
-bool CheckedProgram::is_only_simulated(const Settings& values) try {
+void CheckedProgram::require_runnable(const Settings& values) try {
   require_unrefused(values);
-  return false;
 } catch (const kit::Refusal& refusal) {
   if (search_obstacle_in(refusal.what()).empty()) throw;
-  return true;
+}
+
+bool CheckedProgram::is_only_simulated(const Settings& values) try {
+  (void)first_state(values);
+  program_for(values)->require_searchable();
+  return false;
+} catch (const kit::Refusal& refusal) {
+  return !search_obstacle_in(refusal.what()).empty();
 }
 
 void CheckedProgram::learn_views(Vocabulary words) {

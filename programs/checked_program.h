@@ -107,8 +107,8 @@ class CheckedProgram {
   /// Throws kit::Refusal if the first walks under these settings have refused the program.
   void require_unrefused(const Settings& values);
   /// The same, but it ignores a refusal that stops only a search.
-  void require_runnable(const Settings& values) { (void)is_only_simulated(values); }
-  /// The same, but it returns whether there is such a refusal.
+  void require_runnable(const Settings& values);
+  /// Returns whether only a simulation can start a node. It takes no walks.
   [[nodiscard]] bool is_only_simulated(const Settings& values);
   /// Gives all later rules the roles and the members that a simulation has shown.
   void learn_views(Vocabulary words);

@@ -67,7 +67,7 @@ ProgramSubject::ProgramSubject(std::shared_ptr<CheckedProgram> program, ServedPr
 // The user's property may name a role or a member. If no walk can see them, an election shows them.
 std::unique_ptr<served::KitSubject> ProgramSubject::copy_for(ServedProtocol protocol) const {
   const Values& usual = variants.front().settings;
-  if (has_simulator() && program_->is_only_simulated(usual))
+  if (has_simulator() && program_->environment().has_sockets && program_->is_only_simulated(usual))
     program_->learn_views(try_election(*program_, usual, program_->pool().deadline).words);
   return std::unique_ptr<KitSubject>(new ProgramSubject(program_, std::move(protocol), phrases_));
 }
