@@ -103,6 +103,24 @@ if __name__ == "__main__":
         self.assertIn("sim.run_main(service)", (folder / "scrutineer_adapter.py").read_text())
 
 
+class Job(unittest.TestCase):
+    def first_runs(self, mistake, seed):
+        gate = folder_of(self) / "gate.toml"
+        gate.write_text(f'[[run]]\npython = "{CASES / "job.py"}"\nsearch = "simulate"\nruns = 8\n'
+                        f'seed = {seed}\nallow_limits = true\nmistake = "{mistake}"\n')
+        return run("suite", gate)
+
+    def test_a_late_release_is_found_in_the_first_runs(self):
+        for seed in sample(3, range(1, 7)):
+            expect(self.first_runs("frees_any", seed), 3, "takes away the lease of")
+        expect(self.first_runs("none", 1), 0)
+
+    @only_with_all
+    def test_what_only_a_used_process_does_is_no_finding(self):
+        expect(run("sweep", "--python", CASES / "job.py", *sets(mistake="wears_out"), calls="100k"),
+               2, "new processes do not repeat that")
+
+
 class FurtherCauses(unittest.TestCase):
     def test_two_leaders_for_ever_are_found_after_a_broken_rule(self):
         words = "--python", CASES / "hidden_split.py", *sets(max_crashes=0)

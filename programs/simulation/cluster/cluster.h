@@ -127,6 +127,8 @@ class Cluster {
   [[nodiscard]] Step next_automatic() const;
   /// The driver has declined the node's input, which then waits for a tick.
   void skip_input(ServerId i);
+  /// Ends the node's only pause now, if it has one. Its step then has that shorter length.
+  void shorten_pause(ServerId i);
   /// Counts the steps so far at this time, which is not in the past.
   [[nodiscard]] std::uint32_t steps_at(Time time) const {
     return time == instant_ ? steps_at_now_ : 0;

@@ -69,6 +69,15 @@ void Cluster::skip_input(ServerId i) {
   parties_[at(i)].due.clear();
 }
 
+void Cluster::shorten_pause(ServerId i) {
+  Party& party = parties_[at(i)];
+  for (Step& one : steps) {
+    if (one.node != i || one.trouble.form != Form::pause) continue;
+    party.idle_until = std::min(party.idle_until, now + usual_latency);
+    party.longest[Fault::pause] = one.trouble.length = party.idle_until - one.time;
+  }
+}
+
 bool Cluster::allows_trouble(const Step& step) const {
   const Party& party = (*this)[step.node];
   const Form form = step.trouble.form;

@@ -215,11 +215,26 @@ class Runner {
     const OutageForm& form = outage_forms.at(turn % forms_);
     const ServerId struck = (setup_.has_sockets ? cause_socket_outage : cause_lease_outage)(
         cluster_, baseline_.election, chance_.seed(), form.outage);
+    if (!form.is_left_alone) await_return(struck);
     Conditions conditions;
     for (ServerId i = 1; i <= setup_.servers && form.is_left_alone; ++i) {
       if (i != struck) conditions.down.insert(i);
     }
     return conditions;
+  }
+
+  // A leader that comes back late may free or renew what is now its successor's lease. Nothing
+  // judges that once the recovery has begun.
+  void await_return(ServerId i) {
+    if (!setup_.has_sockets || !cluster_.overlaps || setup_.terms->goes_with_session) return;
+    cluster_.shorten_pause(i);
+    const auto driver = new_driver();
+    const auto has_ended = [&] { return !driver->may_go_on() || !cluster_.violations.empty(); };
+    (void)driver->run_until(2 * baseline_.election, [&] {
+      return has_ended() ||
+             (cluster_.now >= cluster_[i].idle_until && !cluster_.connections->has_trouble(i));
+    });
+    (void)driver->run_until(setup_.tick(), has_ended);
   }
 
   // A panic that no property reports leaves the recovery undecided.

@@ -1,0 +1,46 @@
+"""A job of 4 s under a lock of 20 s. `mistake` plants a fault."""
+import sys
+import time
+
+import sim.redis
+
+import redis
+
+FREE = "if redis.call('get', KEYS[1]) == ARGV[1] then redis.call('del', KEYS[1]) end"
+
+
+class Job:
+    def __init__(self, name, mistake):
+        self.name, self.mistake, self.is_working = name, mistake, False
+        self.store = redis.Redis("redis", socket_timeout=1, socket_connect_timeout=1)
+
+    def attempt(self):
+        if not self.store.set("lock", self.name, nx=True, ex=20):
+            return
+        self.is_working = True
+        time.sleep(4)
+        self.is_working = False
+        if self.mistake == "frees_any":
+            self.store.delete("lock")
+        else:
+            self.store.eval(FREE, 1, "lock", self.name)
+
+    def run(self):
+        # No start resets this, and no real process would have it.
+        sys.starts = getattr(sys, "starts", 0) + 1
+        while True:
+            try:
+                if self.mistake != "wears_out" or sys.starts < 40:
+                    self.attempt()
+            except redis.RedisError:
+                pass
+            time.sleep(5)
+
+
+def start(host):
+    job = Job(host.name, host.settings["mistake"])
+    return sim.Node(run=job.run, leads=lambda: job.is_working)
+
+
+sim.main("job", start, store=sim.redis.Store(lease="lock"),
+         settings={"mistake": {"default": "none", "choices": ["none", "frees_any", "wears_out"]}})
