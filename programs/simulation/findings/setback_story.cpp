@@ -133,22 +133,25 @@ Clue clue_of_spin(const Driver& driver, const recovery::Demand& demand) {
                                   : "which it has entered as leader")};
 }
 
-Clue watch_stuck_cluster(const Context& context, Cluster& cluster, const Conditions& conditions,
-                         const Recovery& failure) {
-  if (!failure.own_symptom.empty()) return {.sentence = failure.fact};
+// Returns nothing if the cluster recovers. It has new processes, unlike those that have failed.
+std::optional<Clue> watch_stuck_cluster(const Context& context, Cluster& cluster,
+                                        const Conditions& conditions, const Recovery& failure) {
   const auto driver = fault_free_driver(cluster, context.baseline.election, 1);
   driver->end_faults(conditions);
-  (void)watch_leaders(*driver, Patience::short_span / 2);
+  if (await_recovery(*driver, context.baseline.demand, {.span = Patience::short_span / 2})
+          .is_recovered)
+    return std::nullopt;
+  if (!failure.own_symptom.empty()) return Clue{.sentence = failure.fact};
   const std::size_t first = cluster.events.size();
   (void)watch_leaders(*driver, Patience::short_span / 2);
   const auto late = std::span(cluster.events).subspan(first);
   if (failure.has_spin) return clue_of_spin(*driver, context.baseline.demand);
   if (failure.has_two_leaders) return clue_of_two_leaders(cluster, late);
   if (failure.has_lasting_work) {
-    return {.sentence = fmt::format(
-                "After a calm loss of the lease, no thread stays at {}. Here, one does.",
-                listed({context.setup.habits.leaders_work.begin(),
-                        context.setup.habits.leaders_work.end()}))};
+    return Clue{.sentence = fmt::format(
+                    "After a calm loss of the lease, no thread stays at {}. Here, one does.",
+                    listed({context.setup.habits.leaders_work.begin(),
+                            context.setup.habits.leaders_work.end()}))};
   }
   const Clue resignation = clue_of_resignation(cluster, late);
   if (resignation.site) return resignation;
@@ -166,7 +169,8 @@ std::optional<Found> explained_setback(const Context& context, const Script& scr
   replay(cluster, script.steps);
   if (cluster.is_over()) return std::nullopt;
   const Tracer tracer(context, cluster, script);
-  const Clue clue = watch_stuck_cluster(context, cluster, conditions, failure);
+  const std::optional<Clue> clue = watch_stuck_cluster(context, cluster, conditions, failure);
+  if (!clue) return std::nullopt;
   const std::size_t last = tracer.recording.length();
   const std::string_view symptom = conditions.is_harsh() && failure.own_symptom.empty()
                                        ? "no majority hears a leader"
@@ -183,11 +187,11 @@ std::optional<Found> explained_setback(const Context& context, const Script& scr
     setback.why.push_back(
         {fmt::format("Step {} is the fatal one: before it, the cluster recovers.", last), {last}});
   recovery::explain_end_of_faults(setback, last, listed(conditions.clauses(context.setup.servers)));
-  if (!clue.sentence.empty()) setback.why.push_back({clue.sentence, {}});
+  if (!clue->sentence.empty()) setback.why.push_back({clue->sentence, {}});
   for (const std::string& text : failure.sentences) setback.why.push_back({text, {}});
   if (conditions.is_harsh()) setback.claim += conditions.qualifier();
 
-  std::optional<Found> found = tracer.of_setback(setback, clue.site);
+  std::optional<Found> found = tracer.of_setback(setback, clue->site);
   if (!found) return found;
   if (found->cause.symptom.empty())
     found->cause.symptom = fmt::format("{}{}", symptom, conditions.qualifier());
