@@ -8,8 +8,8 @@ import shutil
 import tempfile
 import unittest
 
-from nodes import (ALONE, HERE, START, TIMEOUT, answers, built, compile_plainly, simulated_views,
-                   tool)
+from nodes import (ALONE, HERE, START, TIMEOUT, answers, built, compile_plainly, simulated,
+                   simulated_views, tool)
 from running import ROOT, expect, run, sets
 
 SCRATCH = tempfile.TemporaryDirectory()
@@ -65,6 +65,13 @@ class States(unittest.TestCase):
                                                    "[built in, plugin, n2] 1"])]:
             one, two, _, other = steps(name, TIMEOUT, TIMEOUT, {**START, "node": "n2"}, TIMEOUT)
             self.assertEqual([answer["view"]["seen"] for answer in (one, two, other)], seen)
+
+    def test_a_weak_map_loses_the_objects_of_the_last_node_beside_a_store(self):
+        with simulated(cases(), 1, {"name": "showWeakMap"}, WITH_STORE="1") as node:
+            self.assertEqual(node.fire_timer()["view"]["seen"], "[built in, n1]")
+            node.ask({**START, "node": "n2"})
+            node.ask({"type": "input", "name": "begin"})
+            self.assertEqual(node.fire_timer()["view"]["seen"], "[built in, n2]")
 
     def test_a_state_has_the_static_fields(self):
         self.assertEqual(len(set(states_of(steps("ownStatics", *[TIMEOUT] * 6)))), 6)

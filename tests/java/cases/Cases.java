@@ -148,6 +148,11 @@ public final class Cases {
     seen = Registry.NAMES + " " + Registry.next();
   }
 
+  public void showWeakMap() {
+    Registry.OPEN.put(Sim.me().intern(), "");
+    seen = new java.util.TreeSet<>(Registry.OPEN.keySet()).toString();
+  }
+
   public void showSingleton() {
     Singleton.INSTANCE.votes.flip(Sim.number(Sim.me()));
     seen = Singleton.INSTANCE.votes + " " + Singleton.INSTANCE.text.append(Sim.me());

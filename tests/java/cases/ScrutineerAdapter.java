@@ -10,6 +10,9 @@ final class ScrutineerAdapter {
 
   public static void main(String[] arguments) {
     var name = Sim.setting("name", "idle", "a method of Cases", Cases.names());
+    if (System.getenv("WITH_STORE") != null) {
+      Sim.useStore("redis");
+    }
     Sim.leaveOut("Stamped.ignored");
     Sim.mayThrow(Cases.Intended.class);
     Sim.lose(Cases.Lost.class);

@@ -1,5 +1,6 @@
 package scrutineer.statics;
 
+import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Modifier;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -32,6 +33,10 @@ public final class LibraryStatics {
   private static final List<Copy> COPIES = new ArrayList<>();
   private static final Map<Object, Root> KNOWN = new IdentityHashMap<>();
   private static final Map<Object, String> CONSTANTS = new IdentityHashMap<>();
+
+  /** Each has the keys that its initialiser has put there. */
+  private static final Map<Map<?, ?>, List<?>> WEAK_MAPS = new IdentityHashMap<>();
+
   private static final Deque<Class<?>> RUNNING = new ArrayDeque<>();
   private static final List<Class<?>> FINISHED = new ArrayList<>();
 
@@ -145,6 +150,9 @@ public final class LibraryStatics {
     Deque<Object> open = new ArrayDeque<>(objects);
     while (!open.isEmpty()) {
       Object object = open.pop();
+      if (object instanceof WeakHashMap<?, ?> table && !isCopied(table)) {
+        WEAK_MAPS.computeIfAbsent(table, one -> new ArrayList<>(one.keySet()));
+      }
       if (isReadable(object.getClass())
           && isCopied(object)
           && KNOWN.putIfAbsent(object, root) == null) {
@@ -182,8 +190,8 @@ public final class LibraryStatics {
   }
 
   /**
-   * The collector may empty such a map at any time, so no code relies on what it has. Filling it
-   * anew after each start would take most of a run. A search must see it, to tell equal states.
+   * Such a map mostly has what a library has learned about classes. Filling it anew after each
+   * start would take most of a run. A search must see it, to tell equal states.
    */
   private static boolean isCache(Class<?> type) {
     return type == WeakHashMap.class || type.getName().endsWith(".ConcurrentReferenceHashMap");
@@ -201,6 +209,13 @@ public final class LibraryStatics {
 
   public static void restart() {
     changed().forEach(Copy::restore);
+    // A weak map may also list a node's own objects, such as those that a shutdown waits for.
+    WEAK_MAPS.forEach(
+        (table, first) -> table.keySet().removeIf(key -> !isCode(key) && !first.contains(key)));
+  }
+
+  private static boolean isCode(Object key) {
+    return key instanceof AnnotatedElement || key instanceof ClassLoader;
   }
 
   public static String nameOfConstant(Object object) {

@@ -2,10 +2,13 @@ package library;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.WeakHashMap;
 
 /** The test packs this class into a jar, so its initialiser runs only once in a process. */
 public final class Registry {
   public static final List<String> NAMES = new ArrayList<>(List.of("built in"));
+  public static final Map<Object, String> OPEN = new WeakHashMap<>(Map.of("built in", ""));
   private static int count;
 
   private Registry() {}
