@@ -193,6 +193,7 @@ class Waiter {
     Goal met =
         recovery::goal_met(cluster_.statuses, cluster_.setup.servers, away_, demand_.has_commits);
     if (met == Goal::all && cluster_.now >= steady_at()) met = Goal::steady;
+    if (cluster_.setup.is_lease && patience_.takes_any_leader && leaders == 1) return true;
     // A node that leads just after the faults may hold a lease that nobody can renew or take.
     if (cluster_.setup.is_lease && cluster_.now < begin_ + 2 * driver_.election) return false;
     if (leaders == 1 || !demand_.wants_one_leader) result_.best = std::max(result_.best, met);
@@ -322,13 +323,10 @@ Recovery await_recovery(Driver& driver, const recovery::Demand& demand, const Pa
     return result;
   // The user may have disabled a timer by making it very long, although recovery depends on it.
   std::vector<std::string> fired;
-  const std::uint64_t elections = driver.cluster.elections;
   for (ServerId i = 1; i <= driver.setup.servers; ++i) {
     if (auto own = driver.cluster.fire_long_timers(i); fired.empty()) fired = std::move(own);
   }
-  // A nightly job holds its lock so briefly that it is over before the waiter counts a leader.
-  if (!fired.empty() && (Waiter(driver, demand, {}).run().is_recovered ||
-                         (driver.setup.is_lease && driver.cluster.elections > elections))) {
+  if (!fired.empty() && Waiter(driver, demand, {.takes_any_leader = true}).run().is_recovered) {
     result.inconclusive_reason = fmt::format(
         "the cluster recovers only after {}, which lasts over an hour", fmt::join(fired, " and "));
   }

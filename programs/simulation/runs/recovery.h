@@ -21,6 +21,8 @@ struct Patience {
   const std::set<std::uint64_t>* known = nullptr;
   /// The run waits for a single leader, even if the demand does not.
   bool watches_overlap = false;
+  /// A lease's first leader ends the run. A nightly job holds its lock only for a moment.
+  bool takes_any_leader = false;
 
   /// A run takes note of its stuck state after this span.
   static constexpr int short_span = 10;
