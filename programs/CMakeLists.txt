@@ -4,7 +4,7 @@ target_sources(scrutineer_nodes PRIVATE
   cache/answers.cpp cache/batches.cpp cache/coverage.cpp cache/itineraries.cpp
   cache/process_pool.cpp cache/program.cpp cache/refusals.cpp cache/store_writes.cpp
   cache/tokens.cpp cache/transitions.cpp
-  checked_program.cpp
+  checked_program.cpp program_settings.cpp
   clients/history.cpp clients/waiting_clients.cpp
   directed/directed_hunt.cpp directed/director.cpp directed/script.cpp
   properties/property_list.cpp properties/view_properties.cpp

@@ -27,6 +27,7 @@ namespace scrutineer::node {
 /// choose a command to run.
 inline constexpr std::string_view program_reference = "node program";
 inline constexpr std::string_view leave_out_prefix = "leave_out.";
+inline constexpr std::string_view local_tokens_key = "local_tokens";
 /// The setting that turns a hunt into directed runs (`directed/directed_hunt.h`).
 inline constexpr std::string_view directed_runs_key = "directed_runs";
 inline constexpr int directed_runs_of_gate = 500;  // This many runs take seconds.

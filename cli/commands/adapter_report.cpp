@@ -8,7 +8,7 @@
 
 namespace scrutineer::cli {
 
-using Stage = node::Trial::Stage;
+using Stage = node::AdapterTrial::Stage;
 
 std::string guesses_text(std::string_view label, const node::Guesses& guesses,
                          std::size_t lines_max) {
@@ -20,7 +20,7 @@ std::string guesses_text(std::string_view label, const node::Guesses& guesses,
   return text;
 }
 
-std::string trial_text(const node::Trial& trial, const node::Guesses& guesses) {
+std::string trial_text(const node::AdapterTrial& trial, const node::Guesses& guesses) {
   constexpr std::size_t suspects_max = 5;
   const char* const opening = trial.has_run() ? "without faults, " : "";
   std::string text;

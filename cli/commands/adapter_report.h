@@ -9,7 +9,7 @@
 namespace scrutineer::cli {
 
 /// Returns the result of the trial. After a failure, it also lists the guesses that may explain it.
-[[nodiscard]] std::string trial_text(const node::Trial& trial, const node::Guesses& guesses);
+[[nodiscard]] std::string trial_text(const node::AdapterTrial& trial, const node::Guesses& guesses);
 /// Lists the first `lines_max` guesses, and counts the others.
 [[nodiscard]] std::string guesses_text(std::string_view label, const node::Guesses& guesses,
                                        std::size_t lines_max);
@@ -29,7 +29,7 @@ class AdapterReport {
   [[nodiscard]] bool has_failed() const;
 
   node::Guesses guesses_;
-  node::Trial trial_;
+  node::AdapterTrial trial_;
 };
 
 }  // namespace scrutineer::cli

@@ -28,9 +28,9 @@ class Drafting {
                    << std::flush;
     }
     if (is_name_taken(offer_.path) && !request_.skips_trial) {
-      const node::Trial trial = try_file();
+      const node::AdapterTrial trial = try_file();
       say(trial_text(trial, guesses()));
-      if (trial.stage == node::Trial::Stage::elected)
+      if (trial.stage == node::AdapterTrial::Stage::elected)
         say(labelled("", "so the adapter works, and you can sweep now"));
       throw OutputError(
           fmt::format("{} exists, so init has only tried it; nothing was written{}", offer_.path,
@@ -43,11 +43,11 @@ class Drafting {
     say(candidates_text());
     std::string advice = "Read its guesses, then check it";
     if (!request_.skips_trial) {
-      const node::Trial trial = keep_best_draft();
+      const node::AdapterTrial trial = keep_best_draft();
       say(trial_text(trial, guesses()));
       if (!trial.has_run()) {
         advice = "Remove that obstacle; the same init then tries the adapter again. Then check it";
-      } else if (trial.stage != node::Trial::Stage::elected) {
+      } else if (trial.stage != node::AdapterTrial::Stage::elected) {
         advice = "Mend the adapter; the same init then tries it again. If it is right, check it";
       } else if (guesses().empty()) {
         advice = "Check it";
@@ -108,7 +108,7 @@ class Drafting {
     return text + labelled("", "to draft another, delete the adapter, and add --from NAME");
   }
 
-  [[nodiscard]] node::Trial try_file() try {
+  [[nodiscard]] node::AdapterTrial try_file() try {
     const node::Code code = drafted();
     const node::ProgramSubject& subject = program_on_trial(code);
     if (!subject.has_simulator()) return {.summary = "this adapter has no real timers"};
@@ -134,13 +134,13 @@ class Drafting {
   }
 
   // Tries the drafts in turn, and leaves the one that comes closest to an election.
-  node::Trial keep_best_draft() {
-    node::Trial best;
+  node::AdapterTrial keep_best_draft() {
+    node::AdapterTrial best;
     const AdapterDrafts::Draft* kept = nullptr;
     for (const AdapterDrafts::Draft& draft : offer_.drafts) {
       write(draft.text);
-      node::Trial trial = try_file();
-      if (trial.stage == node::Trial::Stage::elected) {
+      node::AdapterTrial trial = try_file();
+      if (trial.stage == node::AdapterTrial::Stage::elected) {
         write(draft.confirmed);
         return trial;
       }

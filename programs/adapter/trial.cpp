@@ -20,7 +20,7 @@ namespace {
 
 using simulation::Message;
 using simulation::Time;
-using Stage = Trial::Stage;
+using Stage = AdapterTrial::Stage;
 
 constexpr std::uint64_t requests_max = 6000;
 constexpr std::uint64_t requests_after_election = 150;
@@ -39,7 +39,7 @@ class TrialRun {
     cluster_.leave_bounds();
   }
 
-  Trial take() try {
+  AdapterTrial take() try {
     driver_->start_all();
     do {
       note_leaders();
@@ -47,7 +47,7 @@ class TrialRun {
     } while (!is_settled() && cluster_.requests < requests_max && !cluster_.fails_each_start() &&
              driver_->advance(Time::max()));
     note_opening();
-    Trial trial = result();
+    AdapterTrial trial = result();
     trial.store = stores::store_addressed_by(opening_);
     trial.words = words_;
     if (trial.stage != Stage::elected && !cluster_.is_over()) describe_nodes(trial.nodes);
@@ -106,7 +106,7 @@ class TrialRun {
            cluster_.requests >= election_->requests + requests_after_election;
   }
 
-  [[nodiscard]] Trial result() const {
+  [[nodiscard]] AdapterTrial result() const {
     const std::string_view link = setup_.is_lease ? "store" : "network";
     const bool is_silent = cluster_.sent() == 0 && setup_.parties() > 1;
     if (cluster_.is_refused)
@@ -244,12 +244,13 @@ std::vector<std::string> last_log_lines(const simulation::Setup& setup,
 }  // namespace
 
 // Nodes with equal timeouts may split the vote for ever if they start together.
-Trial try_election(CheckedProgram& program, const Settings& values, const Deadline& deadline) {
+AdapterTrial try_election(CheckedProgram& program, const Settings& values,
+                          const Deadline& deadline) {
   SCRUTINEER_REQUIRES(program.has_simulation());
   const simulation::Setup setup(program, values, {});
-  Trial trial = TrialRun(setup, deadline, usual_spread, 1).take();
+  AdapterTrial trial = TrialRun(setup, deadline, usual_spread, 1).take();
   if (trial.stage == Stage::no_leader && !setup.is_lease) {
-    Trial second = TrialRun(setup, deadline, 16 * usual_spread, 2).take();
+    AdapterTrial second = TrialRun(setup, deadline, 16 * usual_spread, 2).take();
     if (second.stage > trial.stage) trial = std::move(second);
   }
   if (trial.stage != Stage::not_started && trial.stage <= Stage::no_leader)
@@ -261,7 +262,7 @@ void require_working_draft(CheckedProgram& program, const Settings& values) {
   const Guesses guesses =
       guesses_about(guesses_of(program.command()), {"start", "network", "store", "peers"});
   if (guesses.empty() || !program.has_simulation()) return;
-  const Trial trial = try_election(program, values, program.pool().deadline);
+  const AdapterTrial trial = try_election(program, values, program.pool().deadline);
   if (trial.stage != Stage::silent) return;
   std::vector<std::string> places;
   for (const Guess& one : guesses) places.push_back(one.line());

@@ -11,7 +11,7 @@
 
 namespace scrutineer::node {
 
-struct Trial {
+struct AdapterTrial {
   /// A later stage is closer to an election.
   enum class Stage : std::uint8_t {
     not_started,  // The program does not build, or does not answer in time.
@@ -42,8 +42,8 @@ struct Trial {
 };
 
 /// Throws kit::Refusal. REQUIRES: the program has a simulation.
-[[nodiscard]] Trial try_election(CheckedProgram& program, const Settings& values,
-                                 const Deadline& deadline);
+[[nodiscard]] AdapterTrial try_election(CheckedProgram& program, const Settings& values,
+                                        const Deadline& deadline);
 
 /// Throws kit::Refusal if the adapter still guesses how to start or connect the nodes, and they
 /// never get to send anything. Any finding would then be about the adapter.

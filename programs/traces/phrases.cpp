@@ -42,7 +42,7 @@ std::string ProgramPhrases::message_after(const served::KitTrace& trace, const k
 }
 
 // For a panic this names only the step. `story_of` adds the panic's text.
-Sentences ProgramPhrases::proof(const served::Settings& settings, const scrutineer::Trial& trial,
+Sentences ProgramPhrases::proof(const served::Settings& settings, const Trial& trial,
                                 const WorldPath& path,
                                 const std::vector<std::size_t>& numbers) const {
   if (trial.property().name != no_panic) return Phrases::proof(settings, trial, path, numbers);

@@ -26,7 +26,7 @@ class ProgramPhrases final : public served::Phrases {
                                                  const Path<served::Model>& path) const override;
   [[nodiscard]] std::string message_after(const served::KitTrace& trace, const kit::Protocol& rules,
                                           kit::Value message) const override;
-  [[nodiscard]] Sentences proof(const served::Settings& settings, const scrutineer::Trial& trial,
+  [[nodiscard]] Sentences proof(const served::Settings& settings, const Trial& trial,
                                 const WorldPath& path,
                                 const std::vector<std::size_t>& numbers) const override;
 
