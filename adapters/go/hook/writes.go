@@ -80,7 +80,12 @@ func wrote(target string, values func() Values, isCaptured bool) {
 			meaning, changes = trail.ViewChanges()
 		}
 	})
-	if fact != "" && hasChanged {
+	if fact != "" && program.IsInCallOfOwnLine() {
+		// The field of a dependency, such as a semaphore's count, says nothing at the user's line.
+		if trail.Did(fact + " (" + program.Caller() + ")"); meaning != "" {
+			trail.AddEventHere(meaning, append(changes, trail.ChangesState)...)
+		}
+	} else if fact != "" && hasChanged {
 		trail.Did(fact + " (" + program.Caller() + ")")
 		trail.AddEventHere(fact, append(changes, trail.ChangesState)...)
 	} else if fact != "" {

@@ -97,6 +97,12 @@ func IsBelowOwnLine() bool {
 	return len(lines) > 0 && isOwn(lines[0].File)
 }
 
+// IsInCallOfOwnLine reports whether a dependency runs, which the user's own code has called.
+func IsInCallOfOwnLine() bool {
+	lines := rewrittenLines()
+	return IsBelowOwnLine() && !isOwn(lines[0].File) && lines[0].File != AdapterFile
+}
+
 // IsInPatch reports whether the user's code has come here through a patched client.
 func IsInPatch() bool {
 	frames := stack()

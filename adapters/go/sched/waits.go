@@ -12,6 +12,7 @@ import (
 	"scrutineer/lists"
 	"scrutineer/program"
 	"scrutineer/state"
+	"scrutineer/trail"
 )
 
 // These kinds of waits are sorted by how likely they are to explain a stuck node.
@@ -69,6 +70,30 @@ func Waits() []string {
 		return all[:textsMax]
 	}
 	return all
+}
+
+// WaitNotes returns the waits at the user's own lines, in the form and order of a trace.
+func WaitNotes() (all []trail.SourceEvent) {
+	for kind := forLock; kind < inLibrary; kind++ {
+		for _, g := range live.all {
+			own, what := g.wait()
+			line, isKnown := g.ownLine()
+			if own == kind && what != "" && isKnown {
+				all = append(all,
+					trail.SourceEvent{Text: what, Line: line, Changes: []string{"(waits)"}})
+			}
+		}
+	}
+	return all
+}
+
+// ownLine returns the goroutine's innermost line in the user's own files.
+func (g *Goroutine) ownLine() (_ program.Line, isKnown bool) {
+	site := g.usersSite()
+	if !site.IsInSource() || site.IsInAdapter() || site.IsInPool() || site.IsInDependency() {
+		return program.Line{}, false
+	}
+	return site.Line()
 }
 
 // usersSite returns the goroutine's innermost site in the user's code. It falls back to a site in

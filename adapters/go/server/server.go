@@ -21,6 +21,7 @@ import (
 	"scrutineer/node"
 	"scrutineer/sched"
 	"scrutineer/state"
+	"scrutineer/trail"
 )
 
 // An Adapter holds the arguments of sim.Main.
@@ -169,13 +170,14 @@ func (s *server) answerAsNode(r *request) []byte {
 }
 
 func (s *server) waits() []byte {
-	waits, threads := []string{}, 0
+	waits, threads, notes := []string{}, 0, []trail.SourceEvent{}
 	if s.isNode && node.Intrusion == "" {
 		if s.goBack(); !node.IsOver() {
 			waits = append(sched.Waits(), network.DeadEnds()...)
-			threads = len(sched.Goroutines())
+			threads, notes = len(sched.Goroutines()), append(notes, sched.WaitNotes()...)
 		}
 	}
 	answer := jsonbuf.Member([]byte("{"), "waits", waits)
+	answer = jsonbuf.Member(append(answer, ','), "note", notes)
 	return append(jsonbuf.Positive(answer, "threads", threads), '}')
 }

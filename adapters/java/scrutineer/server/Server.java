@@ -103,7 +103,7 @@ public final class Server {
       case "hello" -> greet(request);
       case "blocks" -> Coverage.blocksOf(request.list("files"));
       case "ran" -> Map.of("ran", Coverage.take());
-      case "waits" -> Map.of("waits", waits());
+      case "waits" -> waits();
       default -> refusal != null ? refusal : step(request);
     };
   }
@@ -119,11 +119,11 @@ public final class Server {
     return Hello.answer(name);
   }
 
-  private List<String> waits() {
+  private Map<String, Object> waits() {
     if (simulation == null) {
       search.goBack();
     }
-    return Ending.isOver() ? List.of() : Waits.all();
+    return Ending.isOver() ? Map.of("waits", List.of()) : Waits.answer();
   }
 
   private Map<String, Object> step(Request request) {

@@ -13,6 +13,7 @@ import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.stream.Stream;
 import scrutineer.clock.Alarm;
 import scrutineer.clock.Alarms;
+import scrutineer.json.Json;
 import scrutineer.jvm.Internals;
 import scrutineer.jvm.Mode;
 import scrutineer.jvm.Slot;
@@ -47,10 +48,17 @@ final class Waits {
   }
 
   /** Answers the request {@code waits}. */
-  static List<String> all() {
+  static Map<String, Object> answer() {
     List<String> lines = new ArrayList<>();
+    List<Map<String, Object>> notes = new ArrayList<>();
     for (Fiber fiber : Scheduler.all()) {
-      String place = Place.suffix(placesOf(fiber));
+      List<Place> places = placesOf(fiber);
+      List<Place> own = Trail.fromProjectOn(places);
+      if (!own.isEmpty()) {
+        notes.add(Trail.noteAt(reasonOf(fiber), own));
+        notes.getLast().put("changes", List.of("(waits)"));
+      }
+      String place = Place.suffix(places);
       lines.add(
           (place.isEmpty() ? fiber.toString() : place.substring(" at ".length()))
               + " "
@@ -61,7 +69,7 @@ final class Waits {
         lines.add(alarm + " is running");
       }
     }
-    return lines.stream().distinct().toList();
+    return Json.object("waits", lines.stream().distinct().toList(), "note", notes);
   }
 
   private static String reasonOf(Fiber fiber) {

@@ -54,7 +54,7 @@ public final class Trail {
     }
   }
 
-  private static List<Place> fromProjectOn(List<Place> places) {
+  public static List<Place> fromProjectOn(List<Place> places) {
     return places.stream().dropWhile(one -> !one.isInProject()).toList();
   }
 

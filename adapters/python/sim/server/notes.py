@@ -151,7 +151,7 @@ class Narrator:
         greenlet.settrace(None)
         self.look()
         if self.lines and not self.events:
-            self.events.append(event_at(self.lines, "the step ends here"))
+            self.events.append(event_at(self.lines, "runs up to here"))
         WireStep.places += users_events(self.events)
         for strand in Scheduler.strands.values():
             if strand.preempted and WireStep.choice:

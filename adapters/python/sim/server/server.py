@@ -157,8 +157,7 @@ class Server(wire.WireServer):
         if request["type"] == "blocks":
             return coverage.blocks(request.get("files", ()))
         if request["type"] == "waits":
-            return {"waits": []} if Incarnation.exit else {"waits": waits.all_waits(),
-                                                           "threads": waits.thread_count()}
+            return {"waits": []} if Incarnation.exit else waits.answer()
         if request["type"] == "ran":
             return {"ran": coverage.take_gathered()}
         is_simulated = "seed" in request if request["type"] == "start" else self.simulation

@@ -20,6 +20,7 @@ from ..standin.event_loop import Loop
 from ..state.frames import read_frame
 from ..state.registry import wrapper_codes
 from ..stores import calls
+from .source_events import event_at, part_of, users_lines
 
 TEXTS_MAX = 6
 FOR_LOCK, FOR_CALL, FOR_OTHERS, FOR_TIMER = range(4)  # A report lists the waits in this order.
@@ -27,15 +28,15 @@ Wait = tuple[int, str]
 Stack = list[FrameType]  # The innermost frame comes first.
 
 
-def all_waits() -> list[str]:
-    found = {(kind, f"{place} {what}") for strand in Scheduler.strands.values()
-             for place, (kind, what) in waits_in(strand) if place}
-    return list(dict.fromkeys(text for _, text in sorted(found)))[:TEXTS_MAX]
-
-
-def thread_count() -> int:
-    """Counts the tasks and timers of event loops too."""
-    return sum(1 for strand in Scheduler.strands.values() for _ in waits_in(strand))
+def answer() -> Json:
+    """Answers the request `waits`. The tasks and timers of event loops count as threads."""
+    found = [one for strand in Scheduler.strands.values() for one in waits_in(strand)]
+    found.sort(key=lambda one: (one[1][0], f"{one[0]} {one[1][1]}"))
+    texts = dict.fromkeys(f"{place} {what}" for place, (_, what), _ in found if place)
+    notes = [event_at(lines, what, ["(waits)"]) for _, (_, what), stack in found
+             if (lines := users_lines((one, one.f_lineno) for one in stack))
+             and part_of(lines[0]["file"]) == "user"]
+    return {"waits": list(texts)[:TEXTS_MAX], "threads": len(found), "note": notes[:TEXTS_MAX]}
 
 
 def spins() -> list[Json]:
@@ -52,18 +53,18 @@ def awaited_lock(stack: Stack) -> threads.Lock | None:
     return lock if lock and stack[3].f_code is not threading.Condition.wait.__code__ else None
 
 
-def waits_in(strand: Strand) -> Iterator[tuple[str, Wait]]:
+def waits_in(strand: Strand) -> Iterator[tuple[str, Wait, Stack]]:
     stack = stack_of_strand(strand)
     loop = owner_in(stack[1:2], Loop.run_round)
     if loop is None:
-        yield place_of_strand(strand), wait_of_strand(strand, stack)
+        yield place_of_strand(strand), wait_of_strand(strand, stack), stack
         return
     for task in loop.tasks:
         if not task.done():
             stack = stack_of_task(task)
-            yield user_line(stack), wait_of_task(stack)
+            yield user_line(stack), wait_of_task(stack), stack
     for alarm in loop.alarms:
-        yield line_of_function(alarm.handle._callback), for_timer(alarm.seconds)
+        yield line_of_function(alarm.handle._callback), for_timer(alarm.seconds), []
 
 
 def stack_of_strand(strand: Strand) -> Stack:

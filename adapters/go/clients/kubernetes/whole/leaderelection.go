@@ -14,15 +14,19 @@ func NewLeaderElector(config LeaderElectionConfig) (*LeaderElector, error) {
 	if work := config.Callbacks.OnStartedLeading; work != nil {
 		config.Callbacks.OnStartedLeading = func(ctx context.Context) { datastore.Lead(ctx, work) }
 	}
-	return real_NewLeaderElector(config)
+	return SimNewElector(config)
 }
 
 // SimNewElector serves controller-runtime, whose runnables show who leads.
 func SimNewElector(config LeaderElectionConfig) (*LeaderElector, error) {
+	if config.RetryPeriod+config.RenewDeadline > config.LeaseDuration {
+		trail.Say("RetryPeriod and RenewDeadline add up to more than LeaseDuration, so client-go " +
+			"gives up only after the Lease has ended. Lower RenewDeadline")
+	}
 	return real_NewLeaderElector(config)
 }
 
 func simNoteRelease() {
-	trail.Say("ReleaseOnCancel makes client-go try to free the Lease, and it does not wait " +
-		"for the leader's work to stop first")
+	trail.Say("ReleaseOnCancel is true, so client-go tries to free the Lease before the " +
+		"leader's work has stopped. Set it to false")
 }
