@@ -1,6 +1,7 @@
 // The timeline as one HTML page that needs nothing from elsewhere: zoom, a list of the lines around
 // a moment, faults and overlaps marked. `page.html` draws it; here are its data.
 #include <algorithm>
+#include <filesystem>
 
 #include <nlohmann/json.hpp>
 
@@ -26,7 +27,7 @@ int role_after(const Fact& fact, int before) {
   }
 }
 
-PageJson lane_json(const ClusterNode& node, Time begin) {
+PageJson lane_json(const ClusterNode& node, Time begin, Time last_win) {
   std::vector<Time> times;
   std::vector<int> roles;
   std::vector<int> kinds;
@@ -50,8 +51,10 @@ PageJson lane_json(const ClusterNode& node, Time begin) {
     files.push_back(fact.place.file);
     lines.push_back(fact.place.line);
   }
-  return {{"name", node.name}, {"times", times}, {"roles", roles}, {"kinds", kinds},
-          {"terms", terms},    {"files", files}, {"lines", lines}};
+  // The same holds for a leader whose log ends before another node wins.
+  if (role == 3 && node.last != no_time && node.last + node.offset < last_win) roles.back() = 4;
+  return {{"name", node.name}, {"offset", node.offset}, {"times", times}, {"roles", roles},
+          {"kinds", kinds},    {"terms", terms},        {"files", files}, {"lines", lines}};
 }
 
 // [lane, time, number of the event] of the lines that show a violation.
@@ -75,7 +78,7 @@ PageJson faults_json(const Audit& audit, const std::vector<std::size_t>& lanes, 
 
 }  // namespace
 
-std::string audit_page(const Audit& audit) {
+std::string audit_page(const Audit& audit, const AuditView& view) {
   Time begin = no_time;
   Time end = no_time;
   std::vector<std::size_t> shown;
@@ -88,11 +91,20 @@ std::string audit_page(const Audit& audit) {
     end = std::max(end, node.last + node.offset);
   }
   if (begin == no_time) begin = end = 0;
+  begin -= begin % 1000;  // The page adds its times to whole milliseconds.
+  Time last_win = begin;
+  for (const Win& win : audit.history.wins) {
+    if (win.time != no_time)
+      last_win = std::max(last_win, win.time + audit.cluster.node(win.node).offset);
+  }
   PageJson lanes = PageJson::array();
-  for (const std::size_t k : shown) lanes.push_back(lane_json(audit.cluster.nodes[k], begin));
+  for (const std::size_t k : shown)
+    lanes.push_back(lane_json(audit.cluster.nodes[k], begin, last_win));
   PageJson files = PageJson::array();
   for (const LogFile& file : audit.logs.files) {
-    files.push_back({{"name", audit.short_path(file)}, {"uri", uri_of(file.path)}});
+    // The page may lie in any folder.
+    const std::string uri = file.path == "-" ? "" : uri_of(std::filesystem::absolute(file.path));
+    files.push_back({{"name", audit.short_path(file)}, {"uri", uri}});
   }
   PageJson overlaps = PageJson::array();
   for (const Overlap& overlap : audit.history.overlaps) {
@@ -105,12 +117,14 @@ std::string audit_page(const Audit& audit) {
                          {"epoch", begin / 1000},
                          {"begin", 0},
                          {"end", end - begin},
+                         {"from", view.from == no_time ? 0 : view.from - begin},
+                         {"to", (view.to == no_time ? end : view.to) - begin},
                          {"kinds", fact_names},
                          {"files", std::move(files)},
                          {"lanes", std::move(lanes)},
                          {"overlaps", std::move(overlaps)},
                          {"faults", faults_json(audit, shown, begin)},
-                         {"report", audit_text(audit, {})}};
+                         {"report", audit_text(audit, {.from = view.from, .to = view.to})}};
   std::string text = data.dump(-1, ' ', false, PageJson::error_handler_t::replace);
   // Within a script element nothing may look like its end.
   for (std::size_t at = text.find('<'); at != std::string::npos; at = text.find('<', at)) {

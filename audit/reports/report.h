@@ -38,7 +38,7 @@ struct AuditView {
 [[nodiscard]] std::string audit_json(const Audit& audit);
 
 /// The timeline as an HTML page.
-[[nodiscard]] std::string audit_page(const Audit& audit);
+[[nodiscard]] std::string audit_page(const Audit& audit, const AuditView& view = {});
 
 /// The events around leaders as a story, for the formats of `traces/formats`.
 [[nodiscard]] Story audit_story(const Audit& audit, const AuditView& view);

@@ -66,8 +66,8 @@ constexpr std::array<AuditOutput, 7> audit_outputs = {{
        return audit::audit_json(audit);
      }},
     {"--html", "write the timeline as a page that you can zoom",
-     [](const audit::Audit& audit, const audit::AuditView&, bool) {
-       return audit::audit_page(audit);
+     [](const audit::Audit& audit, const audit::AuditView& view, bool) {
+       return audit::audit_page(audit, view);
      }},
     {"--svg", "draw the timeline as a picture of at most 150 events", picture<render_svg>},
     {"--mermaid", "write the timeline as a Mermaid sequence diagram", picture<render_mermaid>},
