@@ -14,9 +14,10 @@ target_sources(scrutineer_nodes PRIVATE
   rules/view_fields.cpp rules/vocabulary.cpp
   spot_checks/spot_checks.cpp spot_checks/spot_plan.cpp spot_checks/transition_graph.cpp
   traces/blame.cpp traces/client_story.cpp traces/input_words.cpp traces/lease_story.cpp
+  traces/grants.cpp traces/lease_timeline.cpp traces/old_leader.cpp
   traces/socket_story.cpp traces/tick_story.cpp
   traces/recording.cpp traces/separate_clusters.cpp traces/story.cpp
-  wire/child.cpp wire/json_text.cpp wire/members.cpp wire/overtime.cpp wire/plain_text.cpp
+  wire/child.cpp wire/definitions.cpp wire/json_text.cpp wire/members.cpp wire/overtime.cpp wire/plain_text.cpp
   wire/replies.cpp wire/request.cpp wire/sites.cpp wire/sorted_text.cpp
   wire/spawn.cpp wire/wire.cpp)
 

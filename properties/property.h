@@ -95,4 +95,14 @@ template <class State, class Seen, class Look>
   return result;
 }
 
+/// Whether `state`, or the step to it from `before`, violates the property or is its witness.
+template <class State>
+[[nodiscard]] bool is_decided(const Property<State>& property, const State* before,
+                              const State& state) {
+  if (property.kind == PropertyKind::step_invariant) {
+    return before != nullptr && !property.holds_on_step(*before, state);
+  }
+  return property.holds(state) == (property.kind == PropertyKind::reachable);
+}
+
 }  // namespace scrutineer

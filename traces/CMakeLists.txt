@@ -5,10 +5,10 @@ target_sources(scrutineer_words PRIVATE
   formats/diagram/diagram.cpp formats/diagram/operations.cpp
   formats/diagram/stages.cpp formats/diagram/svg.cpp
   formats/format_list.cpp formats/graph_file.cpp formats/graphviz.cpp formats/html.cpp
-  formats/html_details.cpp
+  formats/html_details.cpp formats/html_timeline.cpp
   formats/itf.cpp formats/markdown.cpp formats/mermaid.cpp formats/notes.cpp formats/shiviz.cpp
   formats/source.cpp formats/table_rows.cpp formats/text.cpp formats/tlc.cpp
-  formats/text/line.cpp formats/text/steps.cpp formats/text/table.cpp
+  formats/text/line.cpp formats/text/steps.cpp formats/text/table.cpp formats/text/timeline.cpp
   json/fields.cpp json/place.cpp
   kit/json.cpp kit/phrases.cpp kit/proof.cpp kit/rulebook.cpp kit/story.cpp kit/uses.cpp
   proofs/elections.cpp proofs/logs.cpp proofs/ready.cpp proofs/timeline.cpp

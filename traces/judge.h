@@ -95,6 +95,17 @@ template <class Model>
   return std::nullopt;
 }
 
+/// Returns the path up to the first step that decides the property, or all of it if none does.
+template <class Model>
+[[nodiscard]] Path<Model> until_decided(const Property<typename Model::State>& property,
+                                        Path<Model> path) {
+  for (std::size_t k = 0; k < path.steps.size(); ++k) {
+    if (is_decided(property, k == 0 ? nullptr : &state_after(path, k - 1), state_after(path, k)))
+      path.steps.resize(k);
+  }
+  return path;
+}
+
 /// Throws TraceRejected unless `path` is a behaviour that proves what is claimed of `property`.
 template <TransitionSystem Model>
 void judge(const Model& model, const Property<typename Model::State>& property,

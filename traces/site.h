@@ -29,6 +29,8 @@ struct Site : SourceLine {
   std::vector<std::string> changes = {};  // members of the view, "(state)", "(disk)", "(network)"
   std::size_t step = 0;
   std::size_t lane = 0;
+  /// These lines of the same file define the script or the statement that the site sends.
+  std::map<std::size_t, std::string> definition = {};
 };
 
 }  // namespace scrutineer

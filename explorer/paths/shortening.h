@@ -40,16 +40,6 @@ struct ShorteningLimits {
   std::uint64_t expansions_max = 20'000'000;
 };
 
-/// Whether `state`, or the step to it from `before`, violates the property or is its witness.
-template <class State>
-[[nodiscard]] bool is_decided(const Property<State>& property, const State* before,
-                              const State& state) {
-  if (property.kind == PropertyKind::step_invariant) {
-    return before != nullptr && !property.holds_on_step(*before, state);
-  }
-  return property.holds(state) == (property.kind == PropertyKind::reachable);
-}
-
 template <class Model>
 struct Shortened {
   /// Its end decides the property, and nothing before it does.

@@ -72,10 +72,18 @@ struct Traffic {
     bool is_greeting = false;
   };
 
+  /// What the store says about the lease after its own step.
+  struct Grant {
+    ServerId holder = no_server;
+    std::int64_t end = 0;  // It counts microseconds, and is 0 if the lease has no known end.
+    bool is_after_write = false;
+  };
+
   std::int64_t microseconds = 0;
   std::string event = {};  // This describes a step at which no packet arrives.
   std::vector<Packet> sent = {};
   std::vector<int> arrived = {}, lost = {};
+  std::optional<Grant> grant = {};
 };
 
 /// One request of a run to a node or to the service, with its answer and notes.
@@ -101,6 +109,8 @@ struct Exchange {
   std::vector<std::string> twists = {};   // A simulated step has these faults, beside its request.
   NodeDetails details = {};
   Traffic traffic = {};
+  /// After the step, threads of a lease's leader wait at these lines of the user's code.
+  std::vector<Site> waiting = {};
 
   [[nodiscard]] std::string text() const { return line.empty() ? request.line() : line; }
 };

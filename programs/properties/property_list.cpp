@@ -146,7 +146,9 @@ const std::vector<PropertyRow> own_rows = {
      .holds = [](const Facts& now) { return !now.has_panic(); }},
     {.name = "election_safety", .harm = Harm::two_leaders, .default_for = DefaultFor::peers,
      .holds = [](const Facts& now) { return now.most_leaders_of_a_term() <= 1; }},
-    {.name = without_terms, .harm = Harm::two_leaders, .default_for = DefaultFor::leases,
+    {.name = without_terms, .sentence = "at most one running node acts as leader at a time",
+     .source = "what a lease is for", .reads = {"role"},
+     .harm = Harm::two_leaders, .default_for = DefaultFor::leases,
      .holds = [](const Facts& now) {
        const auto leaders = raft::count_leaders(now);
        return leaders == 0 || (leaders == 1 && now.store(late_write) == 0);

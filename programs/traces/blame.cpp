@@ -126,11 +126,20 @@ void add_sites(Story& story, const Run& run, Blamed finding) {
       story.moments.at(one.step).site = placed(best_site(one, {}), one, story);
   }
   if (finding == Blamed::nothing) return;
-  std::optional<Site>& site = story.explanation.site = blamed_site(story, run);
+  std::optional<Site>& site = story.explanation.site;
+  if (site) return;
+  site = blamed_site(story, run);
   if (finding == Blamed::recovery && site && is_in_library(*site)) {
     if (std::optional<Site> own = last_own_site(story, run)) site = std::move(own);
   }
-  if (site) story.moments[site->step].site = site;
+  if (!site) return;
+  story.moments[site->step].site = site;
+  // The line that acts on a reply has often sent the statement too.
+  for (const Exchange& one : run) {
+    for (const Site& other : one.sites) {
+      if (other.is_at(*site) && site->definition.empty()) site->definition = other.definition;
+    }
+  }
 }
 
 }  // namespace scrutineer::node

@@ -16,7 +16,7 @@ namespace scrutineer::node {
 enum class Blamed : std::uint8_t { nothing, violation, recovery };
 
 /// Gives each step of the story its source line. With a finding, it also sets the line that the
-/// explanation blames, so the explanation must be final.
+/// explanation blames, unless the explanation has one. So the explanation must be final.
 void add_sites(Story& story, const Run& run, Blamed finding);
 
 }  // namespace scrutineer::node

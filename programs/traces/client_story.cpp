@@ -35,8 +35,9 @@ struct TracedOperation {
 
 class ClientStory {
  public:
-  ClientStory(Story& story, const served::KitTrace& trace, const Rules& rules, const Run& run)
-      : story_(story), trace_(trace), rules_(rules), run_(run) {}
+  ClientStory(Story& story, const served::KitTrace& trace, const Rules& rules, const Run& run,
+              bool is_loss)
+      : story_(story), trace_(trace), rules_(rules), run_(run), is_loss_(is_loss) {}
 
   void describe() {
     for (std::size_t k = 1; k <= trace_.path.steps.size(); ++k) follow(k);
@@ -171,7 +172,11 @@ class ClientStory {
   Sentences proof_of(TracedOperation& read) {
     Sentences proof;
     TracedOperation* const newer = newer_than(read);
-    cite_.blame({.step = read.served, .member = changes_client, .server = read.node});
+    // A read can only return what is there, so a lost write was acknowledged too early.
+    const TracedOperation* const put = newer == nullptr ? nullptr : put_of(newer->value);
+    const TracedOperation& blamed =
+        is_loss_ && put != nullptr && put->has_succeeded() ? *put : read;
+    cite_.blame({.step = blamed.served, .member = changes_client, .server = blamed.node});
     if (newer == nullptr) {
       proof.push_back(cite_.sentence(end_text(read) + "."));
       if (read.value.empty() || put_of(read.value) != nullptr) return proof;
@@ -202,6 +207,7 @@ class ClientStory {
   const served::KitTrace& trace_;
   const Rules& rules_;
   const Run& run_;
+  const bool is_loss_;
   std::vector<TracedOperation> all_;
   Citations cite_;
 };
@@ -209,8 +215,12 @@ class ClientStory {
 }  // namespace
 
 void add_client_story(Story& story, const served::KitTrace& trace, const Rules& rules,
-                      const Run& run) {
-  ClientStory(story, trace, rules, run).describe();
+                      const Run& run, const std::optional<SimulatedRun>& simulated) {
+  const bool is_loss = trace.property == no_lost_write ||
+                       (simulated && std::ranges::any_of(simulated->conclusions, [](auto& one) {
+                          return one.starts_with(words_of_loss);
+                        }));
+  ClientStory(story, trace, rules, run, is_loss).describe();
 }
 
 }  // namespace scrutineer::node

@@ -8,7 +8,10 @@
 #include <fmt/ranges.h>
 #include <nlohmann/json.hpp>
 
+#include "model/user_text.h"
 #include "programs/properties/view_properties.h"
+#include "programs/traces/blame.h"
+#include "programs/traces/lease_timeline.h"
 #include "programs/wire/sites.h"
 #include "properties/ready_premises.h"
 #include "traces/kit/phrases.h"
@@ -45,21 +48,39 @@ class LeaseExplainer {
     for (std::size_t k = 1; k <= last_; ++k) describe_changes(k);
     const std::string_view property = run_.trace.property;
     Sentences& proof = story_.explanation.proof;
-    if (proof.empty() || last_ == 0) return;
+    const bool is_violated = std::ranges::any_of(story_.moments, [](const Moment& one) {
+      return !one.properties.empty() && one.properties[0] == Standing::violated;
+    });
+    if ((proof.empty() && !is_violated) || last_ == 0) return;
+    const Grants grants(run_);
+    const std::optional<OldLeader> old =
+        property == without_terms ? old_leader_of(run_, grants) : std::nullopt;
     if (property == without_terms || property == handover) proof = tenures_proof();
     if (property == single_session_leader) proof = sessions_proof();
     if (property == fencing) proof = writes_proof();
-    proof.push_back(needs(cite_));
+    if (old && old->blamed) story_.explanation.site = old->blamed;
+    // The timeline's events say all that the proof of an overlap has said so far.
+    const auto known = old ? std::ssize(proof) : 0;
+    for (const std::string& text :
+         run_.simulated ? run_.simulated->conclusions : std::vector<std::string>()) {
+      if (std::ranges::count(proof, text, &Sentence::text) == 0)
+        proof.push_back({printable(text), {}});
+    }
+    if (run_.has_ticks) proof.push_back(needs(cite_));
     if (property == without_terms) add_overlap_by_design(proof);
+    // The other questions about liveness have their own explanation, which needs the steps.
+    const bool is_of_search = run_.trace.sequel && !run_.trace.sequel->setback;
+    if (is_violated && !is_of_search && story_.has_sites && rules_.environment().has_service() &&
+        rules_.environment().has_time())
+      story_.timeline = timeline_of(run_, grants, old, {proof.begin() + known, proof.end()});
+    if (!run_.has_ticks) proof.push_back(needs(cite_));
   }
 
  private:
   using Call = StoryCall;
 
   [[nodiscard]] const kit::World& world(std::size_t k) const { return run_.world(k); }
-  [[nodiscard]] bool leads(std::size_t k, ServerId i) const {
-    return rules_.leads(world(k).node[at(i)]);
-  }
+  [[nodiscard]] bool leads(std::size_t k, ServerId i) const { return run_.leads(k, i); }
   [[nodiscard]] std::size_t store_lane() const { return run_.store_lane(); }
   [[nodiscard]] std::span<const kit::FieldPlace> fields_of(std::size_t lane) const {
     return fields_in(run_, lane);
@@ -99,15 +120,6 @@ class LeaseExplainer {
   std::string when(std::size_t k) {
     if (k == 0 || !rules_.environment().has_time()) return cite_.step(k);
     return fmt::format("{} ({})", run_.time_at(k), cite_.step(k));
-  }
-
-  // Returns the call that the store serves at this step, or whose reply arrives, or null if there
-  // is none.
-  [[nodiscard]] const Call* call_behind(std::size_t k) const {
-    const auto call = std::ranges::find_if(calls_, [&](const Call& one) {
-      return one.served == k || (one.ended == k && one.is_answered);
-    });
-    return k == 0 || call == calls_.end() ? nullptr : &*call;
   }
 
   [[nodiscard]] Culprit sending_of(const Call& call) const {
@@ -152,14 +164,14 @@ class LeaseExplainer {
   // step at which each node began to lead.
   Culprit culprit_among(const std::map<ServerId, std::size_t>& began, Sentences& proof) {
     const auto granted = [&](const auto& one) {
-      const Call* const call = call_behind(one.second);
+      const Call* const call = run_.call_behind(one.second);
       return call != nullptr ? call->served : one.second;
     };
     const auto [first, second] = std::ranges::minmax_element(began, {}, granted);
     const Call* release = nullptr;
     for (std::size_t k = granted(*first) + 1; k <= last_; ++k) {
       if (!changes_store(k)) continue;
-      const Call* const call = call_behind(k);
+      const Call* const call = run_.call_behind(k);
       if (call != nullptr && call->node == first->first) {
         release = frees_lease(k, granted(*first)) ? call : nullptr;
       } else if (release != nullptr) {
@@ -180,7 +192,7 @@ class LeaseExplainer {
 
   // Returns a text such as "on Take, which n1 had sent at 0 s (step 1)".
   std::string cause_of(std::size_t k) {
-    const Call* const call = call_behind(k);
+    const Call* const call = run_.call_behind(k);
     if (call == nullptr && run_.passes_time[k]) return "as time passed";
     if (call == nullptr) {
       const std::string& action = story_.moments[k].action;
@@ -263,7 +275,7 @@ class LeaseExplainer {
   }
 
   Sentences sessions_proof() {
-    const Call* const call = call_behind(last_);
+    const Call* const call = run_.call_behind(last_);
     for (ServerId i = 1; i <= rules_.servers() && call != nullptr; ++i) {
       if (!leads(last_, i) || !has_session(last_ - 1, i) || has_session(last_, i)) continue;
       cite_.blame(sending_of(*call));
@@ -305,7 +317,8 @@ class LeaseExplainer {
     Sentences proof;
     for (std::size_t k = last_; k > 0 && proof.size() < 2; --k) {
       if (term_at(k) == term_at(k - 1)) continue;
-      if (proof.empty() && call_behind(k) != nullptr) cite_.blame(sending_of(*call_behind(k)));
+      if (proof.empty() && run_.call_behind(k) != nullptr)
+        cite_.blame(sending_of(*run_.call_behind(k)));
       const std::string time = when(k);
       proof.insert(
           proof.begin(),
@@ -328,6 +341,32 @@ class LeaseExplainer {
 std::string LeaseRun::time_at(std::size_t k) const {
   return has_ticks ? rules.environment().time_text(times[k])
                    : fmt::format("{:g} s", static_cast<double>(times[k]) / 1000);
+}
+
+double LeaseRun::seconds_at(std::size_t k) const {
+  return static_cast<double>(times[std::min(k, last())]) *
+         (has_ticks ? rules.environment().tick_seconds() : 0.001);
+}
+
+const StoryCall* LeaseRun::call_behind(std::size_t k) const {
+  const auto call = std::ranges::find_if(calls, [&](const StoryCall& one) {
+    return one.served == k || (one.ended == k && one.is_answered);
+  });
+  return k == 0 || call == calls.end() ? nullptr : &*call;
+}
+
+std::optional<Site> LeaseRun::site_at(std::size_t k, ServerId i, const std::string& member) const {
+  for (const Exchange& one : exchanges) {
+    if (one.step != k || one.server != i || one.sites.empty()) continue;
+    Site site = best_site(one.sites, {k, member});
+    std::tie(site.step, site.lane) = std::pair(k, at(i) - 1);
+    return site;
+  }
+  return std::nullopt;
+}
+
+std::optional<Site> LeaseRun::sending_of(const StoryCall& call) const {
+  return site_at(story.transits[call.request].sent, call.node, changes_network);
 }
 
 bool LeaseRun::only_counts_down(std::size_t k) const {

@@ -97,6 +97,8 @@ json traffic_json(const Traffic& traffic) {
     all["sent"].push_back({one.number, one.node, one.label, one.request, one.is_greeting});
   if (!traffic.arrived.empty()) all["arrived"] = traffic.arrived;
   if (!traffic.lost.empty()) all["lost"] = traffic.lost;
+  if (const auto& grant = traffic.grant)
+    all["grant"] = {int{grant->holder}, grant->end, grant->is_after_write};
   return all;
 }
 
@@ -108,6 +110,8 @@ Traffic traffic_in(const json& all, int servers) {
   }
   traffic.arrived = all.value("arrived", traffic.arrived);
   traffic.lost = all.value("lost", traffic.lost);
+  if (const auto grant = all.find("grant"); grant != all.end())
+    traffic.grant = {JsonPlace(*grant).element(0).integer(0, servers), grant->at(1), grant->at(2)};
   return traffic;
 }
 
@@ -171,26 +175,6 @@ void add_fields(Run& run, const Dialect& dialect, StateForm form) {
   }
 }
 
-// Takes one node after the other through its steps again, and asks `waits` after each step.
-void add_waits(Run& run, ProcessPool& pool, const Program& program) try {
-  std::unique_ptr<Process> process = pool.take(program.hello);
-  for (ServerId i = 1; i <= program.dialect.servers; ++i) {
-    for (Exchange& one : run) {
-      if (one.server != i || !leaves_node_running(one)) continue;
-      const Process::Response response = pool.ask_steps(
-          *process, one.text() + "\n{\"type\":\"waits\"}\n", 2, ProcessPool::Purpose::replay);
-      if (!response.end.empty() || response.lines.size() != 2) return;
-      one.details.waits = node_details_in(object_in(response.lines[1])).waits;
-    }
-  }
-  // The process sends each state only once after a hello, and the cache has not seen these answers.
-  process->greeting.clear();
-  pool.give_back(std::move(process));
-} catch (const kit::Refusal&) {
-  // The trace is valid without its waits, so neither an error nor a limit may cost a finding.
-} catch (const WorkStopped&) {
-}
-
 Run detailed_run(CheckedProgram& checked, const served::Settings& settings,
                  const Path<served::Model>& path) {
   static const std::map<std::string_view, StateForm> forms = {
@@ -202,11 +186,34 @@ Run detailed_run(CheckedProgram& checked, const served::Settings& settings,
   const Program& program = rules->program();
   if (const auto form = forms.find(checked.command().code.language); form != forms.end())
     add_fields(run, program.dialect, form->second);
-  if (checked.reports_waits()) add_waits(run, checked.pool(), program);
+  add_waits(run, checked, program);
   return run;
 }
 
 }  // namespace
+
+void add_waits(Run& run, const CheckedProgram& checked, const Program& program) try {
+  if (!checked.is_live() || !checked.reports_waits()) return;
+  ProcessPool& pool = checked.pool();
+  std::unique_ptr<Process> process = pool.take(program.hello);
+  for (ServerId i = 1; i <= program.dialect.servers; ++i) {
+    for (Exchange& one : run) {
+      if (one.server != i || !leaves_node_running(one)) continue;
+      const Process::Response response = pool.ask_steps(
+          *process, one.text() + "\n{\"type\":\"waits\"}\n", 2, ProcessPool::Purpose::replay);
+      if (!response.end.empty() || response.lines.size() != 2) return;
+      one.details.waits = node_details_in(object_in(response.lines[1])).waits;
+      if (checked.environment().has_service())
+        one.waiting = sites_in({.text = response.lines[1]}, 0, checked.command().folder);
+    }
+  }
+  // The process sends each state only once after a hello, and the cache has not seen these answers.
+  process->greeting.clear();
+  pool.give_back(std::move(process));
+} catch (const kit::Refusal&) {
+  // The trace is valid without its waits, so neither an error nor a limit may cost a finding.
+} catch (const WorkStopped&) {
+}
 
 void load_answers(Program& program, Run& run, const std::vector<std::string>& answers) {
   std::array<const Transition*, servers_max + 1> last{};
@@ -270,6 +277,7 @@ nlohmann::ordered_json recording_json(CheckedProgram& program, const served::Set
     if (!one.pause.empty()) entry["pause"] = one.pause;
     if (!one.changes.empty()) entry["changes"] = one.changes;
     if (!one.sites.empty()) entry["places"] = sites_json(one.sites, sources);
+    if (!one.waiting.empty()) entry["waiting"] = sites_json(one.waiting, sources);
     if (!one.reasons.empty()) entry["why"] = one.reasons;
     if (!one.twists.empty()) entry["faults"] = one.twists;
     if (program.simulated_run() && program.environment().has_sockets)
@@ -329,7 +337,8 @@ std::shared_ptr<CheckedProgram> recorded_program(const json& document, std::stri
              recorded_sites(one.value("places", json()), sources),
              one.value("why", std::vector<std::string>()),
              one.value("faults", std::vector<std::string>()), node_details_in(one),
-             traffic_in(one.value("traffic", json::object()), servers)});
+             traffic_in(one.value("traffic", json::object()), servers),
+             recorded_sites(one.value("waiting", json()), sources)});
         answers.push_back(text_of_json(one.at("answer")));
       }
       load_answers(*program, run, answers);

@@ -19,6 +19,10 @@ namespace scrutineer::node {
 [[nodiscard]] Run run_of(CheckedProgram& program, const served::Settings& settings,
                          const Path<served::Model>& path);
 
+/// Takes one node after the other through its steps again, and notes where its threads wait after
+/// each. A recorded run already has that.
+void add_waits(Run& run, const CheckedProgram& checked, const Program& program);
+
 /// Returns the first step that needs a node to pause, or 0 if there is none.
 [[nodiscard]] std::size_t first_pause(const Run& run);
 

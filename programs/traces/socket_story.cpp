@@ -15,10 +15,10 @@ namespace {
 
 class SocketStory {
  public:
-  SocketStory(Story& story, const served::KitTrace& trace, const Rules& rules, const Run& run)
-      : lease_{.story = story, .trace = trace, .rules = rules, .has_ticks = false}, run_(run) {}
+  explicit SocketStory(LeaseRun& lease) : lease_(lease) {}
 
   void describe(const SimulatedRun& simulated) {
+    lease_.has_ticks = false;
     lease_.times.resize(lease_.last() + 1);
     lease_.passes_time.resize(lease_.last() + 1);
     auto one = run_.begin();
@@ -36,11 +36,6 @@ class SocketStory {
       return Sentence{printable(fmt::format("A simulation has found this run. It has {}.", faults)),
                       {}};
     });
-    Sentences& proof = story_.explanation.proof;
-    for (const std::string& text : simulated.conclusions) {
-      if (!proof.empty() && std::ranges::count(proof, text, &Sentence::text) == 0)
-        proof.insert(proof.end() - 1, {printable(text), {}});
-    }
   }
 
  private:
@@ -71,6 +66,7 @@ class SocketStory {
     moment.event = moment.is_fault        ? printable(traffic.event)
                    : !moment.lost.empty() ? "never gets " + story_.transits[moment.lost[0]].label
                                           : "time passes";
+    if (moment.is_fault) lease_.faults.emplace(k, moment.event);
     moment.action = moment.delivered.empty() ? moment.event : "serves";
     lease_.show_lines(k, one.note);
   }
@@ -163,8 +159,8 @@ class SocketStory {
     }
   }
 
-  LeaseRun lease_;
-  const Run& run_;
+  LeaseRun& lease_;
+  const Run& run_ = lease_.exchanges;
   Story& story_ = lease_.story;
   std::map<int, std::size_t>
       calls_;                      // The number of a request maps to its index in the run's calls.
@@ -174,9 +170,6 @@ class SocketStory {
 
 }  // namespace
 
-void add_socket_story(Story& story, const served::KitTrace& trace, const Rules& rules,
-                      const Run& run, const SimulatedRun& simulated) {
-  SocketStory(story, trace, rules, run).describe(simulated);
-}
+void add_socket_story(LeaseRun& run) { SocketStory(run).describe(run.simulated.value()); }
 
 }  // namespace scrutineer::node

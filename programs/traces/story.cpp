@@ -215,10 +215,13 @@ Dialect recorded_dialect(const Dialect& live) {
 }  // namespace
 
 Story story_of(CheckedProgram& checked, served::KitTrace trace) {
-  const Run run = run_of(checked, trace.settings, trace.path);
+  Run run = run_of(checked, trace.settings, trace.path);
+  const std::optional<SimulatedRun>& simulated = checked.simulated_run();
   const auto own_rules = checked.rules_of(trace.settings.rules->extent());
   const Rules& rules = *own_rules;
   const Dialect& dialect = rules.program().dialect;
+  if (trace.property == without_terms && dialect.environment.has_service())
+    add_waits(run, checked, rules.program());
   const auto program = std::make_shared<Program>(nullptr, "", recorded_dialect(dialect));
   std::vector<std::string> answers;
   std::set<std::uint64_t> bodies;
@@ -232,7 +235,9 @@ Story story_of(CheckedProgram& checked, served::KitTrace trace) {
   trace.settings.rules = story_rules;
   trace.settings.machine =
       std::make_shared<const kit::Machine>(trace.settings.rules, trace.settings.machine->bounds());
-  Story story = tell_explained(trace);
+  Story story = simulated && dialect.environment.has_sockets && trace.property == without_terms
+                    ? tell(trace)  // It goes on after its violation, and gets a proof of its own.
+                    : tell_explained(trace);
   for (std::string* key : {&story.key, &story.brief_key}) {
     if (rules.words().has("log")) *key += "; 1:x an entry of term 1 with the value x";
   }
@@ -242,14 +247,12 @@ Story story_of(CheckedProgram& checked, served::KitTrace trace) {
   const bool says_needs = checked.reports_pauses() ||
                           rules.words().choices != kit::ByStepVariant<Choices>() ||
                           trace.settings.machine->bounds().has_budget(kit::signal_budget);
-  const std::optional<SimulatedRun>& simulated = checked.simulated_run();
   if (simulated) story.bounds = fmt::format("servers {}; a simulated run", dialect.servers);
-  if (rules.clients() != nullptr) add_client_story(story, trace, *story_rules, run);
+  if (rules.clients() != nullptr) add_client_story(story, trace, *story_rules, run, simulated);
   add_conclusions(checked, trace.property, story.explanation.proof);
-  if (simulated && dialect.environment.has_sockets) {
-    add_socket_story(story, trace, *story_rules, run, *simulated);
-  } else if (dialect.environment != Environment{}) {
-    add_tick_story(story, trace, *story_rules, run);
+  if (dialect.environment != Environment{}) {
+    LeaseRun lease{story, trace, *story_rules, run, simulated};
+    simulated&& dialect.environment.has_sockets ? add_socket_story(lease) : add_tick_story(lease);
   } else if (simulated) {
     if (!story.explanation.proof.empty())
       story.explanation.proof.push_back(needs_sentence(*simulated));

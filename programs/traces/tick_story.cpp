@@ -14,8 +14,7 @@ namespace {
 
 class TickStory {
  public:
-  TickStory(Story& story, const served::KitTrace& trace, const Rules& rules, const Run& run)
-      : lease_{story, trace, rules}, run_(run) {}
+  explicit TickStory(LeaseRun& lease) : lease_(lease) {}
 
   void describe() {
     for (std::size_t k = 0; k <= last_; ++k) {
@@ -76,6 +75,8 @@ class TickStory {
       std::tie(call.ended, call.is_answered) = std::pair(k, true);
     }
     if (meaning_at(k) != nullptr && meaning_at(k)->is_at_service()) moment.actor = store_lane();
+    if (is(Meaning::Step::drop, k))
+      moment.event = fmt::format("a call that n{} has given up is lost", action(k).server);
     for (Call& call : calls_)
       call.held_ticks += is_tick(k) && call.held_since > 0 && !call.ended ? 1U : 0U;
     for (const Exchange& one : run_) {
@@ -138,6 +139,7 @@ class TickStory {
           fmt::format(fmt::runtime(is(Meaning::Step::cut, k) ? "a connection of n{} breaks"
                                                              : "a connection of n{} has ended"),
                       action(k).server);
+      if (is(Meaning::Step::cut, k)) lease_.faults.emplace(k, moment.event);
     }
     lease_.show_lines(k, note);
   }
@@ -181,7 +183,10 @@ class TickStory {
     moment.event = "time passes to " + lease_.time_at(k);
     for (ServerId i = 1; i <= rules_.servers(); ++i) {
       if (action(k).chosen.contains(i)) moment.event += fmt::format(", n{}'s clock stalls", i);
+      if (action(k).chosen.contains(i) && !(is_tick(k - 1) && action(k - 1).chosen.contains(i)))
+        lease_.faults.emplace(k - 1, fmt::format("the clock of n{} stands still", i));
       if (!is_paused(k, i) || is_paused(k - 1, i)) continue;
+      lease_.faults.emplace(k - 1, fmt::format("n{} pauses", i));
       moment.twists.push_back(fmt::format("n{} pauses", i));
       moment.remarks.push_back(
           fmt::format("n{} pauses, although {} is due", i,
@@ -247,8 +252,8 @@ class TickStory {
                     parts.empty() ? "no slow call, pause, drift or failure" : listed(parts)));
   }
 
-  LeaseRun lease_;
-  const Run& run_;
+  LeaseRun& lease_;
+  const Run& run_ = lease_.exchanges;
   Story& story_ = lease_.story;
   const Rules& rules_ = lease_.rules;
   const kit::Machine& machine_ = *lease_.trace.settings.machine;
@@ -260,9 +265,6 @@ class TickStory {
 
 }  // namespace
 
-void add_tick_story(Story& story, const served::KitTrace& trace, const Rules& rules,
-                    const Run& run) {
-  TickStory(story, trace, rules, run).describe();
-}
+void add_tick_story(LeaseRun& run) { TickStory(run).describe(); }
 
 }  // namespace scrutineer::node

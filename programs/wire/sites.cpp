@@ -11,6 +11,7 @@
 
 #include "model/function_ref.h"
 #include "model/user_text.h"
+#include "programs/wire/definitions.h"
 #include "programs/wire/plain_text.h"
 #include "traces/text/paths.h"
 
@@ -65,6 +66,10 @@ std::vector<Site> sites_of_notes(const json& notes) {
       if (call && site.callers.size() < callers_max) site.callers.push_back(*call);
     }
     for (const json& name : one.value("changes", json())) site.changes.push_back(short_text(name));
+    for (const json& row : one.value("definition", json())) {
+      if (row.is_array() && row.size() == 2 && row[0].is_number_unsigned())
+        site.definition[row[0]] = short_text(row[1]);
+    }
   }
   return sites;
 }
@@ -77,7 +82,8 @@ std::vector<Site> without_middles(std::vector<Site> all) {
   std::vector<Site> kept;
   for (Site& one : all) {
     const auto [first, last] = ends[one.changes];
-    if (&one == first || &one == last) kept.push_back(std::move(one));
+    const bool is_wait = std::ranges::count(one.changes, "(waits)") > 0;
+    if (&one == first || &one == last || is_wait) kept.push_back(std::move(one));
   }
   return kept;
 }
@@ -89,16 +95,47 @@ void for_each_line(std::vector<Site>& sites, FunctionRef<void(SourceLine&)> visi
   }
 }
 
-void read_excerpt(SourceLine& one) {
+std::vector<std::string> lines_of_file(const std::string& path) {
+  std::vector<std::string> lines;
   std::error_code error;
   // Reading a pipe could block for ever.
-  if (!std::filesystem::is_regular_file(one.file, error)) return;
-  std::ifstream file(one.file);
-  std::string text;
-  for (std::size_t k = 1; k <= one.line + lines_after && std::getline(file, text); ++k) {
-    if (k + lines_before >= one.line) one.excerpt[k] = short_text(text);
-  }
+  if (!std::filesystem::is_regular_file(path, error)) return lines;
+  std::ifstream file(path);
+  for (std::string text; std::getline(file, text);) lines.push_back(std::move(text));
+  return lines;
+}
+
+// Both numbers count from 0, and `end` may lie beyond the file.
+std::map<std::size_t, std::string> numbered(std::span<const std::string> lines, std::size_t begin,
+                                            std::size_t end) {
+  std::map<std::size_t, std::string> all;
+  for (std::size_t k = begin; k < std::min(end, lines.size()); ++k)
+    all[k + 1] = short_text(lines[k]);
+  return all;
+}
+
+void read_excerpt(SourceLine& one) {
+  one.excerpt = numbered(lines_of_file(one.file), one.line - std::min(one.line, lines_before + 1),
+                         one.line + lines_after);
   if (!one.excerpt.contains(one.line)) one.excerpt.clear();
+}
+
+void read_definition(Site& site) {
+  if (site.excerpt.empty() || std::ranges::count(site.changes, changes_network) == 0) return;
+  const std::vector<std::string> lines = lines_of_file(site.file);
+  if (site.line > lines.size()) return;
+  const auto [begin, end] = definition_of(lines, site.line - 1);
+  site.definition = numbered(lines, begin, end);
+}
+
+// A library in a jar has no source, so the user's call of it says more.
+void prefer_readable_caller(Site& site) {
+  const auto caller = std::ranges::find_if(site.callers, [](const SourceLine& one) {
+    return !one.excerpt.empty() && !one.file.ends_with("ScrutineerAdapter.java");
+  });
+  if (!site.excerpt.empty() || caller == site.callers.end()) return;
+  static_cast<SourceLine&>(site) = *caller;
+  site.callers.erase(site.callers.begin(), caller + 1);
 }
 
 json source_line_json(const SourceLine& one, json& sources) {
@@ -121,6 +158,10 @@ std::vector<Site> sites_in(const Answer& answer, std::size_t crash_point,
     one.file = path_from_here(std::filesystem::path(folder) / one.file);
     read_excerpt(one);
   });
+  for (Site& one : sites) {
+    prefer_readable_caller(one);
+    read_definition(one);
+  }
   return sites;
 }
 
@@ -144,6 +185,7 @@ json sites_json(const std::vector<Site>& sites, json& sources) {
         .update({{"text", site.source_event},
                  {"changes", site.changes},
                  {"callers", std::move(callers)}});
+    if (!site.definition.empty()) all.back()["definition"] = site.definition;
   }
   return all;
 }

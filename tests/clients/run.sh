@@ -37,7 +37,7 @@ case $3 in
   raft) pinned=$here/../../examples/go/kv ;;
   museum) pinned=$here/kubernetes ;;
   operator) pinned=$here/../../examples/go/operator ;;
-  grpc) pinned=$here/grpc ;;
+  grpc | worker) pinned=$here/$3 ;;
   postgres*) pinned=$here/postgres ;;
   zookeeper*) pinned=$here/zookeeper ;;
 esac

@@ -9,7 +9,7 @@ here=$(CDPATH='' cd -- "$(dirname -- "$0")" && pwd)
 . "$here/../skipping.sh"
 need_tools go
 case $3 in
-  estimates | gates | operations | redis | simulation | stops | stores | verdicts | work)
+  estimates | gates | operations | redis | screens | simulation | stops | stores | verdicts | work)
     need_tools redis-server && need_python redis
     ;;
   python_option) need_tools redis-server && need_python redis loguru structlog ;;
@@ -29,8 +29,7 @@ case $3 in
     need_tools cc setpriv && need_python sqlalchemy psycopg2
     "$here/../../adapters/java/run" jdk >/dev/null || need_tools "JDK 25"
     ;;
-  page) need_tools chromium && need_python ;;
-  source) need_tools chromium redis-server && need_python redis ;;
+  page | source) need_tools chromium redis-server && need_python redis ;;
   docker) need_package python3-venv ;;
   workflow) need_tools git cpack shellcheck && need_python yaml ;;
   *) need_python ;;

@@ -39,6 +39,12 @@ def run(*words, cwd=ROOT, **variables):
                           stderr=subprocess.STDOUT, check=False)
 
 
+def last_screen(done):
+    """Returns the finished process with only the last 40 lines of its output."""
+    done.stdout = "\n".join(done.stdout.splitlines()[-40:])
+    return done
+
+
 def result_of(*words, cwd=ROOT, **variables):
     """Returns what `--json` writes."""
     done = subprocess.run([os.environ["SCRUTINEER"], *map(str, words), "--json", "-"], cwd=cwd,

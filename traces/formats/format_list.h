@@ -55,6 +55,10 @@ struct RenderOptions {
   [[nodiscard]] bool is_brief(const Story& story) const {
     return story.has_sites && !is_full && lanes.empty() && !story.loop;
   }
+  /// A reader who asks for a range gets the steps.
+  [[nodiscard]] bool shows_timeline(const Story& story) const {
+    return story.timeline && is_brief(story) && from == 0 && !to;
+  }
   [[nodiscard]] std::size_t first(const Story& story) const { return std::min(from, last(story)); }
   [[nodiscard]] std::size_t last(const Story& story) const {
     return std::min(to.value_or(story.length()), story.length());

@@ -386,7 +386,8 @@ std::string why(const Story& story, const std::string& page) {
 }
 
 std::string finding(const Story& story, const std::string& page) {
-  return fmt::format("<div class=\"finding\">\n{}{}</div>\n", why(story, page),
+  return fmt::format("<div class=\"finding\">\n{}{}</div>\n",
+                     story.timeline ? timeline(story, page) : why(story, page),
                      source_block(story, story.explanation.site));
 }
 

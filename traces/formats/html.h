@@ -16,7 +16,11 @@ namespace scrutineer::html {
 /// for this one.
 [[nodiscard]] std::string why(const Story& story, const std::string& page = "");
 
-/// `why`, and beside it the source of the blamed step. `finding_style()` has its rules.
+/// The chart and the events of a lease. REQUIRES: the story has a timeline.
+[[nodiscard]] std::string timeline(const Story& story, const std::string& page);
+
+/// `timeline` or `why`, and beside it the source of the blamed step. `finding_style()` has its
+/// rules.
 [[nodiscard]] std::string finding(const Story& story, const std::string& page = "");
 
 /// The story for a page's diagram. The notes of real code are too long for its narrow column.

@@ -347,9 +347,10 @@ bool is_needed(const Story& story, std::size_t moment) {
 
 std::string verdict_words(const Story& story) {
   if (!story.headline.empty()) return story.headline;
-  const Standing last = story.moments.back().properties.empty()
-                            ? Standing::holds
-                            : story.moments.back().properties[0];
+  // The run of a timeline goes on until the overlap has ended.
+  const Moment& moment =
+      story.moments[story.timeline ? decisive_moment(story).value_or(0) : story.length()];
+  const Standing last = moment.properties.empty() ? Standing::holds : moment.properties[0];
   const std::string steps = steps_text(story.length() - story.losses, story.losses);
   switch (last) {
     case Standing::violated: return fmt::format("{} is violated in {}", story.property, steps);

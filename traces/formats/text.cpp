@@ -11,6 +11,7 @@
 #include "traces/formats/text/line.h"
 #include "traces/formats/text/steps.h"
 #include "traces/formats/text/table.h"
+#include "traces/formats/text/timeline.h"
 
 namespace scrutineer {
 namespace {
@@ -73,7 +74,8 @@ void add_proof(Text& text, const Explanation& explanation, bool is_brief) {
 void add_source(Text& text, const Story& story, const RenderOptions& options) {
   if (!story.explanation.site) return;
   text.blank();
-  for (const Listing& listing : listings_of(story, *story.explanation.site)) {
+  for (const Listing& listing :
+       listings_of(story, *story.explanation.site, options.shows_timeline(story))) {
     text.paragraph(listing.heading, 0, 4, Ink::strong);
     for (const Listing::Row& row : listing.rows) {
       TextLine line;
@@ -115,6 +117,18 @@ void add_outlook(Text& text, const Story& story) {
   }
 }
 
+std::string timeline_text(const Story& story, const RenderOptions& options) {
+  const LeaseTimeline& timeline = story.timeline.value();
+  Text text(options);
+  text.line(timeline.headline.empty() ? heading_of(story) : timeline.headline, Ink::strong);
+  text.blank();
+  text.add(timeline_rows(timeline, options));
+  if (!timeline.why.empty()) text.blank();
+  for (const std::string& one : timeline.why) text.paragraph(with_short_ids(one), 2, 4);
+  add_source(text, story, options);
+  return text.text();
+}
+
 }  // namespace
 
 std::string text_of_head(const std::string& variant, const std::string& description,
@@ -125,6 +139,7 @@ std::string text_of_head(const std::string& variant, const std::string& descript
 }
 
 std::string text_of_trace(const Story& story, const RenderOptions& options) {
+  if (options.shows_timeline(story)) return timeline_text(story, options);
   Text text(options);
   text.line(heading_of(story), Ink::strong);
   text.blank();

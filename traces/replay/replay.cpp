@@ -58,7 +58,10 @@ std::optional<ReplayFault> fault_of_end(const TraceFile& trace) {
   std::optional<std::string> fault;
   if (trace.sequel) fault = trace.model->fault_of_sequel(trace);
   if (trace.property != no_property) {
-    fault = fault_of_claim(trace.model->property(trace.property), trace.path);
+    const Property<TraceState> property = trace.model->property(trace.property);
+    // A simulated run may go on after its violation, to show the harm.
+    fault = fault_of_claim(
+        property, trace.model->is_simulated() ? until_decided(property, trace.path) : trace.path);
   }
   if (!fault) return std::nullopt;
   return ReplayFault{
@@ -105,6 +108,10 @@ Replay replay(const TraceFile& trace, bool heeds_contradictions) {
     if (text.name == result.property) result.kind = text.kind;
   }
   const std::span all(trace.contradictions);
+  if (trace.property != no_property && trace.model->is_simulated())
+    result.later_steps =
+        result.steps -
+        until_decided(trace.model->property(trace.property), trace.path).steps.size();
   result.fault = first_fault(trace, heeds_contradictions ? all : all.first(0));
   return result;
 }
@@ -130,9 +137,11 @@ std::string replay_text(const Replay& replay) {
     return fmt::format("replays: {}, and claims nothing of a property", steps);
   }
   const bool is_witness = replay.kind == PropertyKind::reachable;
-  return fmt::format("replays: {}, {} is {} {}", steps, replay.property,
-                     is_witness ? "witnessed" : "violated",
-                     replay.steps == 0 ? "in the initial state" : "at the last one");
+  return fmt::format(
+      "replays: {}, {} is {} {}", steps, replay.property, is_witness ? "witnessed" : "violated",
+      replay.steps == 0         ? "in the initial state"
+      : replay.later_steps == 0 ? "at the last one"
+                                : fmt::format("at step {}", replay.steps - replay.later_steps));
 }
 
 std::string replay_json(const std::string& name, const Replay& replay) {

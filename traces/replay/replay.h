@@ -40,7 +40,8 @@ struct ReplayFault {
 
 struct Replay {
   std::size_t steps = 0;
-  std::string property;  // or "none"
+  std::size_t later_steps = 0;  // so many of them follow the violation of a simulated run
+  std::string property;         // or "none"
   PropertyKind kind = PropertyKind::invariant;
   std::optional<Sequel> sequel;
   std::optional<ReplayFault> fault;  // none: it replays

@@ -15,6 +15,7 @@
 
 #include "properties/property.h"
 #include "traces/explanation.h"
+#include "traces/story/lease_timeline.h"
 #include "traces/story/node_details.h"
 #include "traces/value.h"
 
@@ -152,9 +153,10 @@ struct Story {
   std::optional<Loop> loop;
   std::size_t losses = 0;  // the last moments, as many, lose what is in flight: see `sequel.h`
   Explanation explanation;
-  bool is_of_code = false;           // the rules are the user's real code, and not a model
-  bool has_sites = false;            // and that code names its lines
-  std::vector<std::string> margins;  // what a sweep has found that the code survives
+  std::optional<LeaseTimeline> timeline;  // only a finding of a lease in real code has one
+  bool is_of_code = false;                // the rules are the user's real code, and not a model
+  bool has_sites = false;                 // and that code names its lines
+  std::vector<std::string> margins;       // what a sweep has found that the code survives
   /// The nearest run that keeps the property (see Contrast), told the same way; at most one.
   std::vector<Story> passing;
   /// Writes the trace file that `replay` reads back; see docs/json.md. Most forms need none.

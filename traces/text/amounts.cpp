@@ -1,6 +1,7 @@
 #include "traces/text/amounts.h"
 
 #include <array>
+#include <cmath>
 #include <vector>
 
 #include <fmt/format.h>
@@ -26,6 +27,15 @@ std::string count_text(std::uint64_t count) {
 
 std::string count_text(std::uint64_t count, std::string_view one, std::string_view many) {
   return fmt::format("{} {}", count_text(count), count == 1 ? one : many);
+}
+
+std::string moment_text(double seconds) {
+  return fmt::format("{:.9g} s", std::round(seconds * 10) / 10);
+}
+
+std::string span_text(double seconds) {
+  return seconds < 0.1 ? fmt::format("{:g} s", std::round(seconds * 1000) / 1000)
+                       : moment_text(seconds);
 }
 
 std::string steps_text(std::size_t steps, std::size_t losses) {

@@ -24,6 +24,12 @@ namespace scrutineer {
 [[nodiscard]] std::string count_text(std::uint64_t count, std::string_view one,
                                      std::string_view many);
 
+/// A moment of a run, to a tenth of a second: "17.7 s".
+[[nodiscard]] std::string moment_text(double seconds);
+
+/// The same for a length of time, but a short one keeps its milliseconds: "0.003 s".
+[[nodiscard]] std::string span_text(double seconds);
+
 /// "1 step", "6 steps"; "6 steps and a loss of messages".
 [[nodiscard]] std::string steps_text(std::size_t steps, std::size_t losses = 0);
 

@@ -218,6 +218,9 @@ bool Cluster::take_at_party(Step& step) {
   if (connections) take_sockets(step, reply);
   note_request(step, step.kind == Kind::serve && parts_of(reply.send).empty());
   apply(step, i, reply);
+  if (records_ && setup.is_lease && i != no_server && leads(i) && setup.program.reports_waits() &&
+      !is_over())
+    events.back().waits = processes.ask(i, waits_request);
   return true;
 }
 

@@ -82,6 +82,7 @@ struct Event {
   bool is_preview = false;
   bool is_late = false;  // A timer of the node is overdue, as after a pause.
   node::Traffic traffic = {};
+  std::string waits = {};  // A lease's leader then has this answer to the request `waits`.
 };
 
 struct Violation {

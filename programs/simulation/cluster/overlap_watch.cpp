@@ -137,8 +137,7 @@ void OverlapWatch::judge_overlap(const Cluster& cluster) {
   bug = {outlasts_lease,
          has_demand ? "No pause, slow call or slow clock in this run is longer than the lease has "
                       "to survive."
-                    : "This is no limit of the lease: it needs no pause, no slow call and no wrong "
-                      "clock. A call that hangs has failed."};
+                    : "This is a bug: the run has no pause, no slow answer and no wrong clock."};
   for (const ServerId i : suspects) {
     if (const std::string& call = nodes_[at(i)].release; !call.empty()) {
       bug = {"a leader frees its lease before it stops",

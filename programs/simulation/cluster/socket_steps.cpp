@@ -130,7 +130,9 @@ std::string Cluster::begin_trouble(const Step& step) {
       trouble.form == Form::reset || trouble.form == Form::dead || is_from_outside(trouble.form);
   if (!records_ || (trouble.length == Time() && !is_instant)) return "";
   const std::string text = fmt::format(fmt::runtime(row_of(trouble.form).text), step.node);
-  return text.empty() || is_instant ? text : text + " for " + setup.text_of(trouble.length);
+  if (text.empty() || is_instant) return text;
+  return text + (trouble.length >= Trouble::for_good ? " from now on"
+                                                     : " for " + setup.text_of(trouble.length));
 }
 
 // The store runs in this process. Its refusal ends the run as a node's does.
@@ -146,7 +148,13 @@ void Cluster::take_at_store(Step& step) try {
   const bool was_late = std::exchange(late_writer, is_late ? writer : no_server) != no_server;
   if (!records_ && !setup.reads_store && step.kind != Kind::start && !is_late && !was_late) return;
   Event own{steps.size(), no_server, "", connections->answer(is_late)};
-  if (records_) own.traffic = connections->take_traffic();
+  if (records_) {
+    own.traffic = connections->take_traffic();
+    const stores::Grant grant = connections->grant();
+    own.traffic.grant = {grant.is_ambiguous ? no_server : grant.holder,
+                         grant.left ? (now + *grant.left).count() : 0,
+                         step.kind == Kind::arrive && connections->has_written};
+  }
   own.traffic.event = std::move(event);
   const Reply reply = Reply::of(own.answer);
   own.view = reply.view;

@@ -33,6 +33,8 @@ struct Trouble {
     failover,
   };
 
+  static constexpr std::chrono::hours for_good{24};  // Trouble of this length outlasts any run.
+
   Form form = Form::none;
   /// Trouble without a length strikes only what is in flight. A crash is down for this long.
   std::chrono::microseconds length{};
@@ -60,16 +62,16 @@ inline constexpr auto trouble_rows = std::to_array<TroubleRow>({
     {"silent request", "nothing from n{} arrives", true, false, true},
     {"silent reply", "nothing reaches n{}", false, true, true},
     {"dead", "the open connections of n{} go silent", true, true, true},
-    {"rejected", "rejects the calls of n{}", true},
+    {"rejected", "the store rejects the calls of n{}", true},
     {"reset", "the connections of n{} break"},
-    {"restart", "restarts, and is down"},
+    {"restart", "the store restarts, and is down"},
     {"pause", "n{} pauses"},
     {"drift", "the clock of n{} stands still"},
     {"waits"},  // The node begins late.
     {"jump", "no timer of any node fires"},
     {"deletion", "somebody else deletes the lease, or revokes its session"},
-    {"compaction", "drops its history"},
-    {"failover", "fails over to a replica that lacks the last grant"},
+    {"compaction", "the store drops its history"},
+    {"failover", "the store fails over to a replica that lacks the last grant"},
 });
 
 [[nodiscard]] constexpr const TroubleRow& row_of(Trouble::Form form) {

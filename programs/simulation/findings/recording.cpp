@@ -7,6 +7,7 @@
 
 #include "programs/traces/recording.h"
 #include "programs/wire/json_text.h"
+#include "programs/wire/sites.h"
 
 namespace scrutineer::simulation {
 
@@ -22,6 +23,8 @@ node::Exchange notes_of(const Event& event, const Setup& setup) {
                      .log = event.log};
   node::read_notes(one, setup.program.command().folder);
   one.answer = nullptr;
+  if (!event.waits.empty())
+    one.waiting = node::sites_in({.text = event.waits}, 0, setup.program.command().folder);
   return one;
 }
 
@@ -61,6 +64,7 @@ class Recording::Writer {
   struct Node {
     std::size_t last = 0;  // This is the index of the node's last exchange.
     std::string view, silent_lines;
+    std::vector<std::size_t> waiting;  // See `lines_of_waits`.
     nlohmann::json disk;  // Equal disks may start differently, so each crash gets a number instead.
     int preempted = 0;
   };
@@ -70,7 +74,17 @@ class Recording::Writer {
     return step.twist == Twist() && event.view == nodes_[at(event.party)].view &&
            event.traffic.event.empty() && event.traffic.sent.empty() &&
            event.traffic.lost.empty() && reply.send.size() <= 2 && reply.exit.empty() &&
-           reply.panic.empty() && reply.gave_up.empty() && reply.replies.empty();
+           reply.panic.empty() && reply.gave_up.empty() && reply.replies.empty() &&
+           lines_of_waits(event) == nodes_[at(event.party)].waiting;
+  }
+
+  // A step that only moves a leader's thread to another line is part of the trace.
+  [[nodiscard]] static std::vector<std::size_t> lines_of_waits(const Event& event) {
+    std::vector<std::size_t> lines;
+    if (event.waits.empty()) return lines;
+    for (const auto& one : node::object_in(event.waits).value("note", nlohmann::json()))
+      lines.push_back(one.value("line", 0U));
+    return lines;
   }
 
   [[nodiscard]] bool has_success(const Event& event) const {
@@ -167,6 +181,7 @@ class Recording::Writer {
     }
     answers_.push_back(answer_of(event));
     own.view = event.view;
+    own.waiting = lines_of_waits(event);
     own.last = run_.size();
     run_.push_back(std::move(one));
   }

@@ -4,28 +4,16 @@
 
 #include <fmt/format.h>
 
-#include "explorer/paths/shortening.h"
 #include "programs/properties/view_properties.h"
+#include "traces/judge.h"
 #include "traces/replay/replay.h"
 
 namespace scrutineer::simulation {
-namespace {
 
-// Ends the trace at the first violation. The rules may see it sooner than the run has.
-void cut_at_violation(TraceFile& file) {
-  const Property<TraceState> property = file.model->property(file.property);
-  for (std::size_t k = 0; k < file.length(); ++k) {
-    if (is_decided(property, k == 0 ? nullptr : &state_after(file.path, k - 1),
-                   state_after(file.path, k)))
-      file.path.steps.resize(k);
-  }
-}
-
-}  // namespace
-
-Tracer::Tracer(const Context& context, const Cluster& cluster, Script script, TimeNeeds time)
+Tracer::Tracer(const Context& context, const Cluster& cluster, Script script, TimeNeeds time,
+               const std::optional<FaultCounts>& its_faults)
     : recording(cluster, context.words),
-      faults(faults_in(cluster)),
+      faults(its_faults.value_or(faults_in(cluster))),
       context_(context),
       script_(std::move(script)) {
   script_.steps = cluster.steps;
@@ -102,7 +90,9 @@ std::optional<Found> Tracer::traced(CheckedProperty property, const std::optiona
   const auto path = recording.path(*program->rules_of(here.rules->extent()), *here.machine);
   TraceFile file{std::string(subject.name),    "",    subject.model(values, name), name,
                  served::trace_of(here, path), sequel};
-  if (!sequel) cut_at_violation(file);
+  // The rules may see the violation sooner than the run has. But an overlap is shown to its end.
+  if (!sequel && !(context_.setup.has_sockets && name == node::without_terms))
+    file.path = until_decided(file.model->property(name), std::move(file.path));
   if ((sequel && file.length() < recording.length()) || scrutineer::replay(file, false).fault)
     return std::nullopt;
 

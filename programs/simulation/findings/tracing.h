@@ -33,8 +33,9 @@ enum class TimeNeeds : std::uint8_t { none, pauses, pauses_and_clocks };
 class Tracer {
  public:
   /// REQUIRES: the cluster can become a trace. Its steps so far replace those of the script.
+  /// A run that goes on after its violation passes the faults that it had until then.
   Tracer(const Context& context, const Cluster& cluster, Script script,
-         TimeNeeds time = TimeNeeds::pauses);
+         TimeNeeds time = TimeNeeds::pauses, const std::optional<FaultCounts>& its_faults = {});
 
   /// Both return nothing if the judge rejects the trace.
   /// The explanation ends with the `conclusions`.

@@ -28,33 +28,27 @@ bool replay_until_violated(Cluster& cluster, const Steps& steps, std::size_t pro
 
 namespace {
 
-// Returns how long two nodes go on leading after the last step, if the store stays out of reach.
-std::vector<std::string> length_of_overlap(const Context& context, const Cluster& first,
-                                           std::size_t property) {
-  constexpr int ticks_max = 300;
-  constexpr std::uint64_t requests_max = 15'000;
-  const Setup& setup = context.setup;
-  if (!setup.has_sockets || first.leaders().size() < 2) return {};
-  Steps steps = first.steps;
-  bool is_prolonged = false;
+// An overlap may end only because its fault does, so the failures that are under way go on.
+Steps with_lasting_failures(const Cluster& cluster) {
+  Steps steps = cluster.steps;
   for (Step& one : steps) {
-    if (!affects(one.trouble.form, true) && !affects(one.trouble.form, false)) continue;
-    if (one.time + one.trouble.length <= first.now) continue;
-    one.trouble.length += 2 * ticks_max * setup.tick();
-    is_prolonged = true;
+    const Trouble::Form form = one.trouble.form;
+    if ((affects(form, true) || affects(form, false)) && form != Trouble::Form::slow_request &&
+        form != Trouble::Form::slow_reply && one.time + one.trouble.length > cluster.now)
+      one.trouble.length = Trouble::for_good;
   }
-  Cluster cluster(setup, {});
-  if (!replay_until_violated(cluster, steps, property)) return {};
-  SocketDriver driver(cluster, {}, 1);
-  const Time begin = cluster.now;
+  return steps;
+}
+
+void await_end_of_overlap(Cluster& cluster) {
+  constexpr std::uint64_t requests_max = 1500;
+  const Setup& setup = cluster.setup;
+  const Time end =
+      cluster.now + (setup.terms ? leases_to_stop * setup.terms->length : 60 * setup.tick());
   const std::uint64_t last = cluster.requests + requests_max;
-  while (cluster.leaders().size() > 1 && cluster.requests < last &&
-         driver.advance(begin + ticks_max * setup.tick())) {
+  SocketDriver driver(cluster, {}, 1);
+  while (cluster.leaders().size() > 1 && cluster.requests < last && driver.advance(end)) {
   }
-  if (cluster.is_over()) return {};
-  return {fmt::format("{} {} {}.", is_prolonged ? "If that fault lasts, both" : "Both",
-                      cluster.leaders().size() > 1 ? "still lead after" : "go on leading for",
-                      setup.text_of(cluster.now - begin))};
 }
 
 // The same symptom after a signal has another cause than after failed calls.
@@ -114,19 +108,20 @@ Steps shrunk_violation(const Context& context, const Steps& steps, const Violati
 
 TracedViolation trace_violation(const Context& context, const Steps& steps, std::size_t property,
                                 Use use) {
+  const bool shows_overlap =
+      context.setup.has_sockets && property == context.setup.overlap_property;
+  Steps script = steps;
+  FaultCounts faults;
+  if (shows_overlap) {
+    Cluster first(context.setup, {});
+    if (!replay_until_violated(first, steps, property)) return {};
+    std::tie(script, faults) = std::pair(with_lasting_failures(first), faults_in(first));
+  }
   Cluster cluster(context.setup, {}, use);
-  if (!replay_until_violated(cluster, steps, property)) return {};
+  if (!replay_until_violated(cluster, script, property)) return {};
   if (node::is_client_property(context.setup.watched[property].name))
     return trace_wrong_read(context, cluster, property, false);
-  // Shrinking drops timers, so the remaining steps mostly find one overdue. The rules about terms
-  // and logs must hold at any speed of the timers, and a search does not call that a pause either.
-  const node::PropertyRow* const row = node::property_row(context.setup.watched[property].name);
-  const bool ignores_time = row != nullptr && row->default_for == node::DefaultFor::peers;
-  const Tracer tracer(context, cluster, {}, ignores_time ? TimeNeeds::none : TimeNeeds::pauses);
-  const bool is_judged = cluster.overlaps && property == context.setup.overlap_property;
   std::vector<std::string> conclusions;
-  if (!is_judged || !cluster.overlaps->bug->is_under_any_fault)
-    conclusions = length_of_overlap(context, cluster, property);
   if (cluster.late_writer != no_server && cluster.leaders().size() == 1) {
     conclusions.push_back(
         fmt::format("At {}, the store accepts {}. n{} has sent that as leader, but n{} has already "
@@ -134,12 +129,20 @@ TracedViolation trace_violation(const Context& context, const Steps& steps, std:
                     context.setup.text_of(cluster.now), cluster.connections->served_call(),
                     cluster.late_writer, cluster.leaders()[0]));
   }
+  const bool is_judged = cluster.overlaps && property == context.setup.overlap_property;
   if (is_judged) conclusions.push_back(cluster.overlaps->bug->sentence);
+  if (shows_overlap) await_end_of_overlap(cluster);
+  // Shrinking drops timers, so the remaining steps mostly find one overdue. The rules about terms
+  // and logs must hold at any speed of the timers, and a search does not call that a pause either.
+  const node::PropertyRow* const row = node::property_row(context.setup.watched[property].name);
+  const bool ignores_time = row != nullptr && row->default_for == node::DefaultFor::peers;
+  const Tracer tracer(context, cluster, {}, ignores_time ? TimeNeeds::none : TimeNeeds::pauses,
+                      shows_overlap ? std::optional(faults) : std::nullopt);
   std::optional<Found> found = tracer.of_violation(context.setup.watched[property], conclusions);
   if (found && is_judged) describe_overlap(*cluster.overlaps->bug, tracer.faults, found->cause);
   // If a node forgets something as it goes down, each of its writes could have saved it.
   const ServerId last = cluster.steps.back().node;
-  if (found && last != no_server && !cluster[last].is_up && !cluster.has_panic)
+  if (found && !shows_overlap && last != no_server && !cluster[last].is_up && !cluster.has_panic)
     found->cause.signature = 1;
   return {std::move(found), tracer.faults};
 }

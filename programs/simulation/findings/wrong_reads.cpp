@@ -8,6 +8,7 @@
 #include "programs/simulation/findings/shrinking.h"
 #include "programs/simulation/runs/last_reads.h"
 #include "programs/simulation/runs/peer_faults.h"
+#include "programs/traces/client_story.h"
 
 namespace scrutineer::simulation {
 namespace {
@@ -52,10 +53,8 @@ std::string aftermath_text(const LastReads& reads, const Setup& setup) {
         "n{} leads and returns a newer value.",
         reads.leader);
   }
-  return fmt::format(
-      "The write is lost for good: once the faults have ended, n{} leads, and {} "
-      "reads in {} all miss it.",
-      reads.leader, reads.count, setup.text_of(reads.span));
+  return fmt::format("{}: once the faults have ended, n{} leads, and {} reads in {} all miss it.",
+                     node::words_of_loss, reads.leader, reads.count, setup.text_of(reads.span));
 }
 
 void blame_time(Found& found) {

@@ -48,7 +48,7 @@ void SocketDriver::impose(const Conditions& conditions) {
   if (conditions.cut_node == no_server) return;
   (void)take({.kind = Kind::trouble,
               .node = conditions.cut_node,
-              .trouble = {Trouble::Form::silent, std::chrono::hours(24)}});
+              .trouble = {Trouble::Form::silent, Trouble::for_good}});
 }
 
 // The user may check code that survives only the store's own errors.

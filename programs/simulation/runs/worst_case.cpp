@@ -36,7 +36,7 @@ class WorstCase {
 
  private:
   static constexpr ServerId leader = 1;
-  static constexpr Time for_good = std::chrono::hours(24);
+  static constexpr Time for_good = Trouble::for_good;
 
   void await_write() {
     const std::size_t known = cluster_.steps.size();

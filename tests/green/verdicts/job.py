@@ -7,6 +7,7 @@ import sim.redis
 import redis
 
 FREE = "if redis.call('get', KEYS[1]) == ARGV[1] then redis.call('del', KEYS[1]) end"
+MISTAKES = ["none", "frees_any", "works_long", "wears_out"]
 
 
 class Job:
@@ -18,7 +19,7 @@ class Job:
         if not self.store.set("lock", self.name, nx=True, ex=20):
             return
         self.is_working = True
-        time.sleep(4)
+        time.sleep(26 if self.mistake == "works_long" else 4)
         self.is_working = False
         if self.mistake == "frees_any":
             self.store.delete("lock")
@@ -43,4 +44,4 @@ def start(host):
 
 
 sim.main("job", start, store=sim.redis.Store(lease="lock"),
-         settings={"mistake": {"default": "none", "choices": ["none", "frees_any", "wears_out"]}})
+         settings={"mistake": {"default": "none", "choices": MISTAKES}})

@@ -189,6 +189,41 @@ TEST_CASE("browser: a link to a step shows its row in the picture, and the butto
   }
 }
 
+TEST_CASE("browser: in any window, a step shows its row, its title, the buttons and the lanes") {
+  OpenPage page("around-late-write");
+  if (!page.browser) return;
+  for (const int width : {1280, 900, 390}) {
+    CAPTURE(width);
+    page.browser->call(
+        "Emulation.setDeviceMetricsOverride",
+        {{"width", width}, {"height", 800}, {"deviceScaleFactor", 1}, {"mobile", false}});
+    page.browser->press("Home", home_key);
+    for (std::size_t k = 0; k < named_story("around-late-write").length(); ++k) {
+      page.browser->press("ArrowRight", arrow_right);
+      for (const char* part : {"#board .row.current", ".step.current h3", ".stepper", ".heads"})
+        CHECK_MESSAGE(page.is_in_window(part), std::string(part));
+    }
+    CHECK(page.browser->evaluate("document.documentElement.scrollWidth").get<int>() <= width);
+  }
+}
+
+TEST_CASE("browser: after a link to a step, Back returns to the link") {
+  OpenPage page("around-late-write");
+  if (!page.browser) return;
+  const int opening = page.marked_step();
+  const std::string link = ".changes a[href='#step-2']";
+  REQUIRE(!page.is_in_window(link));
+  page.browser->evaluate("document.querySelector(`" + link + "`).scrollIntoView(), 1");
+  REQUIRE(page.is_in_window(link));
+  page.browser->evaluate("document.querySelector(`" + link + "`).click(), 1");
+  CHECK(page.marked_step() == 2);
+  CHECK(!page.is_in_window(link));
+  page.browser->evaluate(
+      "new Promise((done) => { onhashchange = () => done(1); history.back(); })");
+  CHECK(page.is_in_window(link));
+  CHECK(page.marked_step() == opening);
+}
+
 TEST_CASE("browser: the filter hides a lane and shows it again") {
   OpenPage page("write-up-fix");
   if (!page.browser) return;

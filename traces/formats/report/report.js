@@ -10,7 +10,6 @@
   const status = document.querySelector("#status");
   const panel = document.querySelector(".panel");
   const buttons = all(".stepper button");
-  const isStill = matchMedia("(prefers-reduced-motion: reduce)");
   const goals = { first: () => first, back: () => current - 1, forth: () => current + 1, last: () => last };
   const opening = Number((document.querySelector(".step.decisive") ?? steps[0]).dataset.moment);
   let current = first;
@@ -35,17 +34,19 @@
     });
     if (!isAsked) return;
     status.textContent = `Step ${current} of ${last}: ${step.dataset.action}`;
-    history.replaceState(null, "", `#step-${current}`);
-    reveal(step, isStill.matches ? "auto" : "smooth");
+    history.replaceState(current, "", `#step-${current}`);
+    reveal(step);
   }
 
-  // Moves the picture to the current step, and its card up from below the panel's edge.
-  function reveal(step, behavior) {
-    document.querySelector(`#board .row[data-moment="${current}"]`)
-      .scrollIntoView({ block: "nearest", behavior });
-    const hidden = step.getBoundingClientRect().bottom - Math.min(
-      innerHeight, panel.getBoundingClientRect().bottom);
-    if (hidden > 0) panel.scrollBy({ top: hidden + 4, behavior });
+  // Shows the step's row and its card. The title of a tall card matters more than its end.
+  function reveal(step) {
+    const row = document.querySelector(`#board .row[data-moment="${current}"]`);
+    row?.scrollIntoView({ block: "nearest" });
+    document.querySelector("#board").scrollIntoView({ block: "nearest" });
+    const card = step.getBoundingClientRect();
+    const buttonsEnd = document.querySelector(".stepper").getBoundingClientRect().bottom;
+    const hidden = card.bottom + 4 - Math.min(innerHeight, panel.getBoundingClientRect().bottom);
+    panel.scrollBy({ top: Math.min(Math.max(hidden, 0), card.top - buttonsEnd) });
   }
 
   function showLinked(isAsked) {
@@ -67,9 +68,11 @@
     const link = event.target.closest('a[href^="#step-"]');
     if (!link) return;
     event.preventDefault();
+    history.pushState(null, "", link.getAttribute("href"));  // Back then returns to the link.
     show(Number(link.getAttribute("href").slice("#step-".length)), true);
   });
-  addEventListener("hashchange", () => showLinked(true));
+  // After Back, the browser itself returns to the old place.
+  addEventListener("hashchange", () => showLinked(history.state === null && location.hash !== ""));
   document.body.classList.add("stepping");
   showLinked(false);
   // The browser goes to the card that the address names, and would leave the head of the page and
@@ -78,6 +81,6 @@
     panel.scrollTop = 0;
     scrollTo(0, 0);
     if (!location.hash && document.querySelector(".finding")) return;  // it stands above the board
-    reveal(location.hash ? steps[current - first] : document.querySelector(".stepper"), "auto");
+    reveal(location.hash ? steps[current - first] : document.querySelector(".stepper"));
   }));
 })();

@@ -1,0 +1,89 @@
+#include "programs/traces/old_leader.h"
+
+#include <algorithm>
+
+namespace scrutineer::node {
+namespace {
+
+using Change = Grants::Change;
+
+std::vector<ServerId> leaders_at(const LeaseRun& run, std::size_t k) {
+  std::vector<ServerId> all;
+  for (ServerId i = 1; i <= run.rules.servers(); ++i) {
+    if (run.leads(k, i)) all.push_back(i);
+  }
+  return all;
+}
+
+// A thread that has waited since before the last renewal, or only briefly, is at its usual place.
+std::vector<Site> long_waits(const LeaseRun& run, const OldLeader& old, std::size_t renewal) {
+  std::vector<Site> all;
+  for (const Exchange& one : run.exchanges) {
+    if (one.server != old.node || one.step > old.from || one.is_preview) continue;
+    if (one.request.kind == Request::Kind::tick && one.waiting.empty()) continue;
+    std::vector<Site> now = one.waiting;
+    for (Site& site : now) {
+      const auto same =
+          std::ranges::find_if(all, [&](const Site& other) { return other.is_at(site); });
+      std::tie(site.step, site.lane) =
+          std::pair(same == all.end() ? one.step : same->step, at(old.node) - 1);
+    }
+    all = std::move(now);
+  }
+  const double overlap = run.seconds_at(old.from);
+  std::erase_if(all, [&](const Site& one) {
+    const double length = overlap - run.seconds_at(one.step);
+    return one.step < renewal || length < at_once || 4 * length < overlap - run.seconds_at(renewal);
+  });
+  // Work that has begun with the lease says less than a wait that has begun later.
+  const auto is_first = [&](const Site& one) {
+    return run.seconds_at(one.step) < run.seconds_at(renewal) + at_once;
+  };
+  if (!std::ranges::all_of(all, is_first)) std::erase_if(all, is_first);
+  return all;
+}
+
+std::optional<Site> blamed_site(const LeaseRun& run, const Grants& grants, const OldLeader& old) {
+  using enum Change::Kind;
+  if (const Change* const wrong = grants.first_wrong_call()) return run.sending_of(*wrong->call);
+  const Change* const last = grants.last_of(old.node, old.from, {granted, freed});
+  if (last != nullptr && last->kind == freed) return run.sending_of(*last->call);
+  // A leader that asks its clock is wrong about the lease's end, wherever its threads are.
+  const bool asks_clock = old.end <= run.last() && run.passes_time[old.end];
+  if (old.began < old.from && !asks_clock && !old.waits.empty()) return old.waits.front();
+  // Without a holder, the story has its own ways to find the call that has freed the lease.
+  if (grants.changes.empty()) return std::nullopt;
+  std::optional<Site> site = run.site_at(old.began, old.node, "role");
+  const StoryCall* const call = run.call_behind(old.began);
+  if (call != nullptr && grants.holder_at(call->served) != old.node) {
+    const std::optional<Site> sending = run.sending_of(*call);
+    if (site && sending && site->file == sending->file) site->definition = sending->definition;
+  }
+  return site;
+}
+
+}  // namespace
+
+std::optional<OldLeader> old_leader_of(const LeaseRun& run, const Grants& grants) {
+  OldLeader old{.end = run.last() + 1};
+  while (old.end > 0 && leaders_at(run, old.end - 1).size() < 2) --old.end;
+  if (old.end == 0) return std::nullopt;
+  for (old.from = old.end - 1; old.from > 0 && leaders_at(run, old.from - 1).size() > 1;)
+    --old.from;
+  const auto began = [&](ServerId i) {
+    std::size_t k = old.from;
+    while (k > 0 && run.leads(k - 1, i)) --k;
+    return k;
+  };
+  std::vector<ServerId> both = leaders_at(run, old.from);
+  std::ranges::sort(
+      both, {}, [&](ServerId i) { return std::pair(i == grants.holder_at(old.from), began(i)); });
+  std::tie(old.node, old.rival, old.began) = std::tuple(both[0], both[1], began(both[0]));
+  const Change* const renewal =
+      grants.last_of(old.node, old.from, {Change::Kind::granted, Change::Kind::renewed});
+  old.waits = long_waits(run, old, renewal != nullptr ? renewal->step : old.began);
+  old.blamed = blamed_site(run, grants, old);
+  return old;
+}
+
+}  // namespace scrutineer::node

@@ -1,0 +1,37 @@
+"""The last screen of a worker on client-go names the line or the option that has to change."""
+import pathlib
+import unittest
+
+from client_project import Project
+from running import expect, last_screen, run
+
+PROJECT = Project("worker", has_own_pins=True)
+NO_BATCH = ("working.Lock() // let", "// let"), ("time.Sleep(8", "// (8")
+
+
+class Worker(unittest.TestCase):
+    def screen_with(self, *changes):
+        PROJECT.take(pathlib.Path(__file__).with_name("worker"))
+        main = PROJECT.folder / "main.go"
+        for old, new in changes:
+            self.assertIn(old, main.read_text())
+            main.write_text(main.read_text().replace(old, new))
+        return last_screen(run("sweep", "--go", ".", cwd=PROJECT.folder))
+
+    def test_a_batch_that_outlasts_the_lease(self):
+        screen = self.screen_with()
+        expect(screen, 1, "Two nodes lead at once for 3.", "time.Sleep(8 * time.Second)",
+               "> working.Lock() // let the batch finish")
+        self.assertNotIn("lastEvent", run("show", "--from", 1, cwd=PROJECT.folder).stdout)
+
+    def test_a_release_before_the_work_has_stopped(self):
+        expect(self.screen_with(("ReleaseOnCancel: false", "ReleaseOnCancel: true"), *NO_BATCH),
+               1, "Two nodes lead at once for 3.", "ReleaseOnCancel is true", "Set it to false")
+
+    def test_a_renew_deadline_that_is_too_long(self):
+        expect(self.screen_with(("RenewDeadline:   10", "RenewDeadline:   14"), *NO_BATCH),
+               1, "for 15 s after", "leads for 16 s", "Lower RenewDeadline")
+
+
+if __name__ == "__main__":
+    unittest.main()
