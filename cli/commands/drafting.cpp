@@ -20,51 +20,58 @@ class Drafting {
   Drafting(const DraftRequest& request, const Streams& streams)
       : request_(request), streams_(streams), offer_(read_code()) {}
 
-  void run() {
+  // Returns false if a sweep could not check the election with this adapter.
+  bool run() {
+    std::optional<node::AdapterTrial> trial;
+    const bool exists = is_name_taken(offer_.path) && !request_.skips_trial;
+    if (exists && !request_.name.empty())
+      throw OutputError(fmt::format("{} exists; for a new draft, delete it first", offer_.path));
+    if (exists) {
+      say(fmt::format("{} exists, so init only tries it\n\n", printable(offer_.path)));
+      trial = try_file();
+    } else {
+      require_free(offer_.path, "init");
+      if (!request_.skips_trial) find_store();
+      write(offer_.drafts.at(0).text);
+      streams_.out << fmt::format("wrote {}\n\n", printable(offer_.path));
+      say(candidates_text());
+      if (!request_.skips_trial) trial = keep_best_draft();
+    }
+    if (trial) say(trial_text(*trial, guesses()));
+    const bool works = !trial || trial->stage == node::AdapterTrial::Stage::elected;
+    if (trial && works) say(guesses_text("guessed", guesses(), SIZE_MAX));
     // Each machine needs its own setting, so a colleague gets it although the adapter exists.
     if (!offer_.gopls_setting.empty()) {
-      streams_.out << "For completion in the adapter, give gopls this setting in your editor:\n  "
-                   << offer_.gopls_setting << "\n\n"
-                   << std::flush;
-    }
-    if (is_name_taken(offer_.path) && !request_.skips_trial) {
-      const node::AdapterTrial trial = try_file();
-      say(trial_text(trial, guesses()));
-      if (trial.stage == node::AdapterTrial::Stage::elected)
-        say(labelled("", "so the adapter works, and you can sweep now"));
-      throw OutputError(
-          fmt::format("{} exists, so init has only tried it; nothing was written{}", offer_.path,
-                      request_.name.empty() ? "" : ". For a new draft, delete it first"));
-    }
-    require_free(offer_.path, "init");
-    if (!request_.skips_trial) find_store();
-    write(offer_.drafts.at(0).text);
-    streams_.out << fmt::format("wrote {}\n\n", printable(offer_.path));
-    say(candidates_text());
-    std::string advice = "Read its guesses, then check it";
-    if (!request_.skips_trial) {
-      const node::AdapterTrial trial = keep_best_draft();
-      say(trial_text(trial, guesses()));
-      if (!trial.has_run()) {
-        advice = "Remove that obstacle; the same init then tries the adapter again. Then check it";
-      } else if (trial.stage != node::AdapterTrial::Stage::elected) {
-        advice = "Mend the adapter; the same init then tries it again. If it is right, check it";
-      } else if (guesses().empty()) {
-        advice = "Check it";
-      } else {
-        say(guesses_text("guessed", guesses(), SIZE_MAX));
-        advice = "A trial cannot confirm these guesses. Read them, then check it";
-      }
+      streams_.out << labelled("editor", "for completion in the adapter, give gopls this setting:")
+                   << "  " << offer_.gopls_setting << '\n';
     }
     const std::string_view mark = node::find_language(request_.code.language)->fill_in;
-    if (written_.find(mark) != std::string::npos)
-      advice = fmt::format("Replace each {} there, then check it", mark);
-    streams_.out << fmt::format("\n{}:\n  scrutineer sweep --{} {}{}\n", advice,
-                                request_.code.language, printable(shell_word(offer_.target)),
+    const bool has_gaps = written_.find(mark) != std::string::npos;
+    say("\n" + (has_gaps ? fmt::format("{}Replace each {} there, then check it:\n",
+                                       trial ? unchecked : "", mark)
+                         : advice_after(trial)));
+    streams_.out << fmt::format("  scrutineer sweep --{} {}{}\n", request_.code.language,
+                                printable(shell_word(offer_.target)),
                                 servers_ > 3 ? fmt::format(" --servers {}", servers_) : "");
+    return works && !(trial && has_gaps);
   }
 
  private:
+  static constexpr const char* unchecked = "Scrutineer cannot check this election yet.\n";
+
+  [[nodiscard]] std::string advice_after(const std::optional<node::AdapterTrial>& trial) const {
+    if (!trial) return "Read its guesses, then check it:\n";
+    if (trial->stage == node::AdapterTrial::Stage::elected) {
+      return guesses().empty()
+                 ? "Check it:\n"
+                 : "A trial cannot confirm these guesses. Read them, then check it:\n";
+    }
+    return unchecked + std::string(trial->has_run() ? "Mend the adapter; the same init then tries "
+                                                      "it again. If it is right, check it:\n"
+                                                    : "Remove that obstacle; the same init then "
+                                                      "tries the adapter again. Then check it:\n");
+  }
+
   [[nodiscard]] AdapterDrafts read_code() const try {
     return draft_adapter(request_.code, request_.name);
   } catch (const ConfigurationError&) {
@@ -162,8 +169,7 @@ class Drafting {
 }  // namespace
 
 int write_and_try_draft(const DraftRequest& request, const Streams& streams) {
-  Drafting(request, streams).run();
-  return exit_holds;
+  return Drafting(request, streams).run() ? exit_holds : exit_incomplete;
 }
 
 }  // namespace scrutineer::cli

@@ -29,7 +29,11 @@ constexpr CommandHelp init_help = {
   {0} init python election.py
   {0} init java .
   {0} init node --language python > node.py
-  {0} init node --language go --into my-node)"};
+  {0} init node --language go --into my-node)",
+    .ending = R"(
+Exit status:
+  0 the file is written, and an adapter has elected a leader in its trial
+  2 Scrutineer cannot check the election with this adapter yet   others: {0} help)"};
 
 constexpr std::string_view drafting_commands = "init go DIR, init python FILE, init java DIR";
 
