@@ -21,8 +21,8 @@ struct KindWords {
 constexpr std::array<KindWords, 4> kind_words = {{
     {"always possible", "always possible"},
     {"possible without repairs", "possible without repairs"},
-    {"settles", "eventually always"},
-    {"again and again", "eventually"},
+    {"settles", "comes and stays"},
+    {"again and again", "comes again and again"},
 }};
 
 const KindWords& words_of(LivenessKind kind) {
@@ -85,9 +85,10 @@ std::string LivenessQuestion::sentence() const {
 }
 
 std::string LivenessQuestion::claim() const {
-  return fmt::format("{}{}: {}", words_of(kind).claim,
-                     is_of_end() ? ", if " + fairness.names() : bound_text(),
-                     called.empty() ? goal : called);
+  const std::string_view subject = called.empty() ? goal : called;
+  if (!is_of_end()) return fmt::format("{}{}: {}", words_of(kind).claim, bound_text(), subject);
+  return fmt::format("once the faults stop, {} {}, under the assumptions below", subject,
+                     words_of(kind).claim);
 }
 
 std::optional<LivenessQuestion> liveness_question(std::string_view name) {

@@ -172,6 +172,11 @@ std::string simulated_verdict(const CheckOutcome& outcome,
 std::string cause_text(const Cause& cause) {
   if (cause.ignores_line && cause.harm != Harm::panic)
     return fmt::format("{}: {}", name_of(cause.harm), cause.symptom);
+  // "no leader: recovers" would read as if the cluster did.
+  if (cause.property == recovers_name && !cause.symptom.empty()) {
+    return fmt::format("{}: {}{}", name_of(cause.harm), cause.symptom,
+                       cause.line ? ", at " + place_text(*cause.line) : "");
+  }
   return fmt::format("{}: {}{}{}{}", name_of(cause.harm), cause.property,
                      cause.line ? " at " + place_text(*cause.line) : "",
                      cause.caller() ? ", called from " + place_text(*cause.caller()) : "",

@@ -29,7 +29,7 @@ class ViolationList {
  public:
   void add(const CheckedProperty& one, std::string_view suffix = "") {
     if (!named_.insert(one.name).second) return;
-    parts_.push_back(fmt::format("{} in {}{}", one.name, length_text(one), suffix));
+    parts_.push_back(violation_text(one) + std::string(suffix));
   }
   void leave_out(const CheckedProperty& one) { named_.insert(one.name); }
 

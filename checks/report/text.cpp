@@ -193,8 +193,7 @@ std::string finding_text(const CheckOutcome& outcome, PropertyVerdict verdict,
   for (const One& one : outcome.properties) {
     if (one.verdict != verdict || (one.kind == PropertyKind::reachable) != is_witness) continue;
     if (one.liveness && verdict == PropertyVerdict::holds) continue;  // it has a claim of its own
-    parts.push_back(is_violated(one) ? fmt::format("{} in {}", one.name, length_text(one))
-                                     : one.name);
+    parts.push_back(is_violated(one) ? violation_text(one) : one.name);
   }
   return fmt::format("{}", fmt::join(parts, ", "));
 }
@@ -283,6 +282,12 @@ Story story_with(const Check& check, const One& one, const Trace& trace,
 
 std::string length_text(const One& one) {
   return steps_text(one.length(), one.liveness ? one.liveness->sequel.losses() : 0);
+}
+
+// "VIOLATED: recovers" would read as if the cluster did.
+std::string violation_text(const One& one) {
+  return one.name == recovers_name ? "no recovery after " + length_text(one)
+                                   : fmt::format("{} in {}", one.name, length_text(one));
 }
 
 std::string simulated_bounds_text(const LivenessResult& sample) {
@@ -541,6 +546,7 @@ std::string report_text(const Check& check, const CheckOutcome& outcome,
 void add_shown_values(Story& story, const TraceFile& trace,
                       const std::vector<std::string>& expressions) {
   if (expressions.empty()) return;
+  story.timeline.reset();  // The values belong to steps.
   const auto readings = trace.model->evaluate(expressions, actions_of(trace.path));
   for (std::size_t k = 0; k < readings.size(); ++k) {
     for (std::size_t e = 0; e < expressions.size(); ++e) {

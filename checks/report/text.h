@@ -93,6 +93,8 @@ void add_shown_values(Story& story, const TraceFile& trace,
 [[nodiscard]] std::string recovered_text(std::uint64_t situations);
 /// Returns "6 steps", or "6 steps and a loss of messages". REQUIRES: a trace.
 [[nodiscard]] std::string length_text(const CheckedProperty& one);
+/// Returns "vote_once in 6 steps". REQUIRES: a trace.
+[[nodiscard]] std::string violation_text(const CheckedProperty& one);
 /// What became of the property `recovers`.
 [[nodiscard]] std::string sample_text(const CheckedProperty& one);
 

@@ -207,7 +207,7 @@ std::string violations_text(const CheckOutcome& outcome) {
   std::vector<std::string> parts;
   for (const One& one : outcome.properties) {
     if (one.verdict != PropertyVerdict::violated) continue;
-    parts.push_back(fmt::format("{} in {}", one.name, length_text(one)));
+    parts.push_back(violation_text(one));
   }
   return fmt::format("{}", fmt::join(parts, ", "));
 }

@@ -47,7 +47,7 @@ std::string PairHunts::text() const {
   const std::uint64_t open = counts[Result::clean] + counts[Result::missed];
   if (open == 0) return "";
   return fmt::format(
-      "two at once  partly searched: {} of {} of faults, or of a fault and one more server\n",
+      "combined     partly searched: {} of {} of faults, or of a fault and one more server\n",
       counts[Result::clean], count_text(open, "pair", "pairs"));
 }
 

@@ -163,8 +163,8 @@ std::string not_varied_text(const Invocation& invocation) {
   for (const auto& [key, value] : invocation.not_varied) {
     parts.push_back(fmt::format("{}={}", key, value));
   }
-  return labelled("not varied",
-                  fmt::format("{}; 'list settings' explains them; --vary NAME varies one",
+  return labelled("only with",
+                  fmt::format("{}; 'list settings' explains them; --vary NAME tries other values",
                               fmt::join(parts, ", ")));
 }
 
@@ -226,6 +226,13 @@ std::string verdict_details(const SweepResult& result) {
   }
   const std::vector<std::string> faults = faults_left_out(result);
   return faults.empty() ? text : text + fmt::format("  no proof had {}\n", fmt::join(faults, ", "));
+}
+
+std::string remark_on_length(const Finding& finding) {
+  const Check& check = finding.attempt.check;
+  if (check.method == Method::simulate)
+    return fmt::format(" (found in simulated run {})", count_text(check.simulation.runs));
+  return finding.is_shortest ? "" : " (not proved shortest)";
 }
 
 std::string sampled_verdict(const SweepResult& result) {
@@ -370,7 +377,7 @@ std::string table_text(const SweepResult& result, const Invocation& invocation) 
   text += "not tried    any larger bounds\n";
   if (!result.findings.empty()) text += labelled("no search", result.search_obstacle);
   text += not_varied_text(invocation);
-  text += labelled("fixed", fixed_choices_text(fixed_choices_in(result), false));
+  text += labelled("one outcome", fixed_choices_text(fixed_choices_in(result), false));
   for (const std::string& one : invocation.relies_on) text += labelled("assumes", one);
   for (const std::string& one : invocation.assumptions) text += labelled("assumes", one);
   constexpr std::size_t branches_max = 5;
@@ -408,11 +415,10 @@ std::string summary_text(const SweepResult& result, const Invocation& invocation
   for (const std::string& one : invocation.relies_on) text += labelled("assumes", one);
   add_warnings(invocation, text);
   if (has_finding && result.wants_proof) text += labelled("no search", result.search_obstacle);
-  if (has_finding) return text + coverage_lines(result, 1);
-  if (is_only_sample)
-    return text + not_varied_text(invocation) + coverage_lines(result, branches_max);
+  if (has_finding) return text;
+  if (is_only_sample) return text + coverage_lines(result, branches_max);
   text += not_varied_text(invocation);
-  text += labelled("fixed", fixed_choices_text(fixed_choices_in(result), true));
+  text += labelled("one outcome", fixed_choices_text(fixed_choices_in(result), true));
   text +=
       labelled("rests on",
                fmt::format("{} and {}; --full lists them, and all bounds",
@@ -449,10 +455,12 @@ std::string causes_text(const SweepResult& result) {
       if (!one.cause) continue;
       std::string& line = lines.emplace_back(cause_text(*one.cause));
       // The report shows no run of these findings, so only their faults hint at their causes.
-      if (list == &result.findings || one.needs.empty()) continue;
+      constexpr std::size_t faults_max = 2;  // More of them come from a run that was not shrunk.
+      if (list == &result.findings || one.needs.empty() || one.needs.size() > faults_max) continue;
       std::vector<std::string> faults;
       for (const Need& need : one.needs) faults.push_back(need.text);
-      line += fmt::format(" (with {})", fmt::join(faults, ", "));
+      if (faults.size() > 1 || !line.ends_with(faults[0]))
+        line += fmt::format(" (with {})", fmt::join(faults, ", "));
     }
   }
   const std::string text = findings_text(lines);
@@ -463,8 +471,7 @@ std::string causes_text(const SweepResult& result) {
 
 std::string verdict_text(const SweepResult& result) {
   ViolationList violations;
-  for (const Finding& one : result.findings)
-    violations.add(one.property(), one.is_shortest ? "" : " (not proved shortest)");
+  for (const Finding& one : result.findings) violations.add(one.property(), remark_on_length(one));
   std::string text = "VIOLATED: " + violations.text();
   if (result.verdict == Verdict::incomplete) {
     text = "INCOMPLETE: " + result.reason;

@@ -231,7 +231,8 @@ void Scheduler::add_finding(Finding finding) {
       return;
     place = std::ranges::upper_bound(all, finding.rank(), {}, &Finding::rank);
   }
-  options.on_finding(*all.insert(place, std::move(finding)));
+  place = all.insert(place, std::move(finding));
+  options.on_finding(*place, place == all.begin());
 }
 
 bool Scheduler::is_worst(const Finding& finding) const {

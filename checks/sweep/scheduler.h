@@ -30,7 +30,7 @@ struct SweepOptions {
   std::function<void(const Attempt&)> on_violation = [](const Attempt&) {};
   std::function<void()> on_postponed = [] {};
   /// Called for each new finding, except for the ones of a model that `look_further` adds.
-  std::function<void(const Finding&)> on_finding = [](const Finding&) {};
+  std::function<void(const Finding&, bool is_worst)> on_finding = [](const Finding&, bool) {};
   /// Called when the sweep gives up its searches (`checks/subject/search_obstacle.h`).
   std::function<void()> on_search_obstacle = [] {};
   /// Called as soon as the sweep would hold if it ended now.

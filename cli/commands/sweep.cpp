@@ -2,9 +2,11 @@
 #include <algorithm>
 #include <cstdlib>
 #include <filesystem>
+#include <mutex>
 #include <ostream>
 
 #include <fmt/format.h>
+#include <boost/scope_exit.hpp>
 #include <nlohmann/json.hpp>
 
 #include "checks/report/hunt.h"
@@ -34,7 +36,9 @@
 #include "cli/suite/outputs.h"
 #include "cli/system/running_program.h"
 #include "cli/system/signals.h"
+#include "cli/terminal/alarm.h"
 #include "model/user_text.h"
+#include "traces/formats/text/line.h"
 #include "traces/text/decoding.h"
 
 namespace scrutineer::cli {
@@ -99,6 +103,7 @@ class SweepCommand final : public Command {
   int run(const Streams& streams) override try {
     const SignalWatch signals;
     const auto counting = take_budget_in_calls();
+    has_budget_in_calls_ = counting != nullptr;
     limit_builds(Deadline::after(limits_.time_max, begun_));
     if (limits_.time_max) options_.time_of_lease = *limits_.time_max;
     options_.accepts_causes = !accepted_.empty();
@@ -119,7 +124,6 @@ class SweepCommand final : public Command {
     begun_ += unlimited_build_time();
     invocation_ = invocation_of(check);
     is_brief_ = check.protocol->runs_code() && !view_.is_full;
-    reports_findings_last_ = check.protocol->runs_code();
     const sweep::SweepResult result = sweep_all(target, check, signals, streams);
     if (!result.tables.empty() && !result.tables[0].plan.raised.empty()) {
       invocation_ = invocation_of(usual_check(result.tables[0].plan.raised, streams));
@@ -274,19 +278,20 @@ class SweepCommand final : public Command {
   void report(const sweep::Finding& finding, const Streams& streams) const {
     const Check& check = finding.attempt.check;
     const RenderOptions view = view_of(check, streams);
-    if (is_brief_) {
-      const node::Language* const language = node::find_language(check.protocol->origin().key);
-      report((finding.needs.empty() ? "" : needs_text(finding)) + "see also     show --full" +
-                 (language == nullptr || language->has_debugger ? "; replay --debug" : "") +
-                 (gate_file_.empty() ? "; sweep --add-to-suite FILE\n" : "\n"),
-             check, streams);
-    }
-    if (!is_view_printed(view_))
-      out(streams) << "\n" << text_of_trace(story_of(check, finding.property()), view);
-    if (is_brief_) return report("\n", check, streams);
-    report("\n" + needs_text(finding), check, streams);
+    const Story story = story_of(check, finding.property());
+    if (!is_view_printed(view_)) out(streams) << "\n" << text_of_trace(story, view);
+    // A timeline shows its faults itself.
+    const bool lists_needs = !is_brief_ || (!finding.needs.empty() && !view.shows_timeline(story));
+    report("\n" + (lists_needs ? needs_text(finding) : ""), check, streams);
+    if (is_brief_) return;
     out(streams) << command_text("repeat       ", command_for(finding, invocation_), view.columns)
                  << std::endl;
+  }
+
+  [[nodiscard]] bool is_shown(const sweep::Finding& finding) const {
+    return finding.cause && std::ranges::any_of(shown_, [&](const Cause& one) {
+             return one.is_same(*finding.cause) && !finding.cause->replaces(one);
+           });
   }
 
   // Returns the command to suggest next: for example a gate after a proof, or more time after a
@@ -321,9 +326,26 @@ class SweepCommand final : public Command {
     return {program_name(), "suite", suite_file_};
   }
 
+  // The search for a simpler run may take long, and the user can read this one meanwhile.
+  void show_if_slow(const sweep::Attempt& violation, ProgressLine& progress,
+                    const Streams& streams) try {
+    if (!is_brief_ || is_view_printed(view_) || first_trace_ || has_budget_in_calls_) return;
+    const std::string text = text_of_trace(story_of(violation.check, *violation.violated()),
+                                           view_of(violation.check, streams));
+    first_trace_.emplace(std::chrono::seconds(4), [&, this, text] {
+      const std::lock_guard lock(printing_);
+      progress.clear();
+      out(streams) << "\n" << text << "\ngoing on     to look for a simpler run" << std::endl;
+    });
+  } catch (const kit::Refusal&) {
+    // The final trace reports what is wrong.
+  } catch (const WorkStopped&) {
+  }
+
   // Installs the callbacks that print news while the sweep runs.
   void listen(ProgressLine& progress, const Check& check, const Streams& streams) {
     const auto say = [&, this](const std::string& line) {
+      const std::lock_guard lock(printing_);
       progress.clear();
       report(printable(line) + "\n", check, streams);
     };
@@ -335,31 +357,35 @@ class SweepCommand final : public Command {
                       length_text(one), sought));
       return true;
     };
-    options_.on_violation = [found](const sweep::Attempt& one) {
+    options_.on_violation = [&, this, found](const sweep::Attempt& one) {
       // Recovery has already shrunk its own run.
-      if (!one.violated()->liveness) found(*one.violated(), "a simpler run");
+      if (!one.violated()->liveness && found(*one.violated(), "a simpler run") && !has_finding_)
+        show_if_slow(one, progress, streams);
     };
     options_.on_postponed = [say] {
       say("found        a violation after a restart without a disk; looking for one without a "
           "restart first");
     };
-    options_.on_finding = [&, this, say, found,
-                           is_first = true](const sweep::Finding& one) mutable {
+    // The user can read a first trace while the sweep goes on. Only a worse one follows it.
+    options_.on_finding = [&, this, say, found](const sweep::Finding& one, bool is_worst) {
+      first_trace_.reset();
+      if (!check.protocol->runs_code()) {
+        progress.clear();
+        return report(one, streams);
+      }
       const bool seeks_margins = sweep::offer_of(check).finds_margins() &&
                                  !one.property().liveness &&
                                  !one.attempt.check.simulation.allows_limits;
-      if (reports_findings_last_) {
-        if (!std::exchange(is_first, false)) {
-          if (one.cause) say("also found   " + cause_text(*one.cause));
-          return;
-        }
-        const std::string sought =
-            fmt::format("{}other causes (Ctrl-C skips them)", seeks_margins ? "margins and " : "");
-        if (!found(one.property(), sought)) say("going on     to look for " + sought);
-        return;
+      const std::string sought =
+          fmt::format("{}other causes (Ctrl-C skips them)", seeks_margins ? "margins and " : "");
+      const bool is_first = !std::exchange(has_finding_, true);
+      if (is_brief_ && is_worst && one.cause) {
+        progress.clear();
+        report(one, streams);
+        shown_.push_back(*one.cause);
       }
-      progress.clear();
-      report(one, streams);
+      if (is_first && (is_brief_ || !found(one.property(), sought)))
+        say("going on     to look for " + sought);
     };
     options_.on_search_obstacle = [say] {
       say("no search    can run this code, so the sweep only simulates it");
@@ -372,6 +398,7 @@ class SweepCommand final : public Command {
   sweep::SweepResult sweep_all(const sweep::Target& target, const Check& check,
                                const SignalWatch& signals, const Streams& streams) try {
     ProgressLine progress(streams.err, streams.is_err_terminal);
+    BOOST_SCOPE_EXIT_ALL(this) { first_trace_.reset(); };
     SearchOptions& search = check_options_.search;
     search.limits.memory_bytes_max =
         limits_.memory_bytes_max ? limits_.memory_bytes_max : default_memory_limit(search.threads);
@@ -379,10 +406,14 @@ class SweepCommand final : public Command {
     search.stop_requested = &signals.stop_requested();
     search.progress_interval = progress.interval();
     const auto show = [&](const std::string& name, Method method, const Progress& one) {
-      if (is_quiet_) return;
+      // In a log, lines of progress would push the trace off the last screen.
+      if (is_quiet_ || (!shown_.empty() && !streams.is_err_terminal)) return;
+      const std::lock_guard lock(printing_);
       if (one.situations || one.runs) return progress.show_text(hunt_progress_text(one));
-      if (method == Method::hunt) return progress.show_text(name + "  " + hunt_progress_text(one));
-      progress.show(one, name);
+      constexpr std::size_t columns_of_name = 32;  // It lists all bounds.
+      const std::string head = cut_to(name, columns_of_name);
+      if (method == Method::hunt) return progress.show_text(head + "  " + hunt_progress_text(one));
+      progress.show(one, head);
     };
     if (!is_quiet_) listen(progress, check, streams);
     const auto variations = sweep::variations(check.settings, varied_);
@@ -414,7 +445,7 @@ class SweepCommand final : public Command {
     text += gate_.report;
     if (is_brief_) report(std::exchange(text, {}), check, streams);
     for (const sweep::Finding& one : result.findings) {
-      if (reports_findings_last_) report(one, streams);
+      if (check.protocol->runs_code() && !is_shown(one)) report(one, streams);
     }
     for (const sweep::Finding& one : result.others) {
       if (is_brief_) break;
@@ -430,6 +461,13 @@ class SweepCommand final : public Command {
                    const Streams& streams) const {
     const Words next = next_after(result, check);
     if (next.empty()) return;
+    if (is_brief_ && !result.findings.empty()) {
+      const node::Language* const language = node::find_language(check.protocol->origin().key);
+      report(std::string("see also     show --full") +
+                 (language == nullptr || language->has_debugger ? "; replay --debug" : "") +
+                 (gate_file_.empty() ? "; sweep --add-to-suite FILE\n" : "\n"),
+             check, streams);
+    }
     const bool may_lack_term = result.findings.empty() && lacks_terms(result);
     if (may_lack_term)
       report("next         add term to the view, and sweep again. Only if there are no terms:\n",
@@ -548,8 +586,12 @@ class SweepCommand final : public Command {
   bool lacks_recovery_ = false;
   bool is_quiet_ = false;
   bool is_brief_ = false;  // print only a summary, so that the user's code stays on the screen
-  bool reports_findings_last_ = false;  // a worse one may come, and the margins would hide them
-  bool is_saved_ = false;               // the finding was saved for `show` and `replay`
+  bool has_finding_ = false;
+  bool has_budget_in_calls_ = false;  // then the output must not depend on real time
+  std::optional<Alarm> first_trace_;
+  std::mutex printing_;
+  std::vector<Cause> shown_;  // the traces of these have been printed
+  bool is_saved_ = false;     // the finding was saved for `show` and `replay`
   CheckOptions check_options_;
   sweep::SweepOptions options_;
   sweep::Invocation invocation_;

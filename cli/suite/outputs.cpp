@@ -4,8 +4,10 @@
 #include <filesystem>
 #include <fstream>
 #include <functional>
+#include <sstream>
 
 #include <fmt/format.h>
+#include <re2/re2.h>
 
 #include "cli/files/input.h"
 #include "cli/system/errors.h"
@@ -33,7 +35,24 @@ void append_summary(const std::string& path, const SuiteReport& report) {
   if (!file) throw OutputError(fmt::format("{} was not written", path));
 }
 
+// An old finding must not stay beside a new index. The user's own files are never linked from ours.
+void remove_pages(const fs::path& page) {
+  static const RE2 link(R"re(<a href="([\w.-]+\.html)["#])re");
+  static const RE2 signature(
+      R"(<p class="note">scrutineer |name="generator" content="scrutineer )");
+  std::ostringstream old;
+  old << std::ifstream(page).rdbuf();
+  const std::string text = std::move(old).str();
+  std::error_code error;  // writing reports what is wrong with the folder
+  if (!RE2::PartialMatch(text, signature) || !fs::remove(page, error)) return;
+  re2::StringPiece rest = text;
+  for (std::string name; RE2::FindAndConsume(&rest, link, &name);)
+    remove_pages(page.parent_path() / name);
+}
+
 void write_pages(const std::string& folder, const Pages& pages) {
+  if (const fs::path index = fs::path(folder) / "index.html"; fs::is_regular_file(index))
+    remove_pages(index);
   for (const auto& [name, text] : pages) {
     write_file((fs::path(folder) / name).string(), text);
   }

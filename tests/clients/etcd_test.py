@@ -195,7 +195,7 @@ class Cases(unittest.TestCase):
         expect(check("gives_up", *RECOVERS), 0, "recovered from 100 situations")
         for case in "gives_up", "no_lease", "gap":
             with self.subTest(case):
-                expect(check(case, *RECOVERS[:2], errs="true"), 1, "VIOLATED: recovers")
+                expect(check(case, *RECOVERS[:2], errs="true"), 1, "VIOLATED: no recovery")
 
     def test_what_is_not_played_is_refused(self):
         for case, method in {"members": "MemberList", "status": "Status", "users": "UserList",

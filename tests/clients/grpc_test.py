@@ -42,7 +42,7 @@ class Releases(unittest.TestCase):
         expect(simulate(), 2, "met no violation", "a lost leader is replaced")
         edit("election.go", "connections[peer].Connect()", "")
         edit("election.go", "grpc.NewClient", "grpc.Dial")
-        expect(simulate(), 1, "VIOLATED: recovers")
+        expect(simulate(), 1, "VIOLATED: no recovery")
 
     @only_with_all
     def test_older_ones_elect_a_leader(self):

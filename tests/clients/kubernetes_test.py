@@ -105,7 +105,7 @@ class Cases(unittest.TestCase):
     def test_recovery(self):
         recovers = "--property", "recovers", "--situations", "100"
         expect(self.check("plain", *recovers), 0)
-        expect(self.check("gives_up", *recovers), 1, "VIOLATED: recovers")
+        expect(self.check("gives_up", *recovers), 1, "VIOLATED: no recovery")
 
     def test_what_is_not_played_is_refused(self):
         for case, text in {"pods": "plays only Leases", "delete": "only Get, Create and Update",

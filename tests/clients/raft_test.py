@@ -89,7 +89,7 @@ class Mistakes(unittest.TestCase):
     @only_with_all
     def test_a_blocked_channel_of_notices_hangs_its_node(self):
         PROJECT.take(PROJECT.cases / "notify-blocks")
-        expect(simulate(200, "--property", "recovers"), 1, "VIOLATED: recovers",
+        expect(simulate(200, "--property", "recovers"), 1, "VIOLATED: no recovery",
                line_of("main.go", "r.Barrier(0)") + " waits for", "inside raft",
                line_of("main.go", "warming = true") + ": step")
         if RUNS_ALL:

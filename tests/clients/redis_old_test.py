@@ -33,7 +33,8 @@ class OldClients(unittest.TestCase):
         expect(PROJECT.draft("--dry-run", "--from", "Elector"), 0, "a client of Redis")
         check = "check", "--go", PROJECT.folder, "--servers", 2, *sets(max_delay=0, max_failures=2)
         expect(run(*check), 0, "HOLDS")
-        expect(run(*check, "--property", "recovers", "--situations", 50), 1, "VIOLATED: recovers")
+        expect(run(*check, "--property", "recovers", "--situations", 50),
+               1, "VIOLATED: no recovery")
 
 
 if __name__ == "__main__":

@@ -249,7 +249,7 @@ class Drafts(unittest.TestCase):
         self.assertNotIn('"term"', self.elects())
         simulate = ["simulate", "--go", self.folder, "--seed", 1, "--walks", 20, "--threads", 1,
                     *sets(lasting_cuts="false")]
-        expect(run(*simulate), 1, "VIOLATED: recovers")
+        expect(run(*simulate), 1, "VIOLATED: no recovery")
         expect(run(*simulate, *sets(sticky_leader="false")), 2, "no violation")
 
     def test_the_disk_keeps_only_what_the_code_saves(self):

@@ -91,7 +91,7 @@ class Keeping(ProjectCase):
         subprocess.run(["sed", "-i", "-f", HERE / "recovery" / "vote-not-cleared.sed",
                         self.root / "election" / "node.go"], check=True)
         self.keep_trace(*program, "--property", "recovers", more='go = "election"\nsituations = 20')
-        self.gate(3, AT_ONCE, "violated: recovers")
+        self.gate(3, AT_ONCE, "violated: no recovery")
         self.take(INCIDENT / "correct")
         self.gate(0, "sampled")
 

@@ -29,6 +29,8 @@ LOOK = """<script>onload = () => setTimeout(() => {
       links: all("a").map((one) => one.getAttribute("href")),
       labels: texts(".plot text"),
       bars: all(".plot rect").filter((one) => one.getBoundingClientRect().height > 0).length,
+      tenures: all(".track span").map((one) => one.title),
+      events: texts(".events tr"),
       step: texts(".step.current").join(),
       loaded: frame.performance.getEntriesByType("resource").length,
       overflow: frame.document.documentElement.scrollWidth - frame.innerWidth,
@@ -101,6 +103,27 @@ class Page(ProjectCase):
             self.assertIn(f"finding-{number + 1}.html", seen["links"])
             page = (self.root / "h" / f"finding-{number + 1}.html").read_text()
             self.assertIn(f"{cause['property']} is violated", page)
+
+    def test_a_lease_has_its_tenures_and_its_script(self):
+        shutil.copy(NODES / "renewal" / "election.py", self.root)
+        expect(self.scrutineer("init", "python", "election.py"), 0)
+        self.sweep(1, "--python", "scrutineer_adapter.py", calls="40k")
+        page = (self.root / "h" / "finding-1.html").read_text()
+        seen = self.look_at(page)
+        for title in "holds the lease from 0 s to 4 s", "leads from 0 s to 3 s", "two nodes lead":
+            self.assertIn(title, "\n".join(seen["tenures"]))
+        self.assertRegex("\n".join(seen["events"]), r"(?s)s\tn\d pauses for.*renews the lease of")
+        self.assertIn("10 | if redis.call(", page)
+        for link in seen["links"]:
+            self.assertTrue("#" not in link or f'id="{link.split("#")[1]}"' in page, link)
+
+    def test_a_folder_loses_only_our_old_pages(self):
+        self.sweep(1, "split-brain", calls="100k")
+        own = self.root / "h" / "kept.html"
+        shutil.copy(self.root / "h" / "finding-1.html", own)
+        self.sweep(0, "raft", "--servers", 3, "--max-term", 2, calls="200k")
+        self.assertEqual([one for one in own.parent.iterdir() if "is violated" in one.read_text()],
+                         [own])
 
     def last_step(self, *program):
         """Returns the text of a finding's last step, from a stored trace."""

@@ -63,7 +63,7 @@ class Recovery(unittest.TestCase):
                 trace = self.folder / f"{name}.json"
                 found = run("check", *program, *faults, "--property", "recovers",
                             "--situations", 20_000, "--trace", trace)
-                expect(found, 1, "VIOLATED: recovers", *words)
+                expect(found, 1, "VIOLATED: no recovery", *words)
                 expect(run("show", trace), 0, *words)
                 expect(run("replay", trace, *program), 0, "so recovers is violated")
 
@@ -96,7 +96,7 @@ class Recovery(unittest.TestCase):
 
     def test_a_bound_in_any_run_leaves_the_situation_undecided(self):
         words = ["check", "--property", "recovers", "--servers", 2]
-        expect(run(*words, *quirky("repeats")), 1, "VIOLATED: recovers")
+        expect(run(*words, *quirky("repeats")), 1, "VIOLATED: no recovery")
         done = run(*words, *quirky("repeats withholds"))
         self.assertNotEqual(done.returncode, 1, done.stdout)
         expect(done, done.returncode, "that is not confirmed", "no new term")
@@ -135,7 +135,7 @@ class Recovery(unittest.TestCase):
         expect(run(*sweep, "--write-suite", gate), 0, "sampled: the cluster recovered from")
         expect(run("suite", gate, "--only", "simulated"), 0)
         source.write_text(broken)
-        expect(run("suite", gate, "--only", "simulated"), 3, "violated: recovers")
+        expect(run("suite", gate, "--only", "simulated"), 3, "violated: no recovery")
 
     def gate_of(self, walk, code):
         gate = self.folder / "gate.toml"

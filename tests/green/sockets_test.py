@@ -6,7 +6,7 @@ from running import HERE, expect, folder_of, run, sample, sets
 
 LEASE = HERE / "sockets/lease.py"
 NONE, FLAG, NO_TIMEOUT, FROM_REPLY, DIALS_ONCE, DIAL_KEEPS_FLAG, LOADS_ONCE, ERROR_IS_YES = range(8)
-TWO, STUCK = "VIOLATED: single_leader", "VIOLATED: recovers"
+TWO, STUCK = "VIOLATED: single_leader", "VIOLATED: no recovery"
 CLEAN = "60 runs met no violation"
 
 # The mistake, the bounds, and what the report says.

@@ -90,7 +90,7 @@ class Incident(unittest.TestCase):
         source = folder / "Node.java"
         source.write_text(source.read_text().replace(
             "> deadline", "> deadline && role != Role.CANDIDATE"))
-        expect(run(*words), 1, "VIOLATED: recovers")
+        expect(run(*words), 1, "VIOLATED: no recovery")
 
 
 class Clients(unittest.TestCase):

@@ -23,7 +23,7 @@ class Loops(spins_test.Loops, unittest.TestCase):
 
 class BesideASilentNode(unittest.TestCase):
     def test_the_common_pool_starves(self):
-        expect(simulate(VOTES, 40, beats="common"), 1, "VIOLATED: recovers", "silent")
+        expect(simulate(VOTES, 40, beats="common"), 1, "VIOLATED: no recovery", "silent")
 
     def test_own_threads_and_a_timer_keep_the_leader(self):
         for beats in "threads", "timer":

@@ -101,7 +101,7 @@ std::string found_line(const RunResult& result) {
   std::vector<std::string> parts;
   for (const One& one : result.outcome->properties) {
     if (one.verdict != PropertyVerdict::violated) continue;
-    parts.push_back(fmt::format("{} in {}", one.name, length_text(one)));
+    parts.push_back(violation_text(one));
   }
   const std::string_view verdict = verdict_name(result.outcome->verdict);
   return parts.empty() ? std::string(verdict)

@@ -9,6 +9,7 @@
 #include "checks/report/text.h"
 #include "checks/suite/reports/suite_report.h"
 #include "model/user_text.h"
+#include "traces/formats/source.h"
 #include "traces/text/amounts.h"
 
 namespace scrutineer {
@@ -22,13 +23,60 @@ std::string upper(std::string_view text) {
   return result;
 }
 
+bool has_trace(const RunResult& result, const Bug& bug) {
+  return bug.standing == BugStanding::fresh && is_reported(result, bug);
+}
+
 std::string bug_text(const RunResult& result, const Bug& bug, bool has_baseline) {
   const std::string head = fmt::format(
       "      {} {}", upper(standing_name(bug.standing, has_baseline)), printable(bug.fingerprint));
-  const bool is_shown = bug.standing == BugStanding::fresh && is_reported(result, bug);
-  if (is_shown) return fmt::format("{}\n\n{}\n", head, bug_trace(bug));
+  if (has_trace(result, bug)) return head + "\n";
   return fmt::format("{}: it says that {}\n", head,
                      printable(result.outcome->properties.at(bug.outcome).sentence));
+}
+
+// Runs with other bounds reach one bug by other steps, but their traces blame the same line.
+std::string cause_of(const Bug& bug) {
+  const std::optional<Site>& site = bug.story.explanation.site;
+  if (site && !site->definition.empty())
+    return place_text({site->file, site->definition.begin()->first});
+  return site ? place_text(*site) : bug.story.is_of_code ? bug.property : bug.fingerprint;
+}
+
+// The cause that most runs have met comes last, since a reader sees that screen.
+std::string traces_text(const SuiteReport& report) {
+  struct Group {
+    std::string cause;
+    const Bug* bug;
+    std::string run;
+    std::size_t count = 0;
+  };
+  const auto seconds_of = [](const Bug& one) {
+    return one.story.timeline ? one.story.timeline->end : 0;
+  };
+  std::vector<Group> groups;
+  for (std::size_t k = 0; k < report.results.size(); ++k) {
+    for (const Bug& bug : report.results[k].bugs) {
+      if (!has_trace(report.results[k], bug)) continue;
+      auto group = std::ranges::find(groups, cause_of(bug), &Group::cause);
+      if (group == groups.end())
+        group = groups.insert(group, {cause_of(bug), &bug, report.suite.runs[k].name});
+      ++group->count;
+      // A longer timeline shows more of the harm.
+      if (seconds_of(bug) > seconds_of(*group->bug))
+        std::tie(group->bug, group->run) = std::pair(&bug, report.suite.runs[k].name);
+    }
+  }
+  std::ranges::stable_sort(groups, {}, &Group::count);
+  std::string text;
+  for (const Group& one : groups) {
+    text += fmt::format(
+        "\n{}\nThis is the trace of the run {}{}.\n", bug_trace(*one.bug), printable(one.run),
+        one.count == 1
+            ? ""
+            : fmt::format("; {} show this one cause", count_text(one.count, "run", "runs")));
+  }
+  return text.empty() ? text : text + "\n";
 }
 
 // A gate has the same bounds in each build, and their remarks would bury a new warning.
@@ -106,7 +154,7 @@ std::string suite_run_text(const SuiteRun& run, const RunResult& result, bool ha
 }
 
 std::string suite_summary_text(const SuiteReport& report, bool is_full) {
-  std::string text = "\n" + remarks_text(report, is_full);
+  std::string text = "\n" + remarks_text(report, is_full) + traces_text(report);
   for (const BaselineEntry& entry : report.fixed) {
     text += fmt::format("FIXED {} in {}\n", printable(entry.fingerprint), printable(entry.run));
   }

@@ -185,9 +185,14 @@ std::string failover_section(const SweepResult& result) {
   std::string failovers, resignations;
   bool is_simulated = false;
   for (const ResultTable& table : result.tables) {
-    const std::string with =
-        table.plan.varied.empty() ? "" : markup_text(" with " + text_of(table.plan.varied));
     for (const Attempt& one : table.simulations) {
+      Assignments own = table.plan.varied;
+      for (const auto& setting : one.settings) {
+        if (setting.first != "servers" &&
+            std::ranges::count(table.simulations[0].settings, setting) == 0)
+          own.push_back(setting);
+      }
+      const std::string with = own.empty() ? "" : markup_text(" with " + text_of(own));
       const simulation::Tally& tally = *one.outcome.simulated;
       is_simulated = true;
       failovers +=

@@ -13,7 +13,7 @@ TEST_CASE("progress: names stand for questions, in commands, settings files and 
   };
   const ProgramResult good = told({"settle", "raft", "--property", "stale_leader_goes"});
   CHECK_MESSAGE(good.exit_status == 0, good.out << good.err);
-  CHECK(good.out.find("HOLDS: eventually, if fast and chance: stale_leader_goes\n") !=
+  CHECK(good.out.find("HOLDS: once the faults stop, stale_leader_goes comes again and again") !=
         std::string::npos);
   const ProgramResult bad =
       told({"check", "ignore-higher-term", "--property", "stale_leader_goes"});

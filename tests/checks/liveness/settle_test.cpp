@@ -259,7 +259,7 @@ TEST_CASE("settle: the loop of a trace closes, some terms later, with nothing fa
 TEST_CASE("settle: the command tells the loop or the standstill, and what it rests on") {
   const ProgramResult good = run_inside({"settle", "raft"});
   CHECK(good.exit_status == 0);
-  CHECK(good.out.find("HOLDS: eventually always, if fast and chance: leader_followed\n") !=
+  CHECK(good.out.find("HOLDS: once the faults stop, leader_followed comes and stays, ") !=
         std::string::npos);
   CHECK(good.out.find("any number of terms") != std::string::npos);
   const ProgramResult loop = run_inside({"settle", "raft", "--set", "cut=links", "--set",

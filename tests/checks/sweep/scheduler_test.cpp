@@ -129,7 +129,7 @@ TEST_CASE(
     };
     int reported = 0;
     const sweep::SweepResult result =
-        fake.sweep({.continues = continues, .on_finding = [&](const auto&) { ++reported; }});
+        fake.sweep({.continues = continues, .on_finding = [&](const auto&, bool) { ++reported; }});
     CHECK(result.verdict == Verdict::violated);
     CHECK(reported == 1);
     CHECK(result.findings.at(0).property().name == "vote_once");
