@@ -24,10 +24,9 @@ class Drafting {
   bool run() {
     std::optional<node::AdapterTrial> trial;
     const bool exists = is_name_taken(offer_.path) && !request_.skips_trial;
-    if (exists && !request_.name.empty())
-      throw OutputError(fmt::format("{} exists; for a new draft, delete it first", offer_.path));
     if (exists) {
-      say(fmt::format("{} exists, so init only tries it\n\n", printable(offer_.path)));
+      say(fmt::format("{} exists, so init only tries it{}\n\n", printable(offer_.path),
+                      request_.name.empty() ? "" : ". For a new draft, delete it first"));
       trial = try_file();
     } else {
       require_free(offer_.path, "init");

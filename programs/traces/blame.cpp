@@ -127,8 +127,7 @@ void add_sites(Story& story, const Run& run, Blamed finding) {
   }
   if (finding == Blamed::nothing) return;
   std::optional<Site>& site = story.explanation.site;
-  if (site) return;
-  site = blamed_site(story, run);
+  if (!site) site = blamed_site(story, run);
   if (finding == Blamed::recovery && site && is_in_library(*site)) {
     if (std::optional<Site> own = last_own_site(story, run)) site = std::move(own);
   }

@@ -42,15 +42,19 @@ Record record_in_view(const LeaseRun& run, std::size_t k, Record record) {
   return record;
 }
 
+// The old holder has last been granted its lease, or has renewed it, at `written`.
 Change::Kind end_of_grant(const LeaseRun& run, const Record& old, const Record& now,
-                          const StoryCall* call, double seconds) {
+                          const StoryCall* call, double written) {
   using enum Change::Kind;
   if (call == nullptr) return ended;
   if (run.story.transits[call->request].label == end_of_connection) return lost;
   if (call->node == old.holder) return freed;
-  // A rival may rightly see an earlier end than the store, since timestamps are rounded.
-  const bool is_early = old.end == no_end ? now.holder != call->node : old.end - seconds > 1;
-  return is_early ? taken_away : ended;
+  // A rival may rightly see an earlier end than the store, since timestamps are rounded to seconds.
+  const double seconds = run.seconds_at(call->served);
+  const bool is_early = old.end == no_end
+                            ? now.holder != call->node || seconds - written < 1
+                            : old.end - seconds > std::min(1.0, (old.end - written) / 4);
+  return is_early ? taken_away : replaced;
 }
 
 }  // namespace
@@ -77,9 +81,11 @@ Grants::Grants(const LeaseRun& run) : holders_(run.last() + 1) {
       changes.push_back(
           {ended, std::exchange(live.holder, no_server), k, std::min(live.end, seconds)});
     const Record now = record.end > seconds + instant ? record : Record();
-    if (live.holder != no_server && now.holder != live.holder)
+    if (live.holder != no_server && now.holder != live.holder) {
+      const double written = last_of(live.holder, k, {granted, renewed, extended})->seconds;
       changes.push_back(
-          {end_of_grant(run, live, now, call, seconds), live.holder, k, seconds, call});
+          {end_of_grant(run, live, now, call, written), live.holder, k, seconds, call});
+    }
     if (now.holder != no_server && now.holder != live.holder) {
       changes.push_back({granted, now.holder, k, seconds, call});
     } else if (now.holder != no_server && call != nullptr && now.end > live.end + instant) {

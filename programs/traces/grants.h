@@ -18,6 +18,7 @@ class Grants {
       freed,
       taken_away,  // The call of another node has ended it early.
       lost,        // It has gone with a connection.
+      replaced,    // A rival has taken it at about its end, or the store does not know its end.
       ended,
     };
     Kind kind;

@@ -68,16 +68,27 @@ class LeaseExplainer {
     }
     if (run_.has_ticks) proof.push_back(needs(cite_));
     if (property == without_terms) add_overlap_by_design(proof);
-    // The other questions about liveness have their own explanation, which needs the steps.
-    const bool is_of_search = run_.trace.sequel && !run_.trace.sequel->setback;
-    if (is_violated && !is_of_search && story_.has_sites && rules_.environment().has_service() &&
-        rules_.environment().has_time())
-      story_.timeline = timeline_of(run_, grants, old, {proof.begin() + known, proof.end()});
+    if (is_violated && is_about_time(grants, old)) {
+      Sentences why = old && grants.changes.empty() ? on_culprit_ : Sentences();
+      why.insert(why.end(), proof.begin() + known, proof.end());
+      story_.timeline = timeline_of(run_, grants, old, why);
+    }
     if (!run_.has_ticks) proof.push_back(needs(cite_));
   }
 
  private:
   using Call = StoryCall;
+
+  // A race within one instant needs its steps, and so does a search's short run about data.
+  [[nodiscard]] bool is_about_time(const Grants& grants,
+                                   const std::optional<OldLeader>& old) const {
+    const Environment& environment = rules_.environment();
+    if (!story_.has_sites || !environment.has_service() || !environment.has_time()) return false;
+    if (run_.trace.sequel) return run_.trace.sequel->setback.has_value();
+    if (!old) return !run_.has_ticks;
+    return !grants.changes.empty() ||
+           run_.seconds_at(old->from) - run_.seconds_at(old->began) >= at_once;
+  }
 
   [[nodiscard]] const kit::World& world(std::size_t k) const { return run_.world(k); }
   [[nodiscard]] bool leads(std::size_t k, ServerId i) const { return run_.leads(k, i); }
@@ -126,11 +137,6 @@ class LeaseExplainer {
     return {story_.transits[call.request].sent, changes_network, false, call.node};
   }
 
-  [[nodiscard]] bool changes_store(std::size_t k) const {
-    return !rules_.services().empty() &&
-           !is_countdown(fields_of(store_lane()), world(k - 1).service[0], world(k).service[0]);
-  }
-
   // Returns whether step `k` erases the lease, which is the store's `holder`, or else what step
   // `grant` has written. A number does not count, since a lease without a time to live is not free.
   [[nodiscard]] bool frees_lease(std::size_t k, std::size_t grant) const {
@@ -170,7 +176,7 @@ class LeaseExplainer {
     const auto [first, second] = std::ranges::minmax_element(began, {}, granted);
     const Call* release = nullptr;
     for (std::size_t k = granted(*first) + 1; k <= last_; ++k) {
-      if (!changes_store(k)) continue;
+      if (!run_.changes_store(k)) continue;
       const Call* const call = run_.call_behind(k);
       if (call != nullptr && call->node == first->first) {
         release = frees_lease(k, granted(*first)) ? call : nullptr;
@@ -259,12 +265,13 @@ class LeaseExplainer {
     const std::size_t first = by_step.empty() ? last_ : by_step.begin()->first;
     for (std::size_t k = last_; k > 0; --k) {
       if (by_step.size() == known + changes_max || (k < first && by_step.size() > known)) break;
-      if (changes_store(k)) by_step.emplace(k, change_of_store(k));
+      if (run_.changes_store(k)) by_step.emplace(k, change_of_store(k));
     }
     Sentences proof;
     for (auto& [step, sentence] : by_step) proof.push_back(std::move(sentence));
     if (!two) return proof;
-    cite_.blame(culprit_among(began, proof));
+    cite_.blame(culprit_among(began, on_culprit_));
+    proof.insert(proof.end(), on_culprit_.begin(), on_culprit_.end());
     proof.push_back(
         cite_.sentence(fmt::format("So {} both led {}.", listed(both), stretch_text(*two))));
     return proof;
@@ -334,6 +341,7 @@ class LeaseExplainer {
   const std::vector<Call>& calls_ = run_.calls;
   const std::size_t last_ = run_.last();
   Citations cite_;
+  Sentences on_culprit_;
 };
 
 }  // namespace
@@ -367,6 +375,11 @@ std::optional<Site> LeaseRun::site_at(std::size_t k, ServerId i, const std::stri
 
 std::optional<Site> LeaseRun::sending_of(const StoryCall& call) const {
   return site_at(story.transits[call.request].sent, call.node, changes_network);
+}
+
+bool LeaseRun::changes_store(std::size_t k) const {
+  return !rules.services().empty() && !is_countdown(fields_in(*this, store_lane()),
+                                                    world(k - 1).service[0], world(k).service[0]);
 }
 
 bool LeaseRun::only_counts_down(std::size_t k) const {

@@ -56,6 +56,8 @@ struct LeaseRun {
   [[nodiscard]] std::optional<Site> site_at(std::size_t k, ServerId i,
                                             const std::string& member) const;
   [[nodiscard]] std::optional<Site> sending_of(const StoryCall& call) const;
+  /// Says whether step `k` changes more in the store's view than a number, such as a ttl.
+  [[nodiscard]] bool changes_store(std::size_t k) const;
   /// Says whether step `k` leaves the properties alone, and changes nothing in the views but
   /// numbers, such as what is left of a lease.
   [[nodiscard]] bool only_counts_down(std::size_t k) const;

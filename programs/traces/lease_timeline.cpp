@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 #include <re2/re2.h>
 
 #include "model/user_text.h"
@@ -29,6 +30,7 @@ class TimelineBuilder {
     }
     add_reasons();
     for (const Change& one : grants_.changes) add_change(one);
+    if (grants_.changes.empty()) add_changes_of_store();
     for (ServerId i = 1; i <= run_.rules.servers(); ++i) {
       add_life(i);
       add_troubled_calls(i);
@@ -40,9 +42,9 @@ class TimelineBuilder {
       add(run_.story.length(), "the faults end", Need::cause);
       constexpr std::size_t columns_max = 180;  // A node may have dozens of threads and timers.
       for (const Sentence& one : sequel->setback->why)
-        timeline_.why.push_back(cut_to(with_times(one.text), columns_max));
+        timeline_.why.push_back(cut_to(with_times(one), columns_max));
     }
-    for (const Sentence& one : why) timeline_.why.push_back(with_times(one.text));
+    for (const Sentence& one : why) timeline_.why.push_back(with_times(one));
     keep_few();
     return std::move(timeline_);
   }
@@ -57,7 +59,11 @@ class TimelineBuilder {
 
   LeaseTimeline::Event& add(std::size_t k, std::string text, Need need,
                             const std::optional<Site>& site = {}) {
-    rows_.push_back({{run_.seconds_at(k), k, std::move(text), site, need == Need::fault}, need});
+    static const RE2 library("/(site-packages|dist-packages|pkg/mod)/");
+    const bool is_own = site && !site->excerpt.empty() && !RE2::PartialMatch(site->file, library);
+    rows_.push_back({{run_.seconds_at(k), k, std::move(text), is_own ? site : std::nullopt,
+                      need == Need::fault},
+                     need});
     return rows_.back().event;
   }
 
@@ -124,9 +130,31 @@ class TimelineBuilder {
       case lost:
         add(one.step, fmt::format("n{} loses the lease with its connection", i), need);
         break;
+      case replaced: break;  // The next grant says all.
       case ended:
         add(one.step, fmt::format("the lease of n{} runs out", i), need).seconds = one.seconds;
         break;
+    }
+  }
+
+  // A store that cannot name the holder may still show its keys or rows.
+  void add_changes_of_store() {
+    constexpr std::size_t columns_max = 60;
+    for (std::size_t k = 1; k <= run_.last(); ++k) {
+      const std::vector<std::string>& notes = run_.story.moments[k].shown;
+      if (!notes.empty()) {
+        add(k, cut_to(fmt::format("in the store: {}", fmt::join(notes, "; ")), 2 * columns_max),
+            Need::cause);
+      }
+      if (!notes.empty() || !run_.changes_store(k)) continue;
+      const StoryCall* const call = run_.call_behind(k);
+      const std::string& change = run_.story.moments[k].lanes[run_.store_lane()].change;
+      add(k,
+          fmt::format("{} {}",
+                      call != nullptr ? fmt::format("n{} changes the store to", call->node)
+                                      : "the store changes to",
+                      cut_to(with_short_ids(change), columns_max)),
+          Need::cause);
     }
   }
 
@@ -139,6 +167,11 @@ class TimelineBuilder {
       text +=
           fmt::format(", on the reply {} to {}", label_of(call->transit), label_of(call->request));
     add(k, text, need_of(i, k), lacks_lease ? run_.site_at(k, i, "role") : std::nullopt);
+  }
+
+  [[nodiscard]] std::optional<Site> change_of_role(std::size_t k, ServerId i) const {
+    const std::optional<Site> site = run_.site_at(k, i, "role");
+    return site && std::ranges::count(site->changes, "role") > 0 ? site : std::nullopt;
   }
 
   void add_life(ServerId i) {
@@ -161,7 +194,7 @@ class TimelineBuilder {
       } else if (run_.leads(k - 1, i) && !run_.leads(k, i)) {
         add(k,
             fmt::format("n{} stops leading{}", i, run_.passes_time[k] ? ", by its own clock" : ""),
-            need_of(i, k), old_ && i == old_->node ? run_.site_at(k, i, "role") : std::nullopt);
+            need_of(i, k), old_ && i == old_->node ? change_of_role(k, i) : std::nullopt);
       }
       if (is_up && !was_up) add(k, fmt::format("n{} starts again", i), Need::context);
       if (run_.leads(k, i) && !run_.leads(k - 1, i) && !told_beginnings_.contains(k))
@@ -190,7 +223,8 @@ class TimelineBuilder {
                                      : !first.ended               ? "gets no answer"
                                      : length_of(first) < at_once ? "fails"
                                                                   : "fails after " + length);
-      if (first.served > 0 && !first.is_answered) text += ", although the store has served it";
+      if (first.served > 0 && !first.is_answered)
+        text += ", but reaches the store at " + moment_text(run_.seconds_at(first.served));
       if (row.size() > 1) text += ", like its next calls";
       add(sent, text, need_of(i, std::max(sent, first.ended.value_or(run_.last()))),
           run_.sending_of(first));
@@ -214,9 +248,14 @@ class TimelineBuilder {
     std::set<std::string> told;
     for (auto one = run_.exchanges.rbegin(); one != run_.exchanges.rend(); ++one) {
       for (auto text = one->reasons.rbegin(); text != one->reasons.rend(); ++text) {
-        if (told.size() < reasons_max && (!old_ || one->server == old_->node) &&
+        if (told.size() < reasons_max &&
+            (!old_ || one->server == old_->node || one->server == no_server) &&
             told.insert(*text).second)
-          add(one->step, fmt::format("in n{}, {}", one->server, printable(*text)), Need::cause);
+          add(one->step,
+              fmt::format("in {}, {}",
+                          one->server == no_server ? "the store" : fmt::format("n{}", one->server),
+                          printable(*text)),
+              Need::cause);
       }
     }
   }
@@ -256,7 +295,7 @@ class TimelineBuilder {
         fmt::format("Two nodes lead at once{}: n{} and n{}, from {} on.",
                     length <= 0 ? "" : (has_ended ? " for " : " for at least ") + span_text(length),
                     old.node, old.rival, moment_text(run_.seconds_at(old.from)));
-    if (!has_ended && length > 0)
+    if (!has_ended && length > 0 && !run_.exchanges.back().answer->panic)
       add(old.end - 1, "the run ends, and both still lead", Need::cause);
     const Change* const renewal = grants_.last_of(old.node, old.from, {granted, renewed});
     const Change* const expiry = grants_.last_of(old.node, old.from, {ended});
@@ -264,7 +303,7 @@ class TimelineBuilder {
         expiry->step < std::max(renewal->step, old.began))
       return;
     // Such a call is the bug, however long the leader has led.
-    if (grants_.first_wrong_call() != nullptr) return;
+    if (grants_.first_wrong_call() != nullptr || end <= expiry->seconds) return;
     const bool stops = has_ended && !run_.leads(old.end, old.node);
     timeline_.why.push_back(
         fmt::format("The store keeps the lease of n{0} for {1} after n{0} has last {2} it, but "
@@ -275,14 +314,18 @@ class TimelineBuilder {
   }
 
   // The timeline shows no steps, so a sentence must not cite any.
-  [[nodiscard]] std::string with_times(std::string text) const {
-    static const RE2 after_time(R"(( m?s) \(step \d+\))");
-    static const RE2 step(R"((?s)^(.*?)\b([Aa]t |[Ss]ince |\()?([Ss])tep (\d+)(.*)$)");
-    RE2::GlobalReplace(&text, after_time, R"(\1)");
-    std::string before, word, initial, rest;
-    for (std::size_t k = 0; RE2::FullMatch(text, step, &before, &word, &initial, &k, &rest);) {
-      if (word.empty()) word = initial == "S" ? "The event at " : "the event at ";
-      text = before + (word == "(" ? "(at " : word) + moment_text(run_.seconds_at(k)) + rest;
+  [[nodiscard]] std::string with_times(const Sentence& sentence) const {
+    std::string text = sentence.text;
+    for (const std::size_t k : sentence.steps) {
+      const auto replace = [&](std::string_view before, const std::string& words) {
+        RE2::GlobalReplace(&text, fmt::format(R"({}tep {}\b)", before, k),
+                           words + moment_text(run_.seconds_at(k)));
+      };
+      RE2::GlobalReplace(&text, fmt::format(R"(( m?s) \(step {}\))", k), R"(\1)");
+      replace(R"(\b([Aa]t|[Ss]ince) s)", R"(\1 )");
+      replace(R"(\(s)", "(at ");
+      replace("S", "The event at ");
+      replace(R"(\bs)", "the event at ");
     }
     return text;
   }

@@ -15,25 +15,34 @@ std::vector<ServerId> leaders_at(const LeaseRun& run, std::size_t k) {
   return all;
 }
 
-// A thread that has waited since before the last renewal, or only briefly, is at its usual place.
+// A thread is at its usual place if it has waited there since before the last renewal, or only
+// briefly, or again and again, or if a follower waits there too.
 std::vector<Site> long_waits(const LeaseRun& run, const OldLeader& old, std::size_t renewal) {
-  std::vector<Site> all;
+  std::vector<Site> all, usual;
+  const auto place_in = [](const std::vector<Site>& sites, const Site& site) {
+    return std::ranges::find_if(sites, [&](const Site& other) { return other.is_at(site); });
+  };
   for (const Exchange& one : run.exchanges) {
+    if (one.server != no_server && one.server != old.node && !run.leads(one.step, one.server))
+      usual.insert(usual.end(), one.waiting.begin(), one.waiting.end());
     if (one.server != old.node || one.step > old.from || one.is_preview) continue;
     if (one.request.kind == Request::Kind::tick && one.waiting.empty()) continue;
     std::vector<Site> now = one.waiting;
     for (Site& site : now) {
-      const auto same =
-          std::ranges::find_if(all, [&](const Site& other) { return other.is_at(site); });
+      const auto same = place_in(all, site);
       std::tie(site.step, site.lane) =
           std::pair(same == all.end() ? one.step : same->step, at(old.node) - 1);
+    }
+    for (const Site& site : all) {
+      if (site.step > renewal && place_in(now, site) == now.end()) usual.push_back(site);
     }
     all = std::move(now);
   }
   const double overlap = run.seconds_at(old.from);
   std::erase_if(all, [&](const Site& one) {
     const double length = overlap - run.seconds_at(one.step);
-    return one.step < renewal || length < at_once || 4 * length < overlap - run.seconds_at(renewal);
+    return one.step < renewal || place_in(usual, one) != usual.end() || length < at_once ||
+           4 * length < overlap - run.seconds_at(renewal);
   });
   // Work that has begun with the lease says less than a wait that has begun later.
   const auto is_first = [&](const Site& one) {
@@ -51,8 +60,11 @@ std::optional<Site> blamed_site(const LeaseRun& run, const Grants& grants, const
   // A leader that asks its clock is wrong about the lease's end, wherever its threads are.
   const bool asks_clock = old.end <= run.last() && run.passes_time[old.end];
   if (old.began < old.from && !asks_clock && !old.waits.empty()) return old.waits.front();
+  const bool has_failed_call = std::ranges::any_of(run.calls, [&](const StoryCall& one) {
+    return one.node == old.node && one.ended > old.began && !one.is_answered;
+  });
   // Without a holder, the story has its own ways to find the call that has freed the lease.
-  if (grants.changes.empty()) return std::nullopt;
+  if (grants.changes.empty() && !has_failed_call) return std::nullopt;
   std::optional<Site> site = run.site_at(old.began, old.node, "role");
   const StoryCall* const call = run.call_behind(old.began);
   if (call != nullptr && grants.holder_at(call->served) != old.node) {

@@ -110,7 +110,7 @@ class Operator(unittest.TestCase):
     @only_with_all
     def test_an_operator_that_keeps_exiting_is_not_judged(self):
         edit("main.go", START, "\ttime.AfterFunc(time.Second/5, func() { os.Exit(1) })\n" + START)
-        expect(run("init", "go", FOLDER), 74, "even without faults, each node exits")
+        expect(run("init", "go", FOLDER), 2, "even without faults, each node exits")
         expect(sweep(), 2, "even without faults, each node exits")
 
     @only_with_all

@@ -58,7 +58,7 @@ class Kazoo(Case):
                  "--threads", 1, "--seed", 1, "--walks", 20]
         expect(run(*words), 2, "met no violation")
         self.ignore_losses()
-        expect(run(*words), 1, "VIOLATED: single_leader", "the session of n")
+        expect(run(*words), 1, "VIOLATED: single_leader", "runs out", "> self.lost.wait()")
 
     @only_with_all
     def test_a_sweep_tells_them_apart_too(self) -> None:

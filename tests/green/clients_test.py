@@ -55,10 +55,11 @@ class Register(ProjectCase):
     def test_a_hasty_write_is_lost_for_good(self):
         trace, picture = self.scratch / "trace.json", self.scratch / "trace.svg"
         # In the shortest wrong read, the old leader still has the value, and passes it on later.
-        for name, text in ("no_lost_write", "is lost for good"), ("linearizable", "is not lost"):
+        for name, *texts in (("no_lost_write", "is lost for good", "> return nil // The bug"),
+                             ("linearizable", "is not lost", "> return newest.Value, err")):
             expect(simulate(self.target, 100, "--property", name, "--trace", trace, "--output",
                             picture), 1, f"VIOLATED: {name}", "acknowledged", "still read",
-                   text, "> return newest.Value, err")
+                   *texts)
             expect(run("replay", trace, *self.target), 0)
             self.assertLess(len(json.loads(trace.read_text())["steps"]), 30)
         cited = ["".join(one.itertext()) for one in ElementTree.parse(picture).iter()

@@ -108,7 +108,7 @@ class Python(ConfinementCase):
                    65, "psycopg2")
         done = run("init", "python", "python/service.py", cwd=self.project,
                    **self.variables("library", "import", self.addresses[1]))
-        expect(done, 74, "driver.so, called at service.py:19,")
+        expect(done, 2, "driver.so, called at service.py:19,")
         self.assertEqual(self.traces(), [])
 
     def test_the_forks_of_a_template_are_confined(self):

@@ -24,7 +24,7 @@ class Connections(unittest.TestCase):
         for case, (violated, part) in MISTAKES.items():
             with self.subTest(case):
                 done = simulate("--walks", 200, "--property", violated, "--trace", trace, CASE=case)
-                expect(done, 1, f"VIOLATED: {violated}", part)
+                expect(done, 1, "VIOLATED: " + violated.replace("recovers", "no recovery"), part)
                 expect(run("replay", trace, *PROGRAM, CASE=case), 0)
 
     def test_a_crash_of_the_peer_breaks_an_idle_connection(self) -> None:

@@ -209,7 +209,7 @@ class Drafts(unittest.TestCase):
         self.project("globals")
         self.change("main.go", '"flag"', '"flag"; "log"; "os"')
         self.change("main.go", "flag.Parse()", 'flag.Parse(); log.Print("no licence"); os.Exit(0)')
-        expect(run("init", "go", self.folder), 0, "ends in its first start", "logs: no licence")
+        expect(run("init", "go", self.folder), 2, "ends in its first start", "logs: no licence")
 
     def test_a_program_without_a_struct_gets_its_flags(self):
         for name, parts in PROGRAMS.items():
@@ -321,7 +321,7 @@ class Drafts(unittest.TestCase):
                                  r"sim/sim\.go:.*func sim\.Main")
                 for words in ("build", "./..."), ("vet", "./..."), ("mod", "tidy"):
                     self.tool("go", *words)
-                expect(run("init", "go", self.folder), 74, *setting.split())
+                expect(run("init", "go", self.folder), 0, *setting.split())
                 self.assertEqual(self.files(),
                                  {**before, self.folder / "scrutineer.go": text.encode()})
 

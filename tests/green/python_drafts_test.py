@@ -58,9 +58,9 @@ class Drafts(unittest.TestCase):
                 path.parent.mkdir(parents=True, exist_ok=True)
                 path.write_text(text)
 
-    def init(self, project, *words):
+    def init(self, project, *words, status=0):
         self.done = run("init", "python", project, *words, cwd=self.folder)
-        expect(self.done, 0)
+        expect(self.done, status)
         return next((self.folder / project).rglob("scrutineer_adapter.py"))
 
     def change(self, name, old, new):
@@ -116,8 +116,8 @@ def serve(client, owner): mailer.Mailer(client, topic_in(input()), owner, table[
 
     def test_a_draft_that_meets_an_obstacle_beats_one_that_never_starts(self):
         self.change("once/mailer.py", 'print("working")', 'self.lock.client.spop("mail")')
-        self.init("once")
-        expect(self.done, 0, "SPOP", "Remove that obstacle")
+        self.init("once", status=2)
+        expect(self.done, 2, "SPOP", "Remove that obstacle")
 
     def test_the_first_bytes_of_an_unknown_client_choose_the_store(self):
         vendor = self.folder / "unknown/vendor/site-packages"
@@ -132,7 +132,7 @@ def serve(client, owner): mailer.Mailer(client, topic_in(input()), owner, table[
                                ('"add job 0 4 2\\r\\n"', "sim")):
             adapter.unlink()
             self.change("site-packages/tinykv.py", sent, sent := opening)
-            self.assertIn(f"import {store} ", self.init("unknown").read_text())
+            self.assertIn(f"import {store} ", self.init("unknown", status=2).read_text())
 
     def test_a_draft_makes_the_client_as_the_project_does(self):
         self.assertRegex(self.texts("pooled")[0], r'(?s)BlockingConnectionPool.*"cache.internal",'

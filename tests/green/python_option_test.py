@@ -28,9 +28,9 @@ class Project(unittest.TestCase):
     def call(self, *words, **variables):
         return run(*words, cwd=self.folder, **variables)
 
-    def draft(self, name, text, advice="without faults, n"):
+    def draft(self, name, text, advice="without faults, n", status=0):
         self.write(name, text)
-        expect(self.call("init", "python", name), 0, advice, f"sweep --python {ADAPTER}")
+        expect(self.call("init", "python", name), status, advice, f"sweep --python {ADAPTER}")
 
     def test_a_service_runs_unchanged_and_each_bug_is_found(self):
         self.draft("service.py", (HERE / "python_option/service.py").read_text())
@@ -61,8 +61,8 @@ class Project(unittest.TestCase):
         expect(self.call("resume", "saved", *CODE, "--max-states", "1M"), 0)
 
     def test_a_draft_runs_nothing_and_no_check_passes_its_marks(self):
-        self.draft("odd-name.py", "open('ran', 'w')", "Replace each sim.fill_in")
-        expect(self.call("init", "python", "odd-name.py"), 74, "nothing was written")
+        self.draft("odd-name.py", "open('ran', 'w')", "Replace each sim.fill_in", 2)
+        expect(self.call("init", "python", "odd-name.py"), 2, "only tries it")
         expect(self.call(*CHECK), 65, f"{ADAPTER}:", "the adapter is a draft")
         expect(self.call("check", "--python", "odd-name.py"), 65, "init python odd-name.py")
         self.assertFalse((self.folder / "ran").exists())

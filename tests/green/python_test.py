@@ -22,7 +22,7 @@ class Bugs(unittest.TestCase):
     def test_each_bug_of_the_lease_is_found(self):
         for bug, bounds, step in (("signal", {"max_signals": 1}, "SIGTERM"),
                                   ("write", {"max_write_failures": 1}, "write"),
-                                  ("jitter", {}, "draws a random wait of 2 s")):
+                                  ("jitter", {}, "waits for its timer (2s)")):
             with self.subTest(bug):
                 expect(run(*LEASE, *sets(bug=bug, **bounds)), 1, "VIOLATED: single_leader", step)
 

@@ -23,7 +23,7 @@ BUGS = {
     "equal-log-refused": (["no leader comes", "runs of 40 rounds", "The last round"], False),
     "inflight-never-cleared": (["no leader gets all nodes"], False),
     "campaign-once": (["no leader comes", "with real timers"], True),
-    "lease-no-expiry": (["no leader comes", "stays down"], False),
+    "lease-no-expiry": (["no leader comes", "crashes"], False),
     "lock-over-call": (["waits for the reply to RequestVote", "node.go:"], False),
     "peer-given-up": (["leader"], True),
     "timer-not-rearmed": (["no leader comes", "stays down"], True),

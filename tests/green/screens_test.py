@@ -34,6 +34,23 @@ class Renewal(ProjectCase):
                1, "Two nodes lead at once", "4 s the lease of n1 runs out",
                "n1 begins to lead without the lease", SCRIPT)
 
+    def change(self, old, new):
+        file = self.root / "election.py"
+        self.assertIn(old, file.read_text())
+        file.write_text(file.read_text().replace(old, new))
+
+    def test_a_key_that_is_overwritten_has_not_run_out(self):
+        for old, new in ("nx=True, ex=LEASE_SECONDS", "px=900"), (", px=900", ""):
+            self.change(old, new)
+            done = self.scrutineer("simulate", *self.program, "--seed", 1, "--property",
+                                   "single_leader")
+            expect(done, 1, "takes away the lease of", "37 > return bool(self.client.set(")
+
+    def test_a_search_does_not_blame_the_sleep_between_polls(self):
+        self.change("TRUST_SECONDS = 3", "TRUST_SECONDS = 7")
+        expect(self.scrutineer("check", *self.program, "--servers", 2, *sets(max_delay=0)), 1,
+               "31 > self.until = until")
+
     def test_a_gate_prints_one_cause_once(self):
         (self.root / "gate.toml").write_text("".join(
             f'[[run]]\nname = "{name}"\npython = "scrutineer_adapter.py"\n{lines}\n'
@@ -43,7 +60,7 @@ class Renewal(ProjectCase):
         done = self.scrutineer("suite", "gate.toml", "--quiet")
         self.assertEqual(done.stdout.count(SCRIPT), 1)
         expect(last_screen(done), 3, "Two nodes lead at once for at least", SCRIPT,
-               "3 runs show this one cause", "FAILED")
+               "3 runs blame this code", "FAILED")
 
     def test_a_second_init_passes_only_if_the_adapter_works(self):
         expect(self.scrutineer("init", "python", "election.py"), 0, "only tries it", "leads after")
@@ -75,7 +92,7 @@ class Blame(ProjectCase):
 
     def test_a_leader_that_asks_its_clock_is_blamed_where_it_sets_the_end(self):
         screen, line = self.blamed("service.py", "outlasts")
-        expect(screen, 1, "stops leading, by its own clock", "for 6 s after", "leads for 8 s")
+        expect(screen, 1, "8 s n2 stops leading The store", "for 6 s after", "leads for 8 s")
         self.assertIn("self.until = begin +", line)
 
 

@@ -130,7 +130,7 @@ class Findings(Case):
         target = self.mended(LEASE, ("try:", "try:\n                soon = time.monotonic() + 1"),
                              ("ex=3))", "ex=3)) and time.monotonic() < soon"))
         expect(self.call("check", *target, *sets(max_delay=3)), 1,
-               "n1 still waited for the answer to GET")
+               "n1 sends GET args=[boss], which gets no answer")
 
     @only_with_all
     def test_one_line_that_panics_for_two_callers_is_two_causes(self):

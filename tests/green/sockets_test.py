@@ -14,7 +14,7 @@ CASES = [
     (NONE, {"max_pause": "any"}, [CLEAN]),
     (NO_TIMEOUT, {}, [TWO, "n1 is cut off|n2 is cut off", "If that fault lasts, both still lead"]),
     (NO_TIMEOUT, {"max_delay": 1}, [CLEAN]),
-    (FROM_REPLY, {"max_delay": 2}, [TWO, "It has a slow call."]),
+    (FROM_REPLY, {"max_delay": 2}, [TWO, "which takes "]),
     (FROM_REPLY, {"max_delay": 1}, [CLEAN]),
     (FLAG, {"max_delay": 0, "max_pause": 4}, [TWO, "pauses for"]),
     (FLAG, {"max_delay": 0, "max_pause": 2}, [CLEAN]),
@@ -58,7 +58,7 @@ class Sockets(unittest.TestCase):
         steps = json.loads(trace.read_text())["node"]["simulation"]["script"]["steps"]
         faults = [step for step in steps if step.get("trouble", "waits") != "waits"]
         self.assertEqual(len(faults), 1)
-        expect(run("show", trace), 0, "both led")
+        expect(run("show", trace), 0, "Two nodes lead at once for at least")
         expect(run("replay", trace, "--python", LEASE), 0)
 
     def test_a_kept_finding_fails_its_gate_until_the_bug_is_mended(self):

@@ -155,7 +155,7 @@ class Source(ProjectCase):
         done = self.scrutineer("sweep", *program, "--no-recovery", "--servers", 2, "--html", "h",
                                "--prove", *sets(max_crashes=0, max_preemptions=0))
         expect(done, 1)
-        self.assertRegex(done.stdout, r"(?s)\nmargin .*\nWhy\n")
+        self.assertRegex(done.stdout, r"(?s)\nWhy\n.*\nmargin ")
         pages = [(self.root / "h" / "index.html").read_text(),
                  self.scrutineer("show", "--format", "html").stdout]
         for page in pages:

@@ -31,7 +31,7 @@ class Trial(Case):
         (self.folder / "election.py").write_text(PEERS[:PEERS.index("def start")])
         start, view = f"check first {ADAPTER}:1: it runs", f"check first {ADAPTER}:2: it shows"
         for text, change, *parts in [
-            (PEERS, ("", ""), "leads after 0.", "the adapter works"),
+            (PEERS, ("", ""), "leads after 0.", "only tries it"),
             (PEERS, ('"term": node.term', '"round": node.term'), "warning the view has no term"),
             (PEERS, NOT_RUN, "no node sends anything", "waits", "n1 logs: no port", start),
             (PEERS, NO_PEERS, "fails before any node has sent anything: TypeError", start),
@@ -41,14 +41,15 @@ class Trial(Case):
         ]:
             with self.subTest(change):
                 self.write(GUESSES + text, change)
-                expect(self.call("init", "python", "election.py"), 74, *parts)
+                works = parts[0].startswith(("leads after", "warning"))
+                expect(self.call("init", "python", "election.py"), 0 if works else 2, *parts)
                 self.assertEqual((self.folder / ADAPTER).read_text(),
                                  (GUESSES + text).replace(*change))
 
     def test_the_same_init_tries_an_adapter_for_a_named_election(self):
         (self.folder / "election.py").write_text(PEERS[:PEERS.index("def start")])
         self.write(PEERS)
-        expect(self.call("init", "python", "election.py", "--from", "Node"), 74, "leads after 0.",
+        expect(self.call("init", "python", "election.py", "--from", "Node"), 0, "leads after 0.",
                "For a new draft, delete it first")
 
     def test_a_draft_whose_nodes_never_talk_is_refused_and_not_accused(self):

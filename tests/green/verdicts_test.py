@@ -62,7 +62,7 @@ class Lease(unittest.TestCase):
                                ("leads_at_first", "a-node-leads-without-the-lease")):
             with self.subTest(mistake):
                 expect(sweep(*sets(mistake=mistake)), 1, f"--accept single_leader/{cause}",
-                       "of your code ran in the simulated runs")
+                       "found in simulated run")
 
     def test_a_demand_beyond_the_margin_is_a_bug(self):
         expect(sweep(*sets(max_drift="3s")), 1, "VIOLATED: single_leader")

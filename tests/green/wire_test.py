@@ -50,7 +50,7 @@ class Checks(Folder):
     def test_short_reports_name_fixed_choices_and_warnings(self):
         words = [*quirky("tells"), *sets(servers=3, max_term=2, max_crashes=0)]
         for command in ["check"], ["sweep", "--no-recovery"]:
-            expect(run(*command, *words), 0, "fixed the order of a set at a.py:1, a.py:2",
+            expect(run(*command, *words), 0, "one outcome the order of a set at a.py:1, a.py:2",
                    "library 9 is not tested")
         self.assertEqual(len(result_of("check", *words)["code"]["fixed_choices"]), 3)
         self.assertNotIn("fixed", run("check", *quirky("")).stdout)

@@ -59,7 +59,7 @@ class Drafts(unittest.TestCase):
         write(self.root, {"Server.java": SERVER})
         expect(self.init("--dry-run"), 0)
         before = snapshot(self.root)
-        expect(self.init(), 74, "n1 leads after", "nothing was written")
+        expect(self.init(), 0, "n1 leads after", "only tries it")
         self.assertEqual(snapshot(self.root), before)
 
     @only_with_all

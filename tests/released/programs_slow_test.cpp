@@ -91,7 +91,7 @@ TEST_CASE("released: a gate for Go passes, and a kept finding fails until its fi
 
   // A random walk has found this one, and it fails by its own step.
   std::ofstream(copy.path("stuck.toml")) << "[[run]]\ntrace = 'go-stuck.json'\ngo = 'stuck'\n";
-  CHECK(status_of("scrutineer suite stuck.toml | grep 'recovers in 1 step'") == 0);
+  CHECK(status_of("scrutineer suite stuck.toml | grep 'no recovery after 1 step'") == 0);
   CHECK(status_of("scrutineer replay go-stuck.json --go stuck | grep 'recovers is violated'") == 0);
 }
 

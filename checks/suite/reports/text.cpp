@@ -49,7 +49,7 @@ std::string traces_text(const SuiteReport& report) {
     std::string cause;
     const Bug* bug;
     std::string run;
-    std::size_t count = 0;
+    std::set<std::size_t> runs = {};
   };
   const auto seconds_of = [](const Bug& one) {
     return one.story.timeline ? one.story.timeline->end : 0;
@@ -61,20 +61,22 @@ std::string traces_text(const SuiteReport& report) {
       auto group = std::ranges::find(groups, cause_of(bug), &Group::cause);
       if (group == groups.end())
         group = groups.insert(group, {cause_of(bug), &bug, report.suite.runs[k].name});
-      ++group->count;
+      group->runs.insert(k);
       // A longer timeline shows more of the harm.
       if (seconds_of(bug) > seconds_of(*group->bug))
         std::tie(group->bug, group->run) = std::pair(&bug, report.suite.runs[k].name);
     }
   }
-  std::ranges::stable_sort(groups, {}, &Group::count);
+  std::ranges::stable_sort(groups, {}, [](const Group& one) { return one.runs.size(); });
   std::string text;
   for (const Group& one : groups) {
-    text += fmt::format(
-        "\n{}\nThis is the trace of the run {}{}.\n", bug_trace(*one.bug), printable(one.run),
-        one.count == 1
-            ? ""
-            : fmt::format("; {} show this one cause", count_text(one.count, "run", "runs")));
+    text += fmt::format("\n{}\nThis is the trace of the run {}.\n", bug_trace(*one.bug),
+                        printable(one.run));
+    if (one.runs.size() > 1) {
+      text +=
+          fmt::format("{} runs {}. --only NAME shows the trace of another.\n", one.runs.size(),
+                      one.bug->story.explanation.site ? "blame this code" : "break this property");
+    }
   }
   return text.empty() ? text : text + "\n";
 }

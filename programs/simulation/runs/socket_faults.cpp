@@ -171,11 +171,9 @@ class SocketOutage final : TroubleMaker {
   using TroubleMaker::TroubleMaker;
 
   ServerId run(Outage outage) {
-    const ServerId leader = await_leader();
+    const ServerId leader = await_leader(outage.fault == Fault::pause);
     const ServerId i =
         outage.scope == Outage::Scope::follower ? leader % setup.servers + 1 : leader;
-    // A node that has only just begun cannot pause yet.
-    if (outage.fault == Fault::pause) run_for(setup.tick() / 50, [] { return false; });
     Time length = outage.fault == Fault::store_restart ? election / 8 : 2 * election;
     // A leader whose session has ended must have the time to show that it does not stop.
     if (setup.terms && setup.terms->goes_with_session && outage.fault != Fault::pause &&
@@ -190,13 +188,16 @@ class SocketOutage final : TroubleMaker {
   }
 
  private:
-  ServerId await_leader() {
+  ServerId await_leader(bool will_pause) {
     start_apart(election);  // Otherwise the first leader would always poll just before its rivals.
     const auto is_led = [&] { return !cluster.leaders().empty(); };
     run_for(2 * election, is_led);
     // A new leader has its first work still to do.
     if (chance.percent(65)) run_for(chance.up_to(election), [] { return false; });
-    run_for(election, is_led);  // Nobody holds the lock of a job between two of its runs.
+    if (will_pause) {
+      run_for(election, is_led);  // Nobody holds the lock of a job between two of its runs.
+      run_for(setup.tick() / 50, [] { return false; });  // A node cannot pause as it begins.
+    }
     return likely_leader(100);
   }
 

@@ -26,7 +26,7 @@ TEST_CASE("progress: names stand for questions, in commands, settings files and 
   const std::string settings = folder.write("mine.toml", "properties = [\"leader_eventually\"]\n");
   for (const char* command : {"settle", "check"}) {
     const ProgramResult of_file = run_inside({command, settings});
-    CHECK(of_file.out.find(": leader_eventually\n") != std::string::npos);
+    CHECK(of_file.out.find(", leader_eventually comes") != std::string::npos);
   }
   const std::string suite = folder.write("suite.toml", R"(
 [[run]]

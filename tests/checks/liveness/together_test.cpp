@@ -27,11 +27,12 @@ TEST_CASE("together: the verdict line tells the kinds apart, and what each rests
                                       "leader_possible", "leader_eventually if delivery and quiet"},
                                      {"--quiet", "--servers", "2"});
   CHECK(told.exit_status == 0);
-  CHECK_MESSAGE(
-      told.out.starts_with("HOLDS: election_safety; witnessed: leader_elected; always possible: "
-                           "leader_possible; eventually, if delivery and quiet: leader_eventually\n"
-                           "  within servers 2, max_term 2"),
-      told.out);
+  CHECK_MESSAGE(told.out.starts_with(
+                    "HOLDS: election_safety; witnessed: leader_elected; always possible: "
+                    "leader_possible; once the faults stop, leader_eventually comes again and "
+                    "again, under the assumptions below\n"
+                    "  within servers 2, max_term 2"),
+                told.out);
   CHECK(told.out.find("\n  leader_possible: within servers 2, max_term 2") != std::string::npos);
   CHECK(told.out.find("quiet: within servers 2, max_lag 1") != std::string::npos);
 }

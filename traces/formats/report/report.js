@@ -78,6 +78,7 @@
   // The browser goes to the card that the address names, and would leave the head of the page and
   // the text above the card behind. Without such an address, the panel stays at "Why".
   addEventListener("load", () => requestAnimationFrame(() => {
+    document.querySelector("#board .row.current")?.scrollIntoView({ block: "nearest" });
     panel.scrollTop = 0;
     scrollTo(0, 0);
     if (!location.hash && document.querySelector(".finding")) return;  // it stands above the board

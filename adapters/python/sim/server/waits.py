@@ -35,7 +35,7 @@ def answer() -> Json:
     texts = dict.fromkeys(f"{place} {what}" for place, (_, what), _ in found if place)
     notes = [event_at(lines, what, ["(waits)"]) for _, (_, what), stack in found
              if (lines := users_lines((one, one.f_lineno) for one in stack))
-             and part_of(lines[0]["file"]) == "user"]
+             and part_of(lines[0]["file"]) != "library"]
     return {"waits": list(texts)[:TEXTS_MAX], "threads": len(found), "note": notes[:TEXTS_MAX]}
 
 
