@@ -2,14 +2,11 @@
 #include <algorithm>
 #include <cstdlib>
 #include <filesystem>
-#include <mutex>
 #include <ostream>
 
 #include <fmt/format.h>
-#include <boost/scope_exit.hpp>
 #include <nlohmann/json.hpp>
 
-#include "checks/report/hunt.h"
 #include "checks/report/simulated.h"
 #include "checks/report/text.h"
 #include "checks/subject/exit_status.h"
@@ -25,6 +22,7 @@
 #include "cli/commands/adapter_report.h"
 #include "cli/commands/commands.h"
 #include "cli/commands/next_command.h"
+#include "cli/commands/sweep_screen.h"
 #include "cli/files/coverage_file.h"
 #include "cli/files/last_finding.h"
 #include "cli/files/node_programs.h"
@@ -36,9 +34,7 @@
 #include "cli/suite/outputs.h"
 #include "cli/system/running_program.h"
 #include "cli/system/signals.h"
-#include "cli/terminal/alarm.h"
 #include "model/user_text.h"
-#include "traces/formats/text/line.h"
 #include "traces/text/decoding.h"
 
 namespace scrutineer::cli {
@@ -103,7 +99,6 @@ class SweepCommand final : public Command {
   int run(const Streams& streams) override try {
     const SignalWatch signals;
     const auto counting = take_budget_in_calls();
-    has_budget_in_calls_ = counting != nullptr;
     limit_builds(Deadline::after(limits_.time_max, begun_));
     if (limits_.time_max) options_.time_of_lease = *limits_.time_max;
     options_.accepts_causes = !accepted_.empty();
@@ -123,8 +118,10 @@ class SweepCommand final : public Command {
         check.simulation.given_keys};
     begun_ += unlimited_build_time();
     invocation_ = invocation_of(check);
-    is_brief_ = check.protocol->runs_code() && !view_.is_full;
-    const sweep::SweepResult result = sweep_all(target, check, signals, streams);
+    SweepScreen screen(check, invocation_, view_, streams,
+                       {reports_to_stderr(), counting != nullptr});
+    const sweep::SweepResult result = sweep_all(target, check, signals, screen);
+    screen.end_news();
     if (!result.tables.empty() && !result.tables[0].plan.raised.empty()) {
       invocation_ = invocation_of(usual_check(result.tables[0].plan.raised, streams));
     }
@@ -133,7 +130,7 @@ class SweepCommand final : public Command {
     std::erase_if(invocation_.not_varied, [&](const auto& one) {
       return !result.tables.empty() && result.tables[0].plan.axis_of(one.first) != nullptr;
     });
-    write_results(result, check, streams);
+    write_results(result, check, screen, streams);
     if (signals.signal_number() != 0) return exit_signal_base + signals.signal_number();
     return exit_status_of(result.verdict);
   } catch (const WorkStopped& stopped) {
@@ -259,41 +256,6 @@ class SweepCommand final : public Command {
     return json_ == "-" || trace_ == "-" || suite_file_ == "-" || is_view_printed(view_);
   }
 
-  [[nodiscard]] Terminal terminal(const Streams& streams) const {
-    return reports_to_stderr() ? file_beside(streams.out_terminal) : streams.out_terminal;
-  }
-  [[nodiscard]] RenderOptions view_of(const Check& check, const Streams& streams) const {
-    return render_options(view_, terminal(streams), check.protocol->lanes(check.settings));
-  }
-  [[nodiscard]] std::ostream& out(const Streams& streams) const {
-    return reports_to_stderr() ? streams.err : streams.out;
-  }
-
-  void report(const std::string& text, const Check& check, const Streams& streams) const {
-    const RenderOptions view = view_of(check, streams);
-    out(streams) << fitted(text, view.columns, view.use_color, terminal(streams).is_terminal)
-                 << std::flush;
-  }
-
-  void report(const sweep::Finding& finding, const Streams& streams) const {
-    const Check& check = finding.attempt.check;
-    const RenderOptions view = view_of(check, streams);
-    const Story story = story_of(check, finding.property());
-    if (!is_view_printed(view_)) out(streams) << "\n" << text_of_trace(story, view);
-    // A timeline shows its faults itself.
-    const bool lists_needs = !is_brief_ || (!finding.needs.empty() && !view.shows_timeline(story));
-    report("\n" + (lists_needs ? needs_text(finding) : ""), check, streams);
-    if (is_brief_) return;
-    out(streams) << command_text("repeat       ", command_for(finding, invocation_), view.columns)
-                 << std::endl;
-  }
-
-  [[nodiscard]] bool is_shown(const sweep::Finding& finding) const {
-    return finding.cause && std::ranges::any_of(shown_, [&](const Cause& one) {
-             return one.is_same(*finding.cause) && !finding.cause->replaces(one);
-           });
-  }
-
   // Returns the command to suggest next: for example a gate after a proof, or more time after a
   // limit. No command helps if neither a search nor a simulation can run.
   [[nodiscard]] Words next_after(const sweep::SweepResult& result, const Check& check) const {
@@ -326,105 +288,26 @@ class SweepCommand final : public Command {
     return {program_name(), "suite", suite_file_};
   }
 
-  // The search for a simpler run may take long, and the user can read this one meanwhile.
-  void show_if_slow(const sweep::Attempt& violation, ProgressLine& progress,
-                    const Streams& streams) try {
-    if (!is_brief_ || is_view_printed(view_) || first_trace_ || has_budget_in_calls_) return;
-    const std::string text = text_of_trace(story_of(violation.check, *violation.violated()),
-                                           view_of(violation.check, streams));
-    first_trace_.emplace(std::chrono::seconds(4), [&, this, text] {
-      const std::lock_guard lock(printing_);
-      progress.clear();
-      out(streams) << "\n" << text << "\ngoing on     to look for a simpler run" << std::endl;
-    });
-  } catch (const kit::Refusal&) {
-    // The final trace reports what is wrong.
-  } catch (const WorkStopped&) {
-  }
-
-  // Installs the callbacks that print news while the sweep runs.
-  void listen(ProgressLine& progress, const Check& check, const Streams& streams) {
-    const auto say = [&, this](const std::string& line) {
-      const std::lock_guard lock(printing_);
-      progress.clear();
-      report(printable(line) + "\n", check, streams);
-    };
-    // A simulation and a search may both find the violation, and it is named once.
-    const auto found = [say, named = std::make_shared<std::set<std::string>>()](
-                           const CheckedProperty& one, std::string_view sought) {
-      if (!named->insert(one.name).second) return false;
-      say(fmt::format("found        {} is violated in {}; looking for {}", one.name,
-                      length_text(one), sought));
-      return true;
-    };
-    options_.on_violation = [&, this, found](const sweep::Attempt& one) {
-      // Recovery has already shrunk its own run.
-      if (!one.violated()->liveness && found(*one.violated(), "a simpler run") && !has_finding_)
-        show_if_slow(one, progress, streams);
-    };
-    options_.on_postponed = [say] {
-      say("found        a violation after a restart without a disk; looking for one without a "
-          "restart first");
-    };
-    // The user can read a first trace while the sweep goes on. Only a worse one follows it.
-    options_.on_finding = [&, this, say, found](const sweep::Finding& one, bool is_worst) {
-      first_trace_.reset();
-      if (!check.protocol->runs_code()) {
-        progress.clear();
-        return report(one, streams);
-      }
-      const bool seeks_margins = sweep::offer_of(check).finds_margins() &&
-                                 !one.property().liveness &&
-                                 !one.attempt.check.simulation.allows_limits;
-      const std::string sought =
-          fmt::format("{}other causes (Ctrl-C skips them)", seeks_margins ? "margins and " : "");
-      const bool is_first = !std::exchange(has_finding_, true);
-      if (is_brief_ && is_worst && one.cause) {
-        progress.clear();
-        report(one, streams);
-        shown_.push_back(*one.cause);
-      }
-      if (is_first && (is_brief_ || !found(one.property(), sought)))
-        say("going on     to look for " + sought);
-    };
-    options_.on_search_obstacle = [say] {
-      say("no search    can run this code, so the sweep only simulates it");
-    };
-    options_.on_enough_proofs = [say] {
-      say("so far       it holds; Ctrl-C skips larger bounds and prints the verdict");
-    };
-  }
-
   sweep::SweepResult sweep_all(const sweep::Target& target, const Check& check,
-                               const SignalWatch& signals, const Streams& streams) try {
-    ProgressLine progress(streams.err, streams.is_err_terminal);
-    BOOST_SCOPE_EXIT_ALL(this) { first_trace_.reset(); };
+                               const SignalWatch& signals, SweepScreen& screen) try {
     SearchOptions& search = check_options_.search;
     search.limits.memory_bytes_max =
         limits_.memory_bytes_max ? limits_.memory_bytes_max : default_memory_limit(search.threads);
     search.level_folder = default_level_folder();
     search.stop_requested = &signals.stop_requested();
-    search.progress_interval = progress.interval();
+    search.progress_interval = screen.progress.interval();
     const auto show = [&](const std::string& name, Method method, const Progress& one) {
-      // In a log, lines of progress would push the trace off the last screen.
-      if (is_quiet_ || (!shown_.empty() && !streams.is_err_terminal)) return;
-      const std::lock_guard lock(printing_);
-      if (one.situations || one.runs) return progress.show_text(hunt_progress_text(one));
-      constexpr std::size_t columns_of_name = 32;  // It lists all bounds.
-      const std::string head = cut_to(name, columns_of_name);
-      if (method == Method::hunt) return progress.show_text(head + "  " + hunt_progress_text(one));
-      progress.show(one, head);
+      if (!is_quiet_) screen.show_progress(name, method, one);
     };
-    if (!is_quiet_) listen(progress, check, streams);
+    if (!is_quiet_) screen.listen(options_);
     const auto variations = sweep::variations(check.settings, varied_);
     const std::string about = check.protocol->without_promise(check.description);
     if (!is_quiet_) {
-      report(printable(check.variant + (about.empty() ? "" : ": ") + about) + "\n\n", check,
-             streams);
+      screen.print(printable(check.variant + (about.empty() ? "" : ": ") + about) + "\n\n");
     }
     adapter_ = AdapterReport(check, Deadline(sweep::Clock::now(), &signals.stop_requested())
                                         .later_by(*limits_.time_max * sweep::schedule::little));
-    if (!is_quiet_) report(adapter_.opening_text(), check, streams);
+    if (!is_quiet_) screen.print(adapter_.opening_text());
     sweep::RealSearches searches(target, check_options_, begun_ + *limits_.time_max, show);
     sweep::Strategies strategies = sweep::offer_of(check).strategies();
     strategies.push_back(sweep::simulating(seed_, !lacks_recovery_));
@@ -439,58 +322,56 @@ class SweepCommand final : public Command {
   // ---- results
 
   void write_report(const sweep::SweepResult& result, const Check& check,
-                    const Streams& streams) const {
-    if (is_quiet_) return report(verdict_text(result), check, streams);
-    std::string text = (is_brief_ ? sweep::summary_text : sweep::table_text)(result, invocation_);
+                    SweepScreen& screen) const {
+    if (is_quiet_) return screen.print(verdict_text(result));
+    std::string text =
+        (screen.is_brief ? sweep::summary_text : sweep::table_text)(result, invocation_);
     text += gate_.report;
-    if (is_brief_) report(std::exchange(text, {}), check, streams);
+    if (screen.is_brief) screen.print(std::exchange(text, {}));
     for (const sweep::Finding& one : result.findings) {
-      if (check.protocol->runs_code() && !is_shown(one)) report(one, streams);
+      if (check.protocol->runs_code()) screen.print_once(one);
     }
     for (const sweep::Finding& one : result.others) {
-      if (is_brief_) break;
-      report(std::exchange(text, {}), check, streams);
-      out(streams) << command_text("also broken  ", command_for(one, invocation_),
-                                   view_of(check, streams).columns);
+      if (screen.is_brief) break;
+      screen.print(std::exchange(text, {}));
+      screen.print_command("also broken  ", command_for(one, invocation_));
     }
-    report(text + causes_text(result) + adapter_.closing_text(result) + verdict_text(result), check,
-           streams);
+    screen.print(text + causes_text(result) + adapter_.closing_text(result) + verdict_text(result));
   }
 
   void report_next(const sweep::SweepResult& result, const Check& check,
-                   const Streams& streams) const {
+                   SweepScreen& screen) const {
     const Words next = next_after(result, check);
     if (next.empty()) return;
-    if (is_brief_ && !result.findings.empty()) {
+    if (screen.is_brief && !result.findings.empty()) {
       const node::Language* const language = node::find_language(check.protocol->origin().key);
-      report(std::string("see also     show --full") +
-                 (language == nullptr || language->has_debugger ? "; replay --debug" : "") +
-                 (gate_file_.empty() ? "; sweep --add-to-suite FILE\n" : "\n"),
-             check, streams);
+      screen.print(std::string("see also     show --full") +
+                   (language == nullptr || language->has_debugger ? "; replay --debug" : "") +
+                   (gate_file_.empty() ? "; sweep --add-to-suite FILE\n" : "\n"));
     }
     const bool may_lack_term = result.findings.empty() && lacks_terms(result);
     if (may_lack_term)
-      report("next         add term to the view, and sweep again. Only if there are no terms:\n",
-             check, streams);
-    out(streams) << command_text(may_lack_term ? "             " : "next         ", next,
-                                 view_of(check, streams).columns);
+      screen.print(
+          "next         add term to the view, and sweep again. Only if there are no terms:\n");
+    screen.print_command(may_lack_term ? "             " : "next         ", next);
   }
 
-  void write_results(const sweep::SweepResult& result, const Check& check, const Streams& streams) {
+  void write_results(const sweep::SweepResult& result, const Check& check, SweepScreen& screen,
+                     const Streams& streams) {
     const sweep::Finding* const first =
         result.findings.empty() ? nullptr : &result.findings.front();
     if (!suite_file_.empty() && obstacle_to_gate(result).empty()) {
       edit_gate(
           [&] { gate_ = gate_after(result, *check.protocol, properties_.names(), suite_file_); });
     }
-    write_report(result, check, streams);
+    write_report(result, check, screen);
     if (first != nullptr) {
       Story story = story_of(first->attempt.check, first->property());
       story.margins = margin_texts(result);
       is_saved_ = save_last_finding(story, node_options().words(), streams);
     }
-    if (!gate_file_.empty()) edit_gate([&] { add_findings(result, check, streams); });
-    if (!is_quiet_ && gate_error_.empty()) report_next(result, check, streams);
+    if (!gate_file_.empty()) edit_gate([&] { add_findings(result, screen, streams); });
+    if (!is_quiet_ && gate_error_.empty()) report_next(result, check, screen);
     if (!json_.empty()) write_text(json_, json_text(result, invocation_), streams);
     write_traces(trace_, view_, first != nullptr ? first->attempt.check : check,
                  first != nullptr ? &first->property() : nullptr, streams, margin_texts(result));
@@ -529,7 +410,7 @@ class SweepCommand final : public Command {
     return found == files.end() ? "" : *found;
   }
 
-  void add_findings(const sweep::SweepResult& result, const Check& check,
+  void add_findings(const sweep::SweepResult& result, SweepScreen& screen,
                     const Streams& streams) const {
     if (result.findings.empty() && gate_file_ != suite_file_) {
       streams.err << fmt::format("scrutineer: nothing was added to {}: no property is violated\n",
@@ -538,11 +419,10 @@ class SweepCommand final : public Command {
     const std::string settings_file = has_ending(target_.name, ".toml") ? target_.name : "";
     for (const sweep::Finding& one : result.findings) {
       const std::string done = add_to_gate(gate_file_, one, settings_file);
-      if (!is_quiet_) report("gate         " + printable(done) + "\n", check, streams);
+      if (!is_quiet_) screen.print("gate         " + printable(done) + "\n");
     }
     if (!is_quiet_ && !result.others.empty())
-      report("             it does not test for the others, so sweep again after the fix\n", check,
-             streams);
+      screen.print("             it does not test for the others, so sweep again after the fix\n");
   }
 
   // Returns why no gate may be written. A gate must not pass despite a known bug, or for lack of
@@ -585,13 +465,7 @@ class SweepCommand final : public Command {
   std::uint64_t seed_ = usual_seed;
   bool lacks_recovery_ = false;
   bool is_quiet_ = false;
-  bool is_brief_ = false;  // print only a summary, so that the user's code stays on the screen
-  bool has_finding_ = false;
-  bool has_budget_in_calls_ = false;  // then the output must not depend on real time
-  std::optional<Alarm> first_trace_;
-  std::mutex printing_;
-  std::vector<Cause> shown_;  // the traces of these have been printed
-  bool is_saved_ = false;     // the finding was saved for `show` and `replay`
+  bool is_saved_ = false;  // the finding was saved for `show` and `replay`
   CheckOptions check_options_;
   sweep::SweepOptions options_;
   sweep::Invocation invocation_;

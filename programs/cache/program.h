@@ -72,7 +72,7 @@ struct Traffic {
     bool is_greeting = false;
   };
 
-  /// What the store says about the lease after its own step.
+  /// What the store says about the lease after its own step, unless several keys could be it.
   struct Grant {
     ServerId holder = no_server;
     std::int64_t end = 0;  // It counts microseconds, and is 0 if the lease has no known end.

@@ -64,6 +64,10 @@ Grants::Grants(const LeaseRun& run) : holders_(run.last() + 1) {
   if (run.rules.services().empty()) return;
   const bool is_recorded = std::ranges::any_of(
       run.exchanges, [](const Exchange& one) { return one.traffic.grant.has_value(); });
+  const auto is_ambiguous = [](const Exchange& one) {
+    return one.server == no_server && !one.traffic.grant;
+  };
+  if (is_recorded && std::ranges::any_of(run.exchanges, is_ambiguous)) return;
   Record record, live;
   auto exchange = run.exchanges.begin();
   for (std::size_t k = 1; k <= run.last(); ++k) {

@@ -245,12 +245,15 @@ class TimelineBuilder {
   // A known cause names its remedy in such a text.
   void add_reasons() {
     constexpr std::size_t reasons_max = 2;
+    const Change* const wrong = grants_.first_wrong_call();
+    const auto is_involved = [&](ServerId i) {
+      return !old_ || i == old_->node || i == no_server ||
+             (wrong != nullptr && i == wrong->call->node);
+    };
     std::set<std::string> told;
     for (auto one = run_.exchanges.rbegin(); one != run_.exchanges.rend(); ++one) {
       for (auto text = one->reasons.rbegin(); text != one->reasons.rend(); ++text) {
-        if (told.size() < reasons_max &&
-            (!old_ || one->server == old_->node || one->server == no_server) &&
-            told.insert(*text).second)
+        if (told.size() < reasons_max && is_involved(one->server) && told.insert(*text).second)
           add(one->step,
               fmt::format("in {}, {}",
                           one->server == no_server ? "the store" : fmt::format("n{}", one->server),

@@ -37,7 +37,7 @@ class Example(unittest.TestCase):
         main = PROJECT.folder / "main.go"
         main.write_text(main.read_text().replace('"release", false', '"release", true'))
         expect(run("hunt", "--go", PROJECT.folder,
-                   *sets(max_delay=0, memory=31, directed_runs=500)), 1, "gave the lease back")
+                   *sets(max_delay=0, memory=31, directed_runs=500)), 1, "frees the lease")
 
     @only_with_all
     def test_the_long_suite(self):

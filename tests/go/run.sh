@@ -231,7 +231,7 @@ case $entry in
     cp "$client" "$work/client"
     cp tests/go/leases/suite.toml "$work"
     "$scrutineer" suite "$work/suite.toml"
-    says 1 flag 'holders.go:13  isTaken, _ := n.store.SetIfAbsent'
+    says 1 flag 'holders.go:13 isTaken, _ := n.store.SetIfAbsent'
     says 0 odd_comparison 'holders.go:31 compares 1.5s, which is not a whole number of ticks'
     says 65 odd_timer 'clocks.go:[0-9]*, .* a timer lasts 1.5s, which is not a whole number'
     says 65 odd_ttl 'clocks.go:[0-9]*: the ttl is 1.5s'

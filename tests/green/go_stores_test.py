@@ -59,7 +59,7 @@ class GoStores(ProjectCase):
         job = 'store.SetIfAbsent(ctx, "job", "new", time.Minute); store.Delete(ctx, "job")'
         done = self.check("time.Sleep(", f"if leads {{ {job} }}; time.Sleep(", trust=3,
                           max_failures=0)
-        expect(done, 1, "gets Delete", "both led")
+        expect(done, 1, "changes the store to job none", "Two nodes lead at once")
         self.assertNotIn("gave the lease back", done.stdout)
 
     def test_mistakes_before_main(self):

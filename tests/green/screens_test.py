@@ -46,6 +46,16 @@ class Renewal(ProjectCase):
                                    "single_leader")
             expect(done, 1, "takes away the lease of", "37 > return bool(self.client.set(")
 
+    def test_a_second_key_is_not_taken_for_a_theft(self):
+        adapter = self.root / "scrutineer_adapter.py"
+        adapter.write_text(adapter.read_text().replace('lease="leader"', ""))
+        self.change("            time.sleep(1)", "            time.sleep(1)\n"
+                    "            self.client.set('seen', self.name, nx=True, ex=60)")
+        done = self.scrutineer("simulate", *self.program, "--seed", 1, "--property",
+                               "single_leader", *sets(max_failures=0, max_delay=0))
+        expect(done, 1, "Two nodes lead at once")
+        self.assertNotRegex(done.stdout, "takes away|frees the lease")
+
     def test_a_search_does_not_blame_the_sleep_between_polls(self):
         self.change("TRUST_SECONDS = 3", "TRUST_SECONDS = 7")
         expect(self.scrutineer("check", *self.program, "--servers", 2, *sets(max_delay=0)), 1,

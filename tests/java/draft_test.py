@@ -73,11 +73,11 @@ class Drafts(unittest.TestCase):
     def test_gradle_project_runs_once_it_is_built(self):
         source = "src/main/java/acme/Server.java"
         write(self.root, {"build.gradle": "", source: SERVER})
-        expect(self.init(), 0, "build the project first")
+        expect(self.init(), 2, "build the project first")
         self.expect_draft("\n// scrutineer:classpath build/classes/java/main\n", "@build/jars.txt")
         self.adapter.unlink()
         (self.root / "build/classes/java/main").mkdir(parents=True)  # A failed build leaves this.
-        expect(self.init(), 0, "acme.Server", "build the project first")
+        expect(self.init(), 2, "acme.Server", "build the project first")
         tool("javac", "-g", "-d", self.root / "build/classes/java/main", self.root / source)
         self.adapter.unlink()
         expect(self.init(), 0, "n1 leads after")

@@ -151,9 +151,10 @@ void Cluster::take_at_store(Step& step) try {
   if (records_) {
     own.traffic = connections->take_traffic();
     const stores::Grant grant = connections->grant();
-    own.traffic.grant = {grant.is_ambiguous ? no_server : grant.holder,
-                         grant.left ? (now + *grant.left).count() : 0,
-                         step.kind == Kind::arrive && connections->has_written};
+    if (!grant.is_ambiguous) {
+      own.traffic.grant = {grant.holder, grant.left ? (now + *grant.left).count() : 0,
+                           step.kind == Kind::arrive && connections->has_written};
+    }
   }
   own.traffic.event = std::move(event);
   const Reply reply = Reply::of(own.answer);
