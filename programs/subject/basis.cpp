@@ -28,7 +28,7 @@ class ProgramBasis final : public Basis {
     std::string text = fmt::format("code        was asked {} times, in {} local states\n",
                                    count_text(evidence_.calls), count_text(evidence_.local_states));
     if (!fixed_choices().empty())
-      text += fmt::format("fixed       {}\n", fixed_choices_text(fixed_choices(), is_brief));
+      text += fmt::format("one outcome {}\n", fixed_choices_text(fixed_choices(), is_brief));
     for (const std::string& one : evidence_.relies_on)
       text += fmt::format("assumes     {}\n", printable(one));
     if (is_brief && assumptions.empty()) return text;

@@ -91,7 +91,7 @@ class Example(unittest.TestCase):
     def test_the_overlap_by_design_says_so_and_a_revoked_session_is_not_accepted(self):
         bounds = sets(max_pause="any", max_delay=0, max_failures=0)
         expect(run("check", "--go", PROJECT.folder, "--property", "single_leader", *bounds), 1,
-               "overlap by design", " ".join(ONLY_OVERLAP), "> time.Sleep(500", "n1_ttl 2 s")
+               "overlap by design", " ".join(ONLY_OVERLAP), "> time.Sleep(500", "n1_ttl 0 s")
         self.make_mistake("revoked")
         done = run("check", "--go", PROJECT.folder, *ONLY_OVERLAP, *bounds)
         expect(done, 1, "VIOLATED: single_session_leader", "on Revoke", "still led")

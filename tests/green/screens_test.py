@@ -42,17 +42,17 @@ class Renewal(ProjectCase):
     def test_a_key_that_is_overwritten_has_not_run_out(self):
         for old, new in ("nx=True, ex=LEASE_SECONDS", "px=900"), (", px=900", ""):
             self.change(old, new)
-            done = self.scrutineer("simulate", *self.program, "--seed", 1, "--property",
-                                   "single_leader")
+            done = self.scrutineer("simulate", *self.program, "--seed", 1, "--walks", 100,
+                                   "--property", "single_leader")
             expect(done, 1, "takes away the lease of", "37 > return bool(self.client.set(")
 
     def test_a_second_key_is_not_taken_for_a_theft(self):
         adapter = self.root / "scrutineer_adapter.py"
         adapter.write_text(adapter.read_text().replace('lease="leader"', ""))
-        self.change("            time.sleep(1)", "            time.sleep(1)\n"
-                    "            self.client.set('seen', self.name, nx=True, ex=60)")
-        done = self.scrutineer("simulate", *self.program, "--seed", 1, "--property",
-                               "single_leader", *sets(max_failures=0, max_delay=0))
+        self.change("TRUST_SECONDS = 3", "TRUST_SECONDS = 7")
+        self.change("self.until = until", "self.until = until; self.client.set('seen', 1, ex=60)")
+        done = self.scrutineer("simulate", *self.program, "--seed", 1, "--walks", 100,
+                               "--property", "single_leader")
         expect(done, 1, "Two nodes lead at once")
         self.assertNotRegex(done.stdout, "takes away|frees the lease")
 
