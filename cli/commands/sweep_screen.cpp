@@ -50,7 +50,8 @@ void SweepScreen::print_once(const sweep::Finding& finding) {
   const RenderOptions view = view_of(finding.attempt.check);
   const Story story = story_of(finding.attempt.check, finding.property());
   progress.clear();
-  if (!is_view_printed(view_)) out_ << "\n" << text_of_trace(story, view);
+  const std::string text = text_of_trace(story, view);
+  if (!is_view_printed(view_) && text != early_text_) out_ << "\n" << text;
   // A timeline shows its faults itself.
   const bool lists_needs = !is_brief || (!finding.needs.empty() && !view.shows_timeline(story));
   print("\n" + (lists_needs ? needs_text(finding) : ""));
@@ -97,6 +98,7 @@ void SweepScreen::print_if_slow(const sweep::Attempt& violation) try {
   first_trace_.emplace(std::chrono::seconds(4), [this, text] {
     const std::lock_guard lock(printing_);
     progress.clear();
+    early_text_ = text;
     out_ << "\n" << text << "\ngoing on     to look for a simpler run" << std::endl;
   });
 } catch (const kit::Refusal&) {

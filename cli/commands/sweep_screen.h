@@ -59,6 +59,7 @@ class SweepScreen {
   bool has_finding_ = false;
   std::set<std::string> named_;  // A line has said that these properties are violated.
   std::vector<Cause> shown_;
+  std::string early_text_;  // The alarm has printed this trace.
   std::mutex printing_;
   std::optional<Alarm> first_trace_;
 };

@@ -212,6 +212,21 @@ Dialect recorded_dialect(const Dialect& live) {
           .has_clients = live.has_clients};
 }
 
+void blame_in_simulation(Story& story, const Run& run, const SimulatedRun& simulated,
+                         bool is_setback) {
+  if (simulated.site) {
+    story.explanation.site = simulated.site;
+    story.explanation.site->step = story.length();
+    story.has_sites = true;
+  } else if (is_setback) {
+    // A race that the shrunk run still needs tells more than its last step.
+    for (const Exchange& one : run) {
+      const std::optional<Site>& site = story.moments.at(one.step).site;
+      if (!one.reasons.empty() && site) story.explanation.site = site;
+    }
+  }
+}
+
 }  // namespace
 
 Story story_of(CheckedProgram& checked, served::KitTrace trace) {
@@ -272,17 +287,7 @@ Story story_of(CheckedProgram& checked, served::KitTrace trace) {
             trace.sequel  ? Blamed::recovery
             : has_finding ? Blamed::violation
                           : Blamed::nothing);
-  if (simulated && simulated->site) {
-    story.explanation.site = simulated->site;
-    story.explanation.site->step = story.length();
-    story.has_sites = true;
-  } else if (simulated && trace.sequel) {
-    // A race that the shrunk run still needs tells more than its last step.
-    for (const Exchange& one : run) {
-      const std::optional<Site>& site = story.moments.at(one.step).site;
-      if (!one.reasons.empty() && site) story.explanation.site = site;
-    }
-  }
+  if (simulated) blame_in_simulation(story, run, *simulated, trace.sequel.has_value());
   return story;
 }
 

@@ -13,7 +13,7 @@ class Sweeps(Case):
     def test_shedlock_without_safe_update_frees_the_lock_of_a_rival(self):
         self.draft("ShedLockRedis")
         edit(self.source, ".safeUpdate(true)", "")
-        expect(self.sweep(), 1, "takes away the live lease", "set safeUpdate(true)")
+        expect(self.sweep(), 1, "takes away the lease of", "set safeUpdate(true)")
 
     def test_a_wait_behind_a_slow_transaction_is_a_slow_call(self):
         self.draft("ShedLockJdbc")

@@ -64,7 +64,7 @@ class Recording::Writer {
   struct Node {
     std::size_t last = 0;  // This is the index of the node's last exchange.
     std::string view, silent_lines;
-    std::vector<std::size_t> waiting;  // See `lines_of_waits`.
+    std::vector<nlohmann::json> waiting;  // See `lines_of_waits`.
     nlohmann::json disk;  // Equal disks may start differently, so each crash gets a number instead.
     int preempted = 0;
   };
@@ -79,11 +79,11 @@ class Recording::Writer {
   }
 
   // A step that only moves a leader's thread to another line is part of the trace.
-  [[nodiscard]] static std::vector<std::size_t> lines_of_waits(const Event& event) {
-    std::vector<std::size_t> lines;
+  [[nodiscard]] static std::vector<nlohmann::json> lines_of_waits(const Event& event) {
+    std::vector<nlohmann::json> lines;
     if (event.waits.empty()) return lines;
     for (const auto& one : node::object_in(event.waits).value("note", nlohmann::json()))
-      lines.push_back(one.value("line", 0U));
+      lines.push_back(one.is_object() ? one.value("line", nlohmann::json()) : nlohmann::json());
     return lines;
   }
 
