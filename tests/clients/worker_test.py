@@ -24,6 +24,16 @@ class Worker(unittest.TestCase):
                "> working.Lock() // let the batch finish")
         self.assertNotIn("lastEvent", run("show", "--from", 1, cwd=PROJECT.folder).stdout)
 
+    def test_a_gate_shows_that_batch_once(self):
+        PROJECT.take(pathlib.Path(__file__).with_name("worker"))
+        (PROJECT.folder / "gate.toml").write_text(
+            '[defaults]\ngo = "."\nservers = 2\nmax_delay = 0\n'
+            '[[run]]\nname = "hunt"\nsearch = "hunt"\ndirected_runs = 500\n'
+            '[[run]]\nname = "runs"\nsearch = "simulate"\nruns = 30\n')
+        done = run("suite", "gate.toml", "--quiet", cwd=PROJECT.folder)
+        self.assertEqual(done.stdout.count("Two nodes lead at once"), 1)
+        expect(last_screen(done), 3, "time.Sleep(8 * time.Second)", "2 runs blame this code")
+
     def test_a_release_before_the_work_has_stopped(self):
         expect(self.screen_with(("ReleaseOnCancel: false", "ReleaseOnCancel: true"), *NO_BATCH),
                1, "Two nodes lead at once for 3.", "ReleaseOnCancel is true", "Set it to false")

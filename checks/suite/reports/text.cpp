@@ -43,6 +43,14 @@ std::string cause_of(const Bug& bug) {
   return site ? place_text(*site) : bug.story.is_of_code ? bug.property : bug.fingerprint;
 }
 
+// An old leader may wait at several lines, and each run blames the one that it sees best.
+bool waits_in(const Bug& bug, const Bug& other) {
+  const std::optional<Site>& site = bug.story.explanation.site;
+  return site && std::ranges::count(site->changes, "(waits)") > 0 && other.story.timeline &&
+         std::ranges::any_of(other.story.timeline->events,
+                             [&](const auto& one) { return one.line && one.line->is_at(*site); });
+}
+
 // The cause that most runs have met comes last, since a reader sees that screen.
 std::string traces_text(const SuiteReport& report) {
   struct Group {
@@ -58,7 +66,9 @@ std::string traces_text(const SuiteReport& report) {
   for (std::size_t k = 0; k < report.results.size(); ++k) {
     for (const Bug& bug : report.results[k].bugs) {
       if (!has_trace(report.results[k], bug)) continue;
-      auto group = std::ranges::find(groups, cause_of(bug), &Group::cause);
+      auto group = std::ranges::find_if(groups, [&](const Group& one) {
+        return one.cause == cause_of(bug) || waits_in(bug, *one.bug) || waits_in(*one.bug, bug);
+      });
       if (group == groups.end())
         group = groups.insert(group, {cause_of(bug), &bug, report.suite.runs[k].name});
       group->runs.insert(k);
