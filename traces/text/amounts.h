@@ -27,7 +27,7 @@ namespace scrutineer {
 /// A moment of a run, to a tenth of a second: "17.7 s".
 [[nodiscard]] std::string moment_text(double seconds);
 
-/// The same for a length of time, but a short one keeps its milliseconds: "0.003 s".
+/// A length of time, to a tenth of a second. A shorter one keeps its milliseconds: "0.003 s".
 [[nodiscard]] std::string span_text(double seconds);
 
 /// "1 step", "6 steps"; "6 steps and a loss of messages".
