@@ -52,41 +52,35 @@ class LeaseExplainer {
       return !one.properties.empty() && one.properties[0] == Standing::violated;
     });
     if ((proof.empty() && !is_violated) || last_ == 0) return;
-    const Grants grants(run_);
-    const std::optional<OldLeader> old =
-        property == without_terms ? old_leader_of(run_, grants) : std::nullopt;
     if (property == without_terms || property == handover) proof = tenures_proof();
     if (property == single_session_leader) proof = sessions_proof();
     if (property == fencing) proof = writes_proof();
-    if (old && old->blamed) story_.explanation.site = old->blamed;
+    const std::optional<OldLeader> old = property == without_terms ? old_ : std::nullopt;
     // The timeline's events say all that the proof of an overlap has said so far.
     const auto known = old ? std::ssize(proof) : 0;
-    for (const std::string& text :
-         run_.simulated ? run_.simulated->conclusions : std::vector<std::string>()) {
-      if (std::ranges::count(proof, text, &Sentence::text) == 0)
+    if (run_.simulated) {
+      for (const std::string& text : run_.simulated->conclusions)
         proof.push_back({printable(text), {}});
     }
-    if (run_.has_ticks) proof.push_back(needs(cite_));
     if (property == without_terms) add_overlap_by_design(proof);
-    if (is_violated && is_about_time(grants, old)) {
-      Sentences why = old && grants.changes.empty() ? on_culprit_ : Sentences();
-      why.insert(why.end(), proof.begin() + known, proof.end());
-      story_.timeline = timeline_of(run_, grants, old, why);
-    }
-    if (!run_.has_ticks) proof.push_back(needs(cite_));
+    proof.push_back(needs(cite_));
+    if (!is_violated || !is_about_time(old)) return;
+    Sentences why = old && grants_.changes.empty() ? on_old_leader() : Sentences();
+    // The faults of a run with sockets are events too.
+    why.insert(why.end(), proof.begin() + known, proof.end() - (run_.has_ticks ? 0 : 1));
+    story_.timeline = timeline_of(run_, grants_, old, why);
   }
 
  private:
   using Call = StoryCall;
 
   // A race within one instant needs its steps, and so does a search's short run about data.
-  [[nodiscard]] bool is_about_time(const Grants& grants,
-                                   const std::optional<OldLeader>& old) const {
+  [[nodiscard]] bool is_about_time(const std::optional<OldLeader>& old) const {
     const Environment& environment = rules_.environment();
     if (!story_.has_sites || !environment.has_service() || !environment.has_time()) return false;
     if (run_.trace.sequel) return run_.trace.sequel->setback.has_value();
     if (!old) return !run_.has_ticks;
-    return !grants.changes.empty() ||
+    return !grants_.changes.empty() ||
            run_.seconds_at(old->from) - run_.seconds_at(old->began) >= at_once;
   }
 
@@ -137,63 +131,27 @@ class LeaseExplainer {
     return {story_.transits[call.request].sent, changes_network, false, call.node};
   }
 
-  // Returns whether step `k` erases the lease, which is the store's `holder`, or else what step
-  // `grant` has written. A number does not count, since a lease without a time to live is not free.
-  [[nodiscard]] bool frees_lease(std::size_t k, std::size_t grant) const {
-    return std::ranges::any_of(fields_of(store_lane()), [&](const kit::FieldPlace& field) {
-      const auto number_at = [&](std::size_t j) { return field.number_in(world(j).service[0]); };
-      const auto changes_at = [&](std::size_t j) {
-        return j > 0 && number_at(j) != number_at(j - 1);
-      };
-      return !field.is_hidden && (field.name == std::string_view("holder") || changes_at(grant)) &&
-             changes_at(k) && kit::text_of(field, number_at(k)) == "none" &&
-             !is_number(field, world(k - 1).service[0]);
-    });
-  }
-
-  // A holder that waits for a slow call cannot notice that its lease has ended at step `k`.
-  void add_slow_renewal(ServerId holder, std::size_t k, Sentences& proof) {
-    for (const Call& call : calls_) {
+  // Says why the old leader has not noticed the end of its lease, if one of its calls tells.
+  Sentences on_old_leader() {
+    const OldLeader& old = old_.value();
+    if (const Call* const call = old.ending_call; call != nullptr && call->node == old.node) {
+      const bool is_lost = story_.transits[call->request].label == end_of_connection;
+      return {cite_.sentence(
+          fmt::format("n{} {} at {}, but led after that.", old.node,
+                      is_lost ? "lost the lease with its connection" : "gave the lease back",
+                      when(call->served)))};
+    }
+    for (const Call& call : run_.calls) {
       const Transit& request = story_.transits[call.request];
-      if (call.node != holder || call.ended || !call.slot || call.held_since > 0 ||
-          run_.times[request.sent] >= run_.times[k])
+      if (call.node != old.node || call.ended || !call.slot || call.held_since > 0 ||
+          run_.times[request.sent] >= run_.times[old.lease_end])
         continue;
       const std::string sent = when(request.sent);
-      return proof.push_back(cite_.sentence(
-          fmt::format("n{} still waited for the answer to {}, which it had sent at {}.", holder,
-                      request.label, sent)));
+      return {cite_.sentence(
+          fmt::format("n{} still waited for the answer to {}, which it had sent at {}.", old.node,
+                      request.label, sent))};
     }
-  }
-
-  // Blames a step for two simultaneous leaders. Either the first holder led after its lease expired
-  // or after it released the lease, or another node's call took the lease away. `began` has the
-  // step at which each node began to lead.
-  Culprit culprit_among(const std::map<ServerId, std::size_t>& began, Sentences& proof) {
-    const auto granted = [&](const auto& one) {
-      const Call* const call = run_.call_behind(one.second);
-      return call != nullptr ? call->served : one.second;
-    };
-    const auto [first, second] = std::ranges::minmax_element(began, {}, granted);
-    const Call* release = nullptr;
-    for (std::size_t k = granted(*first) + 1; k <= last_; ++k) {
-      if (!run_.changes_store(k)) continue;
-      const Call* const call = run_.call_behind(k);
-      if (call != nullptr && call->node == first->first) {
-        release = frees_lease(k, granted(*first)) ? call : nullptr;
-      } else if (release != nullptr) {
-        const bool is_lost = story_.transits[release->request].label == end_of_connection;
-        proof.push_back(cite_.sentence(
-            fmt::format("n{} {} at {}, but led after that.", release->node,
-                        is_lost ? "lost the lease with its connection" : "gave the lease back",
-                        when(release->served))));
-        return sending_of(*release);
-      } else {
-        add_slow_renewal(first->first, k, proof);
-        return call != nullptr ? sending_of(*call)
-                               : Culprit{first->second, "role", false, first->first};
-      }
-    }
-    return {second->second, "role", false, second->first};
+    return {};
   }
 
   // Returns a text such as "on Take, which n1 had sent at 0 s (step 1)".
@@ -246,17 +204,10 @@ class LeaseExplainer {
     constexpr std::size_t changes_max = 3;  // A longer list would only repeat the table.
     std::multimap<std::size_t, Sentence> by_step;
     std::vector<std::string> both;
-    std::map<ServerId, std::size_t> began;
-    const auto two = last_stretch([&](std::size_t k) {
-      int count = 0;
-      for (ServerId i = 1; i <= rules_.servers(); ++i) count += leads(k, i) ? 1 : 0;
-      return count > 1;
-    });
     for (ServerId i = 1; i <= rules_.servers(); ++i) {
       const auto led = last_stretch([&](std::size_t k) { return leads(k, i); });
-      if (!led || (two && !leads(two->first, i))) continue;
+      if (!led || (old_ && !leads(old_->from, i))) continue;
       both.push_back(fmt::format("n{}", i));
-      began[i] = led->first;
       std::string text = fmt::format("n{} led {}.", i, stretch_text(*led));
       if (led->first > 0) text += fmt::format(" It began {}.", cause_of(led->first));
       by_step.emplace(led->first, cite_.sentence(std::move(text)));
@@ -269,11 +220,11 @@ class LeaseExplainer {
     }
     Sentences proof;
     for (auto& [step, sentence] : by_step) proof.push_back(std::move(sentence));
-    if (!two) return proof;
-    cite_.blame(culprit_among(began, on_culprit_));
-    proof.insert(proof.end(), on_culprit_.begin(), on_culprit_.end());
-    proof.push_back(
-        cite_.sentence(fmt::format("So {} both led {}.", listed(both), stretch_text(*two))));
+    if (!old_) return proof;
+    story_.explanation.site = old_->blamed;
+    std::ranges::move(on_old_leader(), std::back_inserter(proof));
+    proof.push_back(cite_.sentence(
+        fmt::format("So {} both led {}.", listed(both), stretch_text({old_->from, old_->end}))));
     return proof;
   }
 
@@ -338,10 +289,10 @@ class LeaseExplainer {
   const LeaseRun& run_;
   Story& story_ = run_.story;
   const Rules& rules_ = run_.rules;
-  const std::vector<Call>& calls_ = run_.calls;
   const std::size_t last_ = run_.last();
+  const Grants grants_{run_};
+  const std::optional<OldLeader> old_ = old_leader_of(run_, grants_);
   Citations cite_;
-  Sentences on_culprit_;
 };
 
 }  // namespace
@@ -380,6 +331,19 @@ std::optional<Site> LeaseRun::sending_of(const StoryCall& call) const {
 bool LeaseRun::changes_store(std::size_t k) const {
   return !rules.services().empty() && !is_countdown(fields_in(*this, store_lane()),
                                                     world(k - 1).service[0], world(k).service[0]);
+}
+
+// A number does not count, since a lease without a time to live is not free.
+bool LeaseRun::undoes(std::size_t k, std::size_t earlier) const {
+  return std::ranges::any_of(fields_in(*this, store_lane()), [&](const kit::FieldPlace& field) {
+    const auto number_at = [&](std::size_t j) { return field.number_in(world(j).service[0]); };
+    const auto changes_at = [&](std::size_t j) {
+      return j > 0 && number_at(j) != number_at(j - 1);
+    };
+    return !field.is_hidden && changes_at(earlier) && changes_at(k) &&
+           kit::text_of(field, number_at(k)) == "none" &&
+           !is_number(field, world(k - 1).service[0]);
+  });
 }
 
 bool LeaseRun::only_counts_down(std::size_t k) const {

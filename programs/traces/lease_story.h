@@ -3,8 +3,7 @@
 // Calls are hidden members of the nodes, so the kit's story omits them. They become messages
 // between the lanes, in one way for a run in ticks (`tick_story.cpp`) and in another for a run with
 // sockets (`socket_story.cpp`). Both then share the explanation (`lease_story.cpp`) and the
-// timeline
-// (`lease_timeline.cpp`).
+// timeline (`lease_timeline.cpp`).
 #pragma once
 
 #include "programs/checked_program.h"
@@ -58,6 +57,8 @@ struct LeaseRun {
   [[nodiscard]] std::optional<Site> sending_of(const StoryCall& call) const;
   /// Says whether step `k` changes more in the store's view than a number, such as a ttl.
   [[nodiscard]] bool changes_store(std::size_t k) const;
+  /// Says whether step `k` erases what the earlier step has written into the store's view.
+  [[nodiscard]] bool undoes(std::size_t k, std::size_t earlier) const;
   /// Says whether step `k` leaves the properties alone, and changes nothing in the views but
   /// numbers, such as what is left of a lease.
   [[nodiscard]] bool only_counts_down(std::size_t k) const;

@@ -52,19 +52,51 @@ std::vector<Site> long_waits(const LeaseRun& run, const OldLeader& old, std::siz
   return all;
 }
 
-std::optional<Site> blamed_site(const LeaseRun& run, const Grants& grants, const OldLeader& old) {
+// The store has granted the lease of a node that begins to lead in this step.
+std::size_t grant_behind(const LeaseRun& run, std::size_t k) {
+  const StoryCall* const call = run.call_behind(k);
+  return call != nullptr ? call->served : k;
+}
+
+void find_end_of_lease(const LeaseRun& run, const Grants& grants, OldLeader& old) {
   using enum Change::Kind;
+  old.lease_end = old.from;
+  if (!grants.changes.empty()) {
+    const Change* const last =
+        grants.last_of(old.node, old.from, {granted, freed, taken_away, lost, replaced, ended});
+    if (last == nullptr || last->kind == granted) return;
+    old.lease_end = last->step;
+    if (last->kind != replaced) old.ending_call = last->call;
+    return;
+  }
+  // Without a holder, the first change of the store that is not the leader's own ends its lease.
+  const std::size_t grant = grant_behind(run, old.began);
+  for (old.lease_end = grant + 1; old.lease_end <= run.last(); ++old.lease_end) {
+    if (!run.changes_store(old.lease_end)) continue;
+    const StoryCall* const call = run.call_behind(old.lease_end);
+    if (call == nullptr || call->node != old.node) {
+      if (old.ending_call == nullptr) old.ending_call = call;
+      return;
+    }
+    old.ending_call = run.undoes(old.lease_end, grant) ? call : nullptr;
+  }
+  old.lease_end = old.from;
+}
+
+std::optional<Site> blamed_site(const LeaseRun& run, const Grants& grants, const OldLeader& old) {
   if (const Change* const wrong = grants.first_wrong_call()) return run.sending_of(*wrong->call);
-  const Change* const last = grants.last_of(old.node, old.from, {granted, freed});
-  if (last != nullptr && last->kind == freed) return run.sending_of(*last->call);
+  const StoryCall* const ending = old.ending_call;
+  const bool is_lost =
+      ending != nullptr && run.story.transits[ending->request].label == end_of_connection;
+  if (ending != nullptr && ending->node == old.node && !is_lost) return run.sending_of(*ending);
   // A leader that asks its clock is wrong about the lease's end, wherever its threads are.
   const bool asks_clock = old.end <= run.last() && run.passes_time[old.end];
   if (old.began < old.from && !asks_clock && !old.waits.empty()) return old.waits.front();
   const bool has_failed_call = std::ranges::any_of(run.calls, [&](const StoryCall& one) {
     return one.node == old.node && one.ended > old.began && !one.is_answered;
   });
-  // Without a holder, the story has its own ways to find the call that has freed the lease.
-  if (grants.changes.empty() && !has_failed_call) return std::nullopt;
+  if (grants.changes.empty() && !has_failed_call && ending != nullptr)
+    return run.sending_of(*ending);
   std::optional<Site> site = run.site_at(old.began, old.node, "role");
   const StoryCall* const call = run.call_behind(old.began);
   if (call != nullptr && grants.holder_at(call->served) != old.node) {
@@ -88,12 +120,14 @@ std::optional<OldLeader> old_leader_of(const LeaseRun& run, const Grants& grants
     return k;
   };
   std::vector<ServerId> both = leaders_at(run, old.from);
-  std::ranges::sort(
-      both, {}, [&](ServerId i) { return std::pair(i == grants.holder_at(old.from), began(i)); });
+  std::ranges::sort(both, {}, [&](ServerId i) {
+    return std::pair(i == grants.holder_at(old.from), grant_behind(run, began(i)));
+  });
   std::tie(old.node, old.rival, old.began) = std::tuple(both[0], both[1], began(both[0]));
   const Change* const renewal =
       grants.last_of(old.node, old.from, {Change::Kind::granted, Change::Kind::renewed});
   old.waits = long_waits(run, old, renewal != nullptr ? renewal->step : old.began);
+  find_end_of_lease(run, grants, old);
   old.blamed = blamed_site(run, grants, old);
   return old;
 }

@@ -17,6 +17,8 @@ struct OldLeader {
   ServerId node = no_server, rival = no_server;
   std::size_t began = 0;          // It has led since this step.
   std::size_t from = 0, end = 0;  // Both lead in these steps. `end` may lie beyond the last one.
+  std::size_t lease_end = 0;      // Its lease ends at this step, or no later.
+  const StoryCall* ending_call = nullptr;  // A call has ended the lease, and not the time.
   /// Its threads stand at these lines when the overlap begins, and have done so for long. Each has
   /// the step since which it waits.
   std::vector<Site> waits = {};
