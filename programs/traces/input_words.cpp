@@ -5,9 +5,11 @@
 
 #include <re2/re2.h>
 
+#include "model/user_text.h"
+
 namespace scrutineer::node {
 
-std::string input_words(const std::string& name) {
+std::string input_words(const std::string& name, const std::string& note) {
   static const std::map<std::string_view, std::string_view> words = {
       {"begin", "begins to run"},
       {"connection_error", "loses its connection"},
@@ -35,7 +37,11 @@ std::string input_words(const std::string& name) {
   static const RE2 drawn_wait(R"(jitter_([\d.]+)([a-z]+))");
   static const RE2 signal(R"(\((SIG\w+)\))");
   static const RE2 operation(R"(\(call (.+)\))");
+  static const RE2 timer(
+      R"((the timer of (?:\d+ ms for [^;\n]*?|\S+ \(\S+\)))(?: fires|[:;\n]|$))");
   std::string part, unit;
+  if (name.starts_with("wake") && RE2::PartialMatch(note, timer, &part))
+    return printable(part) + " fires";
   if (RE2::FullMatch(name, drawn_wait, &part, &unit))
     return "draws a random wait of " + part + " " + unit;
   if (RE2::FullMatch(name, signal, &part)) return "gets " + part;

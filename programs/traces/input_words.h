@@ -6,8 +6,8 @@
 
 namespace scrutineer::node {
 
-/// Returns "a timer fires" for "wake" and for "wake_2". Any other name comes back unchanged, since
-/// the user's adapter may have chosen it.
-[[nodiscard]] std::string input_words(const std::string& name);
+/// Returns "the timer of node.go:31 (2s) fires" for "wake" and for "wake_2", if the step's note
+/// names that timer. An unknown name comes back unchanged, since the adapter may have chosen it.
+[[nodiscard]] std::string input_words(const std::string& name, const std::string& note);
 
 }  // namespace scrutineer::node

@@ -110,7 +110,7 @@ void describe_event(const Exchange& one, bool is_on_runtime, Moment& moment) {
   if (request.kind == Request::Kind::input) {
     moment.event =
         printable(nlohmann::json::parse(kit::datum_of(request.what).json).get<std::string>());
-    if (is_on_runtime) moment.event = input_words(moment.event);
+    if (is_on_runtime) moment.event = input_words(moment.event, one.note);
   }
   if (request.choice > 0)
     moment.twists.push_back(
@@ -191,11 +191,10 @@ void add_reasons(const Run& run, const Environment& environment, Story& story) {
 
 // Only runs that go on after the trace can show whether a write is lost.
 void add_conclusions(const CheckedProgram& checked, std::string_view property, Sentences& proof) {
-  if (proof.empty()) return;
   if (checked.simulated_run()) {
     for (const std::string& text : checked.simulated_run()->conclusions)
       proof.push_back({printable(text), {}});
-  } else if (property == linearizable && checked.environment() == Environment{}) {
+  } else if (property == linearizable) {
     proof.push_back({fmt::format("A search cannot tell whether the write comes back later, and it "
                                  "lets the clocks of the nodes differ at will.{}",
                                  checked.has_simulation() ? " A simulation tells both." : ""),
@@ -264,15 +263,17 @@ Story story_of(CheckedProgram& checked, served::KitTrace trace) {
                           trace.settings.machine->bounds().has_budget(kit::signal_budget);
   if (simulated) story.bounds = fmt::format("servers {}; a simulated run", dialect.servers);
   if (rules.clients() != nullptr) add_client_story(story, trace, *story_rules, run, simulated);
-  add_conclusions(checked, trace.property, story.explanation.proof);
   if (dialect.environment != Environment{}) {
     LeaseRun lease{story, trace, *story_rules, run, simulated};
-    simulated&& dialect.environment.has_sockets ? add_socket_story(lease) : add_tick_story(lease);
-  } else if (simulated) {
-    if (!story.explanation.proof.empty())
-      story.explanation.proof.push_back(needs_sentence(*simulated));
-  } else if (says_needs && !story.explanation.proof.empty() && story.length() > 0) {
-    story.explanation.proof.push_back(needs_sentence(checked, trace, run));
+    if (simulated && dialect.environment.has_sockets) {
+      add_socket_story(lease);
+    } else {
+      add_tick_story(lease);
+    }
+  } else if (Sentences& proof = story.explanation.proof; !proof.empty()) {
+    add_conclusions(checked, trace.property, proof);
+    if (simulated || (says_needs && story.length() > 0))
+      proof.push_back(simulated ? needs_sentence(*simulated) : needs_sentence(checked, trace, run));
   }
   if (simulated && trace.sequel)
     story.moments.back().remarks.push_back(trace.sequel->setback.value_or(Setback()).claim);

@@ -118,6 +118,7 @@ class SchedulerGlobals:
     current = outside
     strands: dict[int, Strand] = {}
     ready: collections.deque[tuple[Strand, Any]] = collections.deque()
+    on_timer: Callable[[Strand, Alarm], None] | None = None  # A trace names each timer that fires.
     ran: list[Any] = []  # These strands and tasks have run in this step.
     created: list[Any] = []  # This step has created these strands, tasks and asyncio timers.
     replies: list[wire.Json] = []  # This step has given these replies to clients.
@@ -228,6 +229,8 @@ def wake(strand: Strand, value: Any = None) -> None:
 
 def end_wait(strand: Strand, value: Any) -> None:
     """Gives a strand one of its alarms or inputs."""
+    if Scheduler.on_timer and isinstance(value, Alarm):
+        Scheduler.on_timer(strand, value)
     if strand.preempted:  # Only an event loop keeps its timers while it is preempted.
         value.handle._loop.fire(value)
     wake(strand, value)

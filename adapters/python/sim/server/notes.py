@@ -14,12 +14,14 @@ from wire import Json, WireStep
 from ..base.failures import Failure
 from ..base.patching import RUNS_WHOLE_CLIENTS
 from ..base.places import is_service, outward, owner_of, place_in, place_of, stack_of_coroutine
+from ..clock.interface import Alarm
 from ..network.calls import Network
 from ..sched.exits import Writes
 from ..sched.scheduler import Scheduler, Strand
 from ..standin.preemptions import TimeSlice
 from ..state.registry import ClientFrames
 from ..stores import calls
+from . import waits
 from .node_party import NodeParty
 from .serving_lines import ServingLines
 from .source_events import Snapshot, event_at, part_of, users_events, users_lines
@@ -56,6 +58,11 @@ def explain_preemption(strand: Strand) -> None:
     WireStep.places.append({"text": status_of(strand), "why": True, "quiet": is_noted})
 
 
+def note_timer(strand: Strand, alarm: Alarm) -> None:
+    place = waits.place_of_handle(alarm.handle) if alarm.handle else waits.place_of_strand(strand)
+    WireStep.notes.append(f"{waits.timer_text(place, alarm)} fires")
+
+
 class Narrator:
     """Reads the view after each line of the user's code. That is slow, so only traces do it."""
 
@@ -74,6 +81,7 @@ class Narrator:
     def begin_step(self) -> None:
         self.lines, self.events = [], []
         self.counts.clear()
+        Scheduler.on_timer = note_timer
         sys.settrace(self.trace)
         greenlet.settrace(self.switch)
 
@@ -149,6 +157,7 @@ class Narrator:
     def end_step(self) -> None:
         sys.settrace(None)
         greenlet.settrace(None)
+        Scheduler.on_timer = None
         self.look()
         if self.lines and not self.events:
             self.events.append(event_at(self.lines, "runs up to here"))
