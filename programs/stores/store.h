@@ -77,6 +77,7 @@ struct Grant {
   ServerSet sessions = {};        // A session of each of these nodes holds or awaits the grant.
   bool is_ambiguous = false;      // Several keys or locks could be the lease.
   std::string name = {};          // If set, each request about the grant's record has this text.
+  std::string identity = {};      // If set, the record calls its holder by this name.
 };
 
 /// What may happen to a store without a call of any node.

@@ -108,6 +108,10 @@ class TimelineBuilder {
     };
     switch (one.kind) {
       case granted:
+        // The event before has said who takes the lease.
+        if (&one > grants_.changes.data() && (&one)[-1].kind == taken_away &&
+            (&one)[-1].step == one.step && beginning_after(one) == 0)
+          break;
         told_beginnings_.insert(beginning_after(one));
         add(one.step,
             fmt::format("n{} takes the lease{}", i,
@@ -120,12 +124,13 @@ class TimelineBuilder {
           add(one.step, fmt::format("n{} renews the lease for the last time", i), need);
         break;
       case extended:
-        if (extenders_.insert(one.call->node).second)
+        if (intruders_.insert(one.call->node).second)
           by_call(fmt::format("n{} renews the lease of n{}", one.call->node, i));
         break;
       case freed: by_call(fmt::format("n{} frees the lease", i)); break;
       case taken_away:
-        by_call(fmt::format("n{} takes away the lease of n{}", one.call->node, i));
+        if (intruders_.insert(one.call->node).second || (old_ && one.step <= old_->from))
+          by_call(fmt::format("n{} takes away the lease of n{}", one.call->node, i));
         break;
       case lost:
         add(one.step, fmt::format("n{} loses the lease with its connection", i), need);
@@ -244,7 +249,7 @@ class TimelineBuilder {
 
   // A known cause names its remedy in such a text.
   void add_reasons() {
-    constexpr std::size_t reasons_max = 2;
+    constexpr std::size_t reasons_max = 3;
     const Change* const wrong = grants_.first_wrong_call();
     const auto is_involved = [&](ServerId i) {
       return !old_ || i == old_->node || i == no_server ||
@@ -361,7 +366,7 @@ class TimelineBuilder {
   const std::optional<OldLeader>& old_;
   std::vector<Row> rows_;
   std::set<std::size_t> told_beginnings_;
-  std::set<ServerId> extenders_;
+  std::set<ServerId> intruders_;  // An event has shown a call of theirs on another's lease.
   LeaseTimeline timeline_;
 };
 

@@ -21,7 +21,9 @@ class Worker(unittest.TestCase):
     def test_a_batch_that_outlasts_the_lease(self):
         screen = self.screen_with()
         expect(screen, 1, "Two nodes lead at once for 3.", "time.Sleep(8 * time.Second)",
-               "> working.Lock() // let the batch finish")
+               "> working.Lock() // let the batch finish", "client-go cancels the context")
+        self.assertRegex(run("show", "--full", cwd=PROJECT.folder).stdout,
+                         r"(?m)^ +\d+ +the timer of main.go:\d+ \(\w+\) fires")
         self.assertNotIn("lastEvent", run("show", "--from", 1, cwd=PROJECT.folder).stdout)
 
     def test_a_gate_shows_that_batch_once(self):
@@ -37,6 +39,16 @@ class Worker(unittest.TestCase):
     def test_a_release_before_the_work_has_stopped(self):
         expect(self.screen_with(("ReleaseOnCancel: false", "ReleaseOnCancel: true"), *NO_BATCH),
                1, "Two nodes lead at once for 3.", "ReleaseOnCancel is true", "Set it to false")
+
+    def test_replicas_that_share_an_identity(self):
+        expect(self.screen_with(("{Identity: id}", "{Identity: id[:0] + namespace}")), 1,
+               "Two nodes lead at once", 'both have the identity "default"')
+
+    def test_work_that_ignores_its_context(self):
+        screen = self.screen_with(("WithCancel(ctx)", "WithCancel(election)"),
+                                  ("os.Exit(1)", "select {}"), *NO_BATCH)
+        expect(screen, 1, "Two nodes lead at once", "client-go cancels the context",
+               "> OnStartedLeading: func(")
 
     def test_a_renew_deadline_that_is_too_long(self):
         expect(self.screen_with(("RenewDeadline:   10", "RenewDeadline:   14"), *NO_BATCH),

@@ -21,6 +21,16 @@ func Lead(ctx context.Context, work func(context.Context)) {
 	}
 }
 
+// NoteDismissal shows in a trace when the library has asked the callback of Lead to return.
+func NoteDismissal() {
+	for _, g := range sched.Goroutines() {
+		if g.Leads && trail.Watching {
+			trail.Say("client-go cancels the context that OnStartedLeading has got")
+			return
+		}
+	}
+}
+
 // noteBeginning attributes the change of the view to the first line of the callback.
 func noteBeginning(callback any, fact string) {
 	line, isRewritten := program.FirstLineOf(callback)

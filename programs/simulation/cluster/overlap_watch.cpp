@@ -5,6 +5,7 @@
 #include <fmt/format.h>
 
 #include "programs/simulation/cluster/cluster.h"
+#include "traces/text/amounts.h"
 
 namespace scrutineer::simulation {
 namespace {
@@ -56,13 +57,14 @@ void OverlapWatch::read_grant(Cluster& cluster) {
   const Step& step = cluster.steps.back();
   knows_holder_ = !grant.is_ambiguous;
   if (holder_ != no_server && grant.holder != holder_ && step.kind == Step::Kind::arrive)
-    note_write(cluster, step.node);
+    note_write(cluster, step.node, grant);
   // A waiter whose session has ended may win before it knows, so it counts as a holder until then.
   for (ServerId i = 1; i <= cluster.setup.servers; ++i) {
     if (sessions_.contains(i) && !grant.sessions.contains(i) && i != holder_)
       nodes_[at(i)] = {.has_had_grant = true};
   }
   sessions_ = grant.sessions;
+  identity_ = grant.identity;
   holder_ = knows_holder_ && grant.left.value_or(Time::max()) > Time() ? grant.holder : no_server;
   grant_end_ = grant.left ? std::optional(now_ + *grant.left) : std::nullopt;
   if (holder_ != no_server) nodes_[at(holder_)] = {.has_had_grant = true};
@@ -70,7 +72,8 @@ void OverlapWatch::read_grant(Cluster& cluster) {
 
 // A request of the writer has ended the holder's grant. A rival that reads the holder's timestamp
 // may rightly see an earlier end than the store, if that timestamp was rounded or came late.
-void OverlapWatch::note_write(const Cluster& cluster, ServerId writer) {
+void OverlapWatch::note_write(const Cluster& cluster, ServerId writer,
+                              const stores::Grant& written) {
   const std::string call = cluster.connections->served_call();
   if (writer == holder_) {
     nodes_[at(writer)].release = call;
@@ -82,9 +85,14 @@ void OverlapWatch::note_write(const Cluster& cluster, ServerId writer) {
     return;
   broken_rule_ = {"a node takes away the live lease of another",
                   fmt::format("At {}, n{} takes away the lease of n{}, which has {} left, with {}.",
-                              cluster.setup.text_of(now_), writer, holder_,
+                              moment_text(cluster.setup.seconds(now_)), writer, holder_,
                               cluster.setup.text_of(*grant_end_ - now_), call),
                   true};
+  if (identity_.empty() || written.identity != identity_) return;
+  broken_rule_->sentence = fmt::format(
+      "n{} and n{} both have the identity \"{}\", so each takes the other's lease for its own. "
+      "Give each replica its own identity.",
+      holder_, writer, identity_);
 }
 
 void OverlapWatch::test_rules(const Cluster& cluster, ServerId i) {
@@ -93,15 +101,15 @@ void OverlapWatch::test_rules(const Cluster& cluster, ServerId i) {
     broken_rule_ = {"a node leads without the lease",
                     fmt::format("At {}, n{} acts as leader, although the store has never given it "
                                 "the lease.",
-                                cluster.setup.text_of(now_), i),
+                                moment_text(cluster.setup.seconds(now_)), i),
                     true};
   } else if (node.without_grant > leases_to_stop * terms_.length) {
-    broken_rule_ = {
-        "a node leads long after its lease has ended",
-        fmt::format("At {}, n{} acts as leader, although it has had {} to notice that "
-                    "its lease or its session has ended.",
-                    cluster.setup.text_of(now_), i, cluster.setup.text_of(node.without_grant)),
-        true};
+    broken_rule_ = {"a node leads long after its lease has ended",
+                    fmt::format("At {}, n{} acts as leader, although it has had {} to notice that "
+                                "its lease or its session has ended.",
+                                moment_text(cluster.setup.seconds(now_)), i,
+                                cluster.setup.text_of(node.without_grant)),
+                    true};
   }
 }
 

@@ -15,6 +15,7 @@
 #include <string_view>
 
 #include "programs/simulation/cluster/setup.h"
+#include "programs/stores/store.h"
 
 namespace scrutineer::simulation {
 
@@ -53,7 +54,7 @@ class OverlapWatch {
 
   void pass_time(const Cluster& cluster);
   void read_grant(Cluster& cluster);
-  void note_write(const Cluster& cluster, ServerId writer);
+  void note_write(const Cluster& cluster, ServerId writer, const stores::Grant& written);
   void test_rules(const Cluster& cluster, ServerId i);
   void judge_overlap(const Cluster& cluster);
   [[nodiscard]] bool has_excuse_of_time(const Cluster& cluster, ServerId i) const;
@@ -61,6 +62,7 @@ class OverlapWatch {
   const LeaseTerms& terms_;
   bool knows_holder_ = terms_.names_holder;
   ServerId holder_ = no_server;
+  std::string identity_;
   ServerSet sessions_;
   std::optional<Time> grant_end_;
   std::array<Node, servers_max + 1> nodes_;

@@ -131,7 +131,9 @@ const Stored* Server::held_lock() const {
 Grant Server::grant() const {
   const Stored* const lock = held_lock();
   if (lock == nullptr) return {};
-  Grant grant{.holder = lock->writer, .name = lock_.resource.plural + '/' + lock_.name};
+  Grant grant{.holder = lock->writer,
+              .name = lock_.resource.plural + '/' + lock_.name,
+              .identity = lock->holder};
   if (const json& seconds = member_at(lock->object, {"spec", "leaseDurationSeconds"});
       seconds.is_number())
     grant.left = lock->renewed + std::chrono::seconds(seconds.get<int>()) - objects_.now;

@@ -9,10 +9,13 @@ import (
 	"scrutineer/trail"
 )
 
-// NewLeaderElector only lets sim.Leads see the leader's callback.
+// NewLeaderElector only lets sim.Leads and traces see the leader's callbacks.
 func NewLeaderElector(config LeaderElectionConfig) (*LeaderElector, error) {
 	if work := config.Callbacks.OnStartedLeading; work != nil {
 		config.Callbacks.OnStartedLeading = func(ctx context.Context) { datastore.Lead(ctx, work) }
+	}
+	if stopped := config.Callbacks.OnStoppedLeading; stopped != nil {
+		config.Callbacks.OnStoppedLeading = func() { datastore.NoteDismissal(); stopped() }
 	}
 	return SimNewElector(config)
 }
