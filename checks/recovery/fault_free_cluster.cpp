@@ -176,12 +176,13 @@ void FaultFreeCluster::end_calls() {
 RunOutcome FaultFreeCluster::end(std::string span) && {
   if (!explains_) return std::move(outcome);
   outcome.span = std::move(span);
+  NodeEnds ends;
   for (const ServerId i : live) {
     const std::string view =
         kit::describe("", machine_.protocol().node_fields(), world_.node[at(i)]);
-    outcome.sentences.push_back(
-        node_sentence(i, view.substr(view.starts_with(' ') ? 1 : 0), nodes.waits(world_, i)));
+    ends.add(i, view.substr(view.starts_with(' ') ? 1 : 0), nodes.waits(world_, i));
   }
+  ends.append_to(outcome.sentences);
   return std::move(outcome);
 }
 

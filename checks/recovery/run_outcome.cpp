@@ -1,7 +1,11 @@
 #include "checks/recovery/run_outcome.h"
 
+#include <algorithm>
+
 #include <fmt/format.h>
 #include <fmt/ranges.h>
+
+#include "traces/explain/wording.h"
 
 namespace scrutineer::recovery {
 
@@ -47,10 +51,19 @@ void explain_end_of_faults(Setback& setback, std::size_t steps, const std::strin
        {}});
 }
 
-std::string node_sentence(ServerId i, const std::string& view,
-                          const std::vector<std::string>& waits) {
-  return fmt::format("n{} ends as {}{}{}.", i, view, waits.empty() ? "" : ": ",
-                     fmt::join(waits, "; "));
+void NodeEnds::add(ServerId i, const std::string& view, const std::vector<std::string>& waits) {
+  const std::string text =
+      fmt::format("{}{}{}", view, waits.empty() ? "" : ": ", fmt::join(waits, "; "));
+  auto same = std::ranges::find(groups_, text, &Group::text);
+  if (same == groups_.end()) same = groups_.insert(same, {text});
+  same->nodes.push_back(fmt::format("n{}", i));
+}
+
+void NodeEnds::append_to(std::vector<std::string>& sentences) const {
+  for (const auto& [text, nodes] : groups_) {
+    sentences.push_back(
+        fmt::format("{} {} as {}.", listed(nodes), nodes.size() == 1 ? "ends" : "end", text));
+  }
 }
 
 }  // namespace scrutineer::recovery

@@ -43,8 +43,18 @@ struct RunOutcome {
 /// Adds the sentences on what follows the last of `steps`. `lasting` is like "n3 stays down".
 void explain_end_of_faults(Setback& setback, std::size_t steps, const std::string& lasting);
 
-/// Returns "n1 ends as candidate t7: node.go:31 waits for its timer."
-[[nodiscard]] std::string node_sentence(ServerId i, const std::string& view,
-                                        const std::vector<std::string>& waits);
+/// Writes "n1 ends as candidate t7: node.go:31 waits for its timer." Equal nodes share a sentence.
+class NodeEnds {
+ public:
+  void add(ServerId i, const std::string& view, const std::vector<std::string>& waits);
+  void append_to(std::vector<std::string>& sentences) const;
+
+ private:
+  struct Group {
+    std::string text;
+    std::vector<std::string> nodes = {};
+  };
+  std::vector<Group> groups_;
+};
 
 }  // namespace scrutineer::recovery

@@ -25,7 +25,8 @@ class Renewal(ProjectCase):
         self.assertNotRegex(done.stdout, r"step \d")
         shown = self.scrutineer("show", "t.json").stdout
         self.assertIn(shown.split("\n\n", 1)[1], done.stdout)
-        expect(self.scrutineer("show", "t.json", "--full"), 0, "both led from")
+        expect(self.scrutineer("show", "t.json", "--full"), 0, "both led from",
+               "the timer of election.py:34 (1s) fires")
         expect(self.scrutineer("replay", "t.json", *self.program), 0, "is violated at step")
 
     def test_a_search_has_a_timeline_too(self):
@@ -60,6 +61,24 @@ class Renewal(ProjectCase):
         self.change("TRUST_SECONDS = 3", "TRUST_SECONDS = 7")
         expect(self.scrutineer("check", *self.program, "--servers", 2, *sets(max_delay=0)), 1,
                "31 > self.until = until")
+
+    def test_a_campaign_that_fails_for_ever_is_blamed_and_not_a_poll(self):
+        self.change(", ex=LEASE_SECONDS", "")
+        self.change("redis.call('expire', KEYS[1], ARGV[2])", "1")
+        self.change("time.sleep(1)", "self.poll()")
+        self.change("    def acquire(", """    def poll(self):
+        for _ in range(9):
+            time.sleep(0.11)
+            try:
+                self.client.get("settings")
+            except redis.RedisError:
+                pass
+
+    def acquire(""")
+        done = self.scrutineer("simulate", *self.program, "--seed", 1, "--walks", 30,
+                               "--servers", 3, "--property", "recovers")
+        expect(done, 1, "keeps sending SET leader", "> return bool(self.client.set(")
+        self.assertRegex(done.stdout, r"n\d and n\d end as follower")
 
     def test_a_gate_prints_one_cause_once(self):
         (self.root / "gate.toml").write_text("".join(

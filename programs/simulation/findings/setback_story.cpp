@@ -1,6 +1,7 @@
 #include "programs/simulation/findings/setback_story.h"
 
 #include <algorithm>
+#include <ranges>
 
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
@@ -104,8 +105,25 @@ Clue clue_of_no_leader(const Cluster& cluster, std::span<const Event> late,
   return clue;
 }
 
-// Finds the last call of a whole client that the store has answered, such as with NOSCRIPT.
+// Returns the line of the call that has first won an election, if a node has ever led.
+std::optional<Site> site_of_campaign(const Cluster& cluster) {
+  const auto won = std::ranges::find_if(
+      cluster.events, [](const Event& one) { return View::of(one.view).status.leads(); });
+  if (won == cluster.events.end()) return std::nullopt;
+  for (const Event& event : std::span(cluster.events.begin(), won) | std::views::reverse) {
+    if (event.party == won->party && !event.traffic.sent.empty())
+      return site_of(cluster, event, node::changes_network);
+  }
+  return std::nullopt;
+}
+
+// Finds the last call of a whole client that the store has answered, such as with NOSCRIPT. A watch
+// or a poll goes on as well, so the campaign comes first.
 Clue clue_of_last_call(const Cluster& cluster, std::span<const Event> late) {
+  const std::optional<Site> campaign = site_of_campaign(cluster);
+  const auto is_campaign = [&](const std::optional<Site>& site) {
+    return campaign && site && site->is_at(*campaign);
+  };
   std::map<int, std::pair<const Event*, std::string>> requests;
   Clue clue;
   for (const Event& event : late) {
@@ -114,9 +132,10 @@ Clue clue_of_last_call(const Cluster& cluster, std::span<const Event> late) {
       if (one.request == 0) requests[one.number] = {&event, one.label};
       if (!requests.contains(one.request)) continue;
       const auto& [sending, label] = requests.at(one.request);
-      clue = {
-          site_of(cluster, *sending, node::changes_network),
-          printable(fmt::format("n{} keeps sending {}, and gets {}.", one.node, label, one.label))};
+      const std::optional<Site> site = site_of(cluster, *sending, node::changes_network);
+      if (is_campaign(clue.site) && !is_campaign(site)) continue;
+      clue = {site, printable(fmt::format("n{} keeps sending {}, and gets {}.", one.node, label,
+                                          one.label))};
     }
   }
   return clue;

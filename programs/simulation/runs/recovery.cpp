@@ -266,6 +266,7 @@ class Waiter {
                       count_text(cluster_.top_term() - first_term_, "term", "terms"),
                       count_text(cluster_.elections - first_elections_, "leader", "leaders")));
     }
+    recovery::NodeEnds ends;
     for (ServerId i = 1; i <= cluster_.setup.servers; ++i) {
       if (!cluster_[i].panic.empty()) {
         result_.sentences.push_back(fmt::format("n{} panics: \"{}\".", i, cluster_[i].panic));
@@ -273,9 +274,10 @@ class Waiter {
         std::vector<std::string> waits = cluster_.waits(i);
         if (waits.empty() && cluster_.setup.is_lease && cluster_.setup.program.reports_waits())
           waits = {"its process lives on, but none of your code waits for a timer or a call"};
-        result_.sentences.push_back(recovery::node_sentence(i, cluster_[i].view.summary(), waits));
+        ends.add(i, cluster_[i].view.summary(), waits);
       }
     }
+    ends.append_to(result_.sentences);
   }
 
   Driver& driver_;
