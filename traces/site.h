@@ -31,6 +31,9 @@ struct Site : SourceLine {
   std::size_t lane = 0;
   /// These lines of the same file define the script or the statement that the site sends.
   std::map<std::size_t, std::string> definition = {};
+
+  /// Says whether a thread only waits at this line.
+  [[nodiscard]] bool is_wait() const { return changes == std::vector<std::string>{"(waits)"}; }
 };
 
 }  // namespace scrutineer

@@ -12,6 +12,7 @@
 #include "model/function_ref.h"
 #include "model/user_text.h"
 #include "programs/wire/definitions.h"
+#include "programs/wire/language.h"
 #include "programs/wire/plain_text.h"
 #include "traces/text/paths.h"
 
@@ -82,8 +83,7 @@ std::vector<Site> without_middles(std::vector<Site> all) {
   std::vector<Site> kept;
   for (Site& one : all) {
     const auto [first, last] = ends[one.changes];
-    const bool is_wait = std::ranges::count(one.changes, "(waits)") > 0;
-    if (&one == first || &one == last || is_wait) kept.push_back(std::move(one));
+    if (&one == first || &one == last || one.is_wait()) kept.push_back(std::move(one));
   }
   return kept;
 }
@@ -114,16 +114,14 @@ std::map<std::size_t, std::string> numbered(std::span<const std::string> lines, 
   return all;
 }
 
-void read_excerpt(SourceLine& one) {
-  one.excerpt = numbered(lines_of_file(one.file), one.line - std::min(one.line, lines_before + 1),
-                         one.line + lines_after);
+void read_excerpt(SourceLine& one, std::span<const std::string> lines) {
+  one.excerpt =
+      numbered(lines, one.line - std::min(one.line, lines_before + 1), one.line + lines_after);
   if (!one.excerpt.contains(one.line)) one.excerpt.clear();
 }
 
-void read_definition(Site& site) {
+void read_definition(Site& site, std::span<const std::string> lines) {
   if (site.excerpt.empty() || std::ranges::count(site.changes, changes_network) == 0) return;
-  const std::vector<std::string> lines = lines_of_file(site.file);
-  if (site.line > lines.size()) return;
   const auto [begin, end] = definition_of(lines, site.line - 1);
   site.definition = numbered(lines, begin, end);
 }
@@ -131,7 +129,7 @@ void read_definition(Site& site) {
 // A library in a jar has no source, so the user's call of it says more.
 void prefer_readable_caller(Site& site) {
   const auto caller = std::ranges::find_if(site.callers, [](const SourceLine& one) {
-    return !one.excerpt.empty() && !one.file.ends_with("ScrutineerAdapter.java");
+    return !one.excerpt.empty() && !one.file.ends_with(find_language("java")->adapter_file);
   });
   if (!site.excerpt.empty() || caller == site.callers.end()) return;
   static_cast<SourceLine&>(site) = *caller;
@@ -154,13 +152,15 @@ std::vector<Site> sites_in(const Answer& answer, std::size_t crash_point,
   std::vector<Site> sites = sites_of_notes(notes_at(answer, crash_point));
   if (sites.empty() && crash_point > 0) sites = sites_of_notes(notes_at(answer, 0));
   sites = without_middles(std::move(sites));
+  std::map<std::string, std::vector<std::string>> files;
   for_each_line(sites, [&](SourceLine& one) {
     one.file = path_from_here(std::filesystem::path(folder) / one.file);
-    read_excerpt(one);
+    if (!files.contains(one.file)) files[one.file] = lines_of_file(one.file);
+    read_excerpt(one, files[one.file]);
   });
   for (Site& one : sites) {
     prefer_readable_caller(one);
-    read_definition(one);
+    read_definition(one, files[one.file]);
   }
   return sites;
 }

@@ -100,7 +100,12 @@ func IsBelowOwnLine() bool {
 // IsInCallOfOwnLine reports whether a dependency runs, which the user's own code has called.
 func IsInCallOfOwnLine() bool {
 	lines := rewrittenLines()
-	return IsBelowOwnLine() && !isOwn(lines[0].File) && lines[0].File != AdapterFile
+	for k, one := range lines {
+		if isOwn(one.File) {
+			return k > 0 && lines[0].File != AdapterFile
+		}
+	}
+	return false
 }
 
 // IsInPatch reports whether the user's code has come here through a patched client.

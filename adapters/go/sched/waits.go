@@ -74,15 +74,16 @@ func Waits() []string {
 
 // WaitNotes returns the waits at the user's own lines, in the form and order of a trace.
 func WaitNotes() (all []trail.SourceEvent) {
-	for kind := forLock; kind < inLibrary; kind++ {
-		for _, g := range live.all {
-			own, what := g.wait()
-			line, isKnown := g.ownLine()
-			if own == kind && what != "" && isKnown {
-				all = append(all,
-					trail.SourceEvent{Text: what, Line: line, Changes: []string{"(waits)"}})
-			}
+	var byKind [inLibrary][]trail.SourceEvent
+	for _, g := range live.all {
+		kind, what := g.wait()
+		if line, isKnown := g.ownLine(); what != "" && isKnown {
+			byKind[kind] = append(byKind[kind],
+				trail.SourceEvent{Text: what, Line: line, Changes: []string{"(waits)"}})
 		}
+	}
+	for _, notes := range byKind {
+		all = append(all, notes...)
 	}
 	return all
 }

@@ -46,7 +46,7 @@ std::string cause_of(const Bug& bug) {
 // An old leader may wait at several lines, and each run blames the one that it sees best.
 bool waits_in(const Bug& bug, const Bug& other) {
   const std::optional<Site>& site = bug.story.explanation.site;
-  return site && std::ranges::count(site->changes, "(waits)") > 0 && other.story.timeline &&
+  return site && site->is_wait() && other.story.timeline &&
          std::ranges::any_of(other.story.timeline->events,
                              [&](const auto& one) { return one.line && one.line->is_at(*site); });
 }
