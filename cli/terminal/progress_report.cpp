@@ -95,10 +95,7 @@ void ProgressReport::show(const Progress& progress) {
     line_.clear();
     streams_.err << progress_text(progress, outlook) << std::endl;
   } else {
-    // One column less, so that the cursor stays on the line.
-    const std::size_t columns =
-        streams_.is_err_terminal ? describe_terminal(STDERR_FILENO).columns - 1 : 0;
-    line_.show_text(progress_text(progress, outlook, columns));
+    line_.show(progress, "", outlook);
   }
 }
 
@@ -169,8 +166,8 @@ std::vector<Part> parts_of(const Progress& progress, const Outlook& outlook) {
   parts.push_back({fmt::format("level {}", progress.level), 1});
   parts.push_back({fmt::format("{} states", count_text(progress.distinct)), 0});
   parts.push_back({rate_text(progress, outlook), 2});
-  parts.push_back({frontier_text(progress, outlook), 3});
-  parts.push_back({size_text(progress.memory_bytes), 5});
+  parts.push_back({frontier_text(progress, outlook), 6});
+  parts.push_back({size_text(progress.memory_bytes), 3});
   if (progress.ranks.size() > 1) {
     const auto fullest = std::ranges::max_element(progress.ranks, {}, &RankLoad::memory_bytes);
     const double rate = static_cast<double>(fullest->generated) / progress.elapsed.count();
@@ -184,7 +181,7 @@ std::vector<Part> parts_of(const Progress& progress, const Outlook& outlook) {
   }
   if (outlook.seconds_to_memory_limit) {
     parts.push_back(
-        {fmt::format("memory limit in {}", span_text(*outlook.seconds_to_memory_limit)), 6});
+        {fmt::format("memory limit in {}", span_text(*outlook.seconds_to_memory_limit)), 5});
   }
   if (outlook.seconds_left) {
     parts.push_back({fmt::format("{} to {} left", span_text(outlook.seconds_left->first),
@@ -230,16 +227,17 @@ std::string progress_text(const Progress& progress, const Outlook& outlook, std:
 }
 
 std::size_t ProgressLine::columns() const {
-  if (!is_terminal_) return 0;
+  constexpr std::size_t columns_of_log = 120;
+  if (!is_terminal_) return columns_of_log;
   // One column less, so that the cursor stays on the line; asked each time, for windows change.
   return (columns_ != 0 ? columns_ : describe_terminal(STDERR_FILENO).columns) - 1;
 }
 
-void ProgressLine::show(const Progress& progress, const std::string& name) {
+void ProgressLine::show(const Progress& progress, const std::string& name, const Outlook& outlook) {
   const std::size_t room = columns();
   std::string head = name.empty() ? "" : printable(name) + "  ";
-  if (room != 0 && columns_of(head) > room / 2) head = beginning(head, room / 2 - 5) + "...  ";
-  show_text(head + progress_text(progress, {}, room == 0 ? 0 : room - columns_of(head)));
+  if (columns_of(head) > room / 2) head = beginning(head, room / 2 - 5) + "...  ";
+  show_text(head + progress_text(progress, outlook, room - columns_of(head)));
 }
 
 void ProgressLine::show_text(const std::string& text) {

@@ -39,7 +39,7 @@ class ProgressLine {
   ~ProgressLine();
 
   /// `name` goes before it: which of several searches it is.
-  void show(const Progress& progress, const std::string& name = "");
+  void show(const Progress& progress, const std::string& name = "", const Outlook& outlook = {});
   void show_text(const std::string& text);
   /// Takes the line off the terminal until it is shown again.
   void clear();
