@@ -196,6 +196,18 @@ std::string coverage_lines(const SweepResult& result, std::size_t shown_max) {
       proved_runs(result).empty() ? "the simulated runs" : "the simulated runs and some searches");
 }
 
+// An obstacle may quote a kilobyte of messages, which only the full report prints.
+constexpr std::string_view beginning_of_json = "{\"";
+
+std::string reason_text(const SweepResult& result) {
+  const std::size_t json = result.reason.find(beginning_of_json);
+  if (json == std::string::npos || !result.reason.ends_with(result.search_obstacle) ||
+      result.search_obstacle.empty())
+    return result.reason;
+  const std::size_t sentence = result.reason.rfind(". ", json);
+  return result.reason.substr(0, std::min(sentence, json)) + "... (--full has the rest)";
+}
+
 // Returns the lines below the verdict.
 std::string verdict_details(const SweepResult& result) {
   std::string text;
@@ -375,7 +387,8 @@ std::string table_text(const SweepResult& result, const Invocation& invocation) 
   }
   add_warnings(invocation, text);
   text += "not tried    any larger bounds\n";
-  if (!result.findings.empty()) text += labelled("no search", result.search_obstacle);
+  if (!result.findings.empty() || reason_text(result) != result.reason)
+    text += labelled("no search", result.search_obstacle);
   text += not_varied_text(invocation);
   text += labelled("one outcome", fixed_choices_text(fixed_choices_in(result), false));
   for (const std::string& one : invocation.relies_on) text += labelled("assumes", one);
@@ -466,7 +479,7 @@ std::string causes_text(const SweepResult& result) {
   const std::string text = findings_text(lines);
   if (text.empty() || result.others.empty()) return text;
   return text +
-         labelled("", "fix the first and sweep again, or add --continue to see a run of each");
+         labelled("", "one bug may cause several: fix the first, or add --continue to see each");
 }
 
 std::string verdict_text(const SweepResult& result) {
@@ -474,7 +487,7 @@ std::string verdict_text(const SweepResult& result) {
   for (const Finding& one : result.findings) violations.add(one.property(), remark_on_length(one));
   std::string text = "VIOLATED: " + violations.text();
   if (result.verdict == Verdict::incomplete) {
-    text = "INCOMPLETE: " + result.reason;
+    text = "INCOMPLETE: " + reason_text(result);
   } else if (result.verdict == Verdict::expectation_not_met) {
     text = "EXPECTATION NOT MET: " + result.reason;
   } else if (result.verdict == Verdict::sampled) {

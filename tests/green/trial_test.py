@@ -90,6 +90,21 @@ class WithoutSearch(Case):
         self.write(PEERS, VOTES_TWICE)
         expect(self.call("suite", "gate.toml"), 3, "vote_once")
 
+    def test_only_the_full_report_has_the_json_of_an_obstacle(self):
+        self.write(PEERS)
+        sweep = "sweep", *self.spoiled("quoting"), "--prove"
+        done = self.call(*sweep)
+        expect(done, 2, "no search can run: no dump... (--full has the rest)")
+        self.assertNotIn('{"', done.stdout)
+        expect(self.call(*sweep, "--full"), 2, 'no search no dump. It has {"a":1}. Hide that')
+
+    def test_a_trace_does_not_wait_for_a_slow_search_of_a_simpler_one(self):
+        self.write(PEERS, VOTES_TWICE)
+        done = self.call("sweep", *self.spoiled("slow"), "--time-limit", "20s")
+        early, news, _ = done.stdout.partition("going on     to look for a simpler run")
+        self.assertTrue(news, done.stdout)
+        self.assertIn("voted twice", early)
+
     def test_a_panic_before_any_election_is_a_finding(self):
         self.write(LEASE, ("self.leads = bool(", "self.leads = int(self.name) or bool("))
         expect(self.call("sweep", *self.spoiled("start")), 1, "VIOLATED: no_panic", "ValueError")
