@@ -46,7 +46,7 @@ std::vector<Setting> CallBounds::settings(const Environment& environment) {
   if (!environment.has_connections) return all;
   all.push_back(
       integer_setting(linger_key, 0, linger_max, 0,
-                      "ticks for which the server keeps the locks of a broken connection"));
+                      "ticks for which the store keeps the locks of a broken connection"));
   return all;
 }
 

@@ -62,7 +62,7 @@ class LingerSearch {
     const auto time = [&](int ticks) { return lease_.environment.time_text(at(ticks)); };
     if (!held_) {
       return fmt::format(
-          "after a broken connection, {} is violated even if the server keeps the lock for {}{}",
+          "after a broken connection, {} is violated even if the store keeps the lock for {}{}",
           property_, time(*violated_),
           *violated_ < ticks_max ? "; longer times are undecided" : "");
     }
@@ -72,7 +72,7 @@ class LingerSearch {
                                  : fmt::format("{} is violated for {}", property_, limit);
     const SettingTable settings = proof_->proof->attempt.check.settings.table();
     return fmt::format(
-        "after a broken connection, {}{}; holds if the server keeps the lock for {} (--set {}={})",
+        "after a broken connection, {}{}; holds if the store keeps the lock for {} (--set {}={})",
         harm, lease_.has_users_bounds() ? "" : ", if calls take no time", time(*held_), linger_key,
         value_with_unit(setting_named(settings, linger_key), *held_));
   }

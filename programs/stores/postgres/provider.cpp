@@ -122,7 +122,7 @@ class PostgresProvider final : public stores::Provider {
         "PostgreSQL never loses a commit or fails over, and a statement takes no time unless it "
         "waits for a lock",
         "of the statements that wait for a lock, the one that has waited longest goes on first",
-        "the server cancels a waiting statement whose connection has broken",
+        "PostgreSQL cancels a waiting statement whose connection has broken",
         "statements overlap only within a tick, and stall only before their first write, a lock "
         "that they try, or their commit",
         "a node's own code sees the timestamps of one tick as equal",

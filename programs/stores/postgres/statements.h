@@ -36,7 +36,7 @@ void to_json(nlohmann::json& json, const Statement& statement);
 using Error = std::map<std::string, std::string>;
 
 inline constexpr std::string_view no_notifications =
-    "in a search the server never sends a notification; for a proof, let the adapter replace the "
+    "in a search PostgreSQL never sends a notification; for a proof, let the adapter replace the "
     "function that listens, so that the code polls";
 
 struct Reply {

@@ -224,7 +224,7 @@ void StoreStep::abandon(const std::string& connection, int linger) {
   state.contents.rename(connection, name);
   state.links[name] = {.waited = state.links[connection].waited, .linger = linger};
   state.links.erase(connection);
-  notes.push_back(fmt::format("the server has not noticed yet, and keeps the locks of {}",
+  notes.push_back(fmt::format("the store has not noticed yet, and keeps the locks of {}",
                               connection_text(connection)));
 }
 
@@ -287,7 +287,7 @@ void StoreStep::tick() {
   std::ranges::stable_sort(all, {}, position_of);
   for (const std::string& connection : all) {
     if (int& linger = state.links[connection].linger; linger == 1) {
-      notes.push_back(fmt::format("the server notices {}", connection_text(connection)));
+      notes.push_back(fmt::format("the store notices {}", connection_text(connection)));
       close(connection);
     } else {
       linger = std::max(linger - 1, 0);
@@ -306,7 +306,7 @@ void StoreStep::heed_timeouts(const std::string& connection) {
   if (!activity->waits()) {
     if (activity->idle_timeout > 0) link.waited = now;
     if (!runs_out(activity->idle_timeout)) return;
-    notes.push_back(fmt::format("the server ends {}, which has idled in a transaction",
+    notes.push_back(fmt::format("the store ends {}, which has idled in a transaction",
                                 connection_text(connection)));
     return end_with(connection, idle_timeout);
   }

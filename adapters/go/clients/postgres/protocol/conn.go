@@ -100,7 +100,7 @@ func (c *Conn) Read(bytes []byte) (int, error) {
 	} else if len(c.output) == 0 && c.err != nil {
 		return 0, c.err
 	} else if len(c.output) == 0 {
-		sched.Refuse("the server never sends a notification; let the adapter replace the function " +
+		sched.Refuse("PostgreSQL never sends a notification; let the adapter replace the function " +
 			"that waits for one, so that the code polls")
 	}
 	count := copy(bytes, c.output)

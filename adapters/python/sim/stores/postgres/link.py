@@ -26,7 +26,7 @@ PARAMETERS = {b"client_encoding": b"UTF8", b"TimeZone": b"UTC", b"DateStyle": b"
               b"server_version": b"15.0", b"integer_datetimes": b"on"}
 STATUSES = {"": pq.TransactionStatus.IDLE, "idle": pq.TransactionStatus.IDLE,
             "transaction": pq.TransactionStatus.INTRANS, "failed": pq.TransactionStatus.INERROR}
-NO_NOTIFICATIONS = "in a search the server never sends one, so the code has to poll"
+NO_NOTIFICATIONS = "in a search PostgreSQL never sends one, so the code has to poll"
 
 
 class Link:
