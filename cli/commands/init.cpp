@@ -32,7 +32,7 @@ constexpr CommandHelp init_help = {
   {0} init node --language go --into my-node)",
     .ending = R"(
 Exit status:
-  0 the file is written, and an adapter has elected a leader in its trial
+  0 the file is written; an adapter has also elected a leader, unless with --dry-run
   2 Scrutineer cannot check the election with this adapter yet   others: {0} help)"};
 
 constexpr std::string_view drafting_commands = "init go DIR, init python FILE, init java DIR";

@@ -85,6 +85,8 @@ class Page(ProjectCase):
         for label in ("simulated seconds", "failovers",
                       f"worst {simulation['failover']['worst']:.2g} s"):
             self.assertIn(label, seen["labels"])
+        for caption in "Until another node leads.", "measurements with 5 servers.":
+            self.assertEqual(seen["text"]["failover"].count(caption), 1)
 
     def test_each_finding_has_its_line_and_its_steps(self):
         program = self.take(INCIDENT / "correct")
