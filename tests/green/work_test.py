@@ -49,12 +49,13 @@ class Python(Jobs, unittest.TestCase):
         expect(run(*words, *sets(unguarded="true")), 1, "a node that does not lead enters job()")
 
     def test_recovery_waits_for_a_rare_job(self):
-        def recovery(**settings):
-            return run("simulate", "--python", WORK / "rare_job.py", "--threads", 1, "--seed", 1,
-                       "--walks", 30, "--property", "recovers", *sets(**settings))
+        def recovery(seed=1, walks=30, **settings):
+            return run("simulate", "--python", WORK / "rare_job.py", "--threads", 1, "--seed", seed,
+                       "--walks", walks, "--property", "recovers", *sets(**settings))
 
         expect(recovery(), 0, "SAMPLED")
-        expect(recovery(gives_up="true"), 1, "no leader comes")
+        for seed in 1, 2, 3:
+            expect(recovery(seed, walks=6, gives_up="true"), 1, "no leader comes")
         expect(recovery(hours=24), 2, "which lasts over an hour")
 
     def test_a_draft_runs_the_work_and_sees_a_standby_do_it(self):

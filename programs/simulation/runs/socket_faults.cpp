@@ -179,15 +179,32 @@ class SocketOutage final : TroubleMaker {
     if (setup.terms && setup.terms->goes_with_session && outage.fault != Fault::pause &&
         outage.fault != Fault::store_restart)
       length += (leases_to_stop + 1) * setup.terms->length;
-    for (ServerId j = 1; j <= setup.servers; ++j) {
-      if (j == i || outage.scope == Outage::Scope::all)
-        (void)cause(j, {forms_of(outage.fault)[0], length});
-    }
+    const auto strike = [&] {
+      for (ServerId j = 1; j <= setup.servers; ++j) {
+        if (j == i || outage.scope == Outage::Scope::all)
+          (void)cause(j, {forms_of(outage.fault)[0], length});
+      }
+    };
+    const auto has_called = [&, before = all_calls()] { return all_calls() > before; };
+    strike();
     await_successor(leader);
+    // An hourly job makes no call in so short an outage. Its outage lasts until the next call.
+    if (outage.fault == Fault::failed_call && !has_called() && cluster.longest_timer > length) {
+      length += cluster.longest_timer;
+      strike();
+      run_for(cluster.longest_timer, has_called);
+      run_for(2 * election, [] { return false; });
+    }
     return i;
   }
 
  private:
+  [[nodiscard]] std::uint64_t all_calls() const {
+    std::uint64_t sum = 0;
+    for (ServerId i = 1; i <= setup.servers; ++i) sum += cluster.connections->calls_of(i);
+    return sum;
+  }
+
   ServerId await_leader(bool will_pause) {
     start_apart(election);  // Otherwise the first leader would always poll just before its rivals.
     const auto is_led = [&] { return !cluster.leaders().empty(); };
