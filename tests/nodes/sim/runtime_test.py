@@ -233,7 +233,8 @@ class Errors(Case):
                          f"thread main waits at {at('# leads briefly')}; "
                          f"n1 becomes leader at " + at('seen.append("leader")'))
         self.assertEqual(self.node.wake()["note"][0],
-                         f"thread main ends; n1 ceases to lead at {at('seen.clear()')}")
+                         f"thread main ends; the timer of {at('# leads briefly')} (1s) fires; "
+                         f"n1 ceases to lead at {at('seen.clear()')}")
         self.node.begin("gives_up", explain=True)
         self.assertEqual(self.node.reply(None)["note"][0],
                          f"task gives_up waits at {at('# gives up')}")
