@@ -75,6 +75,7 @@ template <class State, class Seen, class Look>
     one.kind = given.kind;
     one.sentence = given.sentence;
     one.source = given.source;
+    one.premise_of = given.premise_of;
     one.reads = given.reads;
     one.reads_messages = given.reads_messages;
     one.is_symmetric = given.is_symmetric;

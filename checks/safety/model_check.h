@@ -119,15 +119,15 @@ bool tell_tidiest(const Searched& searched, Search<Searched>& search, std::size_
 }
 
 // The trace of the property at position `p`: the tidiest where that can be told, else the canonical
-// one.
+// one. Nobody sees the trace of a premise, and a deep one would cost a second search to tidy.
 template <class Told, class Searched, class Teller>
 void tell_trace(const Searched& searched, Search<Searched>& search, std::size_t p,
-                const Teller& teller, const TraceLimits& limits,
+                const Teller& teller, const TraceLimits& limits, bool is_premise,
                 PropertyOutcome<Told>& outcome) try {
   const auto& property = search.properties()[p];
   const Finding<Searched>& finding = *search.result().properties[p].finding;
   try {
-    if (tell_tidiest(searched, search, p, teller, limits, outcome)) return;
+    if (!is_premise && tell_tidiest(searched, search, p, teller, limits, outcome)) return;
   } catch (const std::bad_alloc&) {
     // One path needs no memory to speak of. But other ranks would not know of the change.
     if (!search.store().ranks().is_alone()) throw;
@@ -189,7 +189,8 @@ Outcome<Told> check_translated(const Searched& searched,
     one.verdict = result.properties[p].verdict;
     const auto tell = [&] {
       if (!result.properties[p].finding || !options.has_traces) return;
-      detail::tell_trace(searched, search, p, teller, limits, one);
+      detail::tell_trace(searched, search, p, teller, limits, !properties[p].premise_of.empty(),
+                         one);
       judge(told, properties[p], *one.trace);
       for (const Path<Told>& other : one.others) judge(told, properties[p], other);
     };
