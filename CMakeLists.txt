@@ -261,7 +261,7 @@ endfunction()
 set(parts)
 add_part(engine each_state)    # stores and reductions
 add_part(search each_state)    # the search on packed states
-add_part(steps each_state)     # the hunt
+add_part(steps each_state)     # the hunt, and the search for loops
 add_part(cover each_state)
 add_part(reading each_state)   # runs for each line of a log
 add_part(analyses each_case)   # of safety, of progress and of logs

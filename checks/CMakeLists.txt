@@ -4,6 +4,7 @@ target_sources(scrutineer_search PRIVATE
   safety/packed_check.cpp)
 
 target_sources(scrutineer_steps PRIVATE
+  liveness/fast_course.cpp liveness/term_classes.cpp
   protocols/kit_hunt.cpp
   safety/novelty.cpp)
 
@@ -11,9 +12,9 @@ target_sources(scrutineer_cover PRIVATE
   cover/cover_check.cpp cover/judge.cpp cover/real_run.cpp cover/rows.cpp cover/search.cpp)
 
 target_sources(scrutineer_analyses PRIVATE
-  liveness/combinations.cpp liveness/fast_course.cpp liveness/free_course.cpp liveness/futures.cpp
+  liveness/combinations.cpp liveness/free_course.cpp liveness/futures.cpp
   liveness/later_terms.cpp liveness/loop_judge.cpp liveness/possible.cpp liveness/sequel_story.cpp
-  liveness/settle.cpp liveness/situations.cpp liveness/term_classes.cpp liveness/trap_judge.cpp
+  liveness/settle.cpp liveness/situations.cpp liveness/trap_judge.cpp
   protocols/raft/search.cpp
   recovery/examiner.cpp recovery/fault_free_cluster.cpp recovery/fault_free_runs.cpp
   recovery/finding.cpp recovery/node_status.cpp recovery/nodes.cpp recovery/run_outcome.cpp
@@ -22,13 +23,13 @@ target_sources(scrutineer_analyses PRIVATE
   safety/tidiest_trace.cpp)
 
 target_sources(scrutineer_words PRIVATE
-  check.cpp sampled_check.cpp simulated_check.cpp
+  check.cpp each_shape.cpp sampled_check.cpp simulated_check.cpp
   forecast/growth.cpp
   protocols/kit_cover.cpp protocols/kit_recovery.cpp protocols/kit_subject.cpp
   protocols/kit_trace_model.cpp protocols/own_subject.cpp
   protocols/raft/examples.cpp protocols/raft/subject.cpp
   report/advice.cpp report/hunt.cpp report/json.cpp report/saved_check.cpp report/simulation.cpp
-  report/coverage.cpp report/simulated.cpp report/text.cpp
+  report/coverage.cpp report/partitions.cpp report/simulated.cpp report/text.cpp
   subject/basis.cpp subject/evidence.cpp subject/ignored_settings.cpp subject/schedule.cpp
   subject/cause.cpp subject/simulator.cpp subject/subject.cpp
   suite/baseline.cpp suite/judged_result.cpp suite/outcome_record.cpp suite/suite.cpp

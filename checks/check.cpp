@@ -10,6 +10,7 @@
 #include <memory>
 #include <utility>
 
+#include "checks/each_shape.h"
 #include "checks/report/text.h"
 #include "checks/safety/kit_properties.h"
 #include "checks/sampled_check.h"
@@ -124,6 +125,10 @@ ReductionPlan plan_question(const Check& check, const LivenessQuestion& question
 // and the judge (`traces/judge.h`) replays it with the plain rules. Questions about liveness
 // (`liveness/`) follow, unless a violation has ended the check.
 CheckOutcome run_searches(Check& check, const CheckOptions& options) {
+  if (auto whole = search_each_shape(check, options, [](Check& part, const CheckOptions& own) {
+        return run_searches(part, own);
+      }))
+    return *std::move(whole);
   using Clock = WorkClock;
   const Clock::time_point begin = Clock::now();
   const PropertyChoice& asked = check.properties;

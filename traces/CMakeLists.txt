@@ -5,7 +5,7 @@ target_sources(scrutineer_words PRIVATE
   formats/diagram/diagram.cpp formats/diagram/operations.cpp
   formats/diagram/stages.cpp formats/diagram/svg.cpp
   formats/format_list.cpp formats/graph_file.cpp formats/graphviz.cpp formats/html.cpp
-  formats/html_details.cpp formats/html_timeline.cpp
+  formats/html_details.cpp formats/html_shapes.cpp formats/html_timeline.cpp
   formats/itf.cpp formats/markdown.cpp formats/mermaid.cpp formats/notes.cpp formats/shiviz.cpp
   formats/source.cpp formats/table_rows.cpp formats/text.cpp formats/tlc.cpp
   formats/text/line.cpp formats/text/steps.cpp formats/text/table.cpp formats/text/timeline.cpp

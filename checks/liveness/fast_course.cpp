@@ -8,8 +8,8 @@
 // calm graph is first made within that bound too, which is enough for most questions.
 #include <bit>
 #include <deque>
-#include <map>
 #include <set>
+#include <unordered_map>
 
 #include "checks/liveness/course.h"
 #include "checks/liveness/futures.h"
@@ -214,9 +214,10 @@ class FastCourse final : public Course {
     if (weather == Weather::calm) number_messages(state);
     const TermClasses::From from = classes.from(state, weather);
     std::vector<StepGraph::Task> withheld;
-    const auto note = [&](const Action& action, State next) {
+    TermClasses::Step step;
+    const auto note = [&](const Action& action, const State& next) {
       const StepGraph::Task task = number_of(action, weather);
-      const TermClasses::Step step = classes.step(from, std::move(next));
+      classes.take(from, next, step);
       if (task >= first_delivery_task && task != StepGraph::no_task)
         found.ready.push_back({task, step.is_beyond});
       if (step.is_beyond) {
@@ -229,7 +230,8 @@ class FastCourse final : public Course {
       }
     };
     std::vector<kit::Orderly::Ready> ready;
-    const bool is_quiet = classes.rules().for_each_step(state, weather, note, &ready);
+    const bool is_quiet = classes.rules().for_each_step(
+        state, weather, note, weather == Weather::calm ? &ready : nullptr);
     found.is_at_bound = !withheld.empty();
     if (weather == Weather::troubled) return;
     found.has_goal = classes.has_goal(state);
@@ -266,7 +268,7 @@ class FastCourse final : public Course {
   std::deque<Phase> calm_;  // a checkpoint refers to the first one
   ForkList forks_;
   bool may_stay_;
-  std::map<kit::Value, StepGraph::Task> numbers_;  // of messages
+  std::unordered_map<kit::Value, StepGraph::Task> numbers_;  // of messages
   std::vector<kit::Value> messages_;
 };
 

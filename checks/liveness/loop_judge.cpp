@@ -72,7 +72,9 @@ class LoopJudge {
     return orderly_.plain(state(k), kit::Weather::calm);
   }
   [[nodiscard]] State stripped(std::size_t k) const {
-    return orderly_.stripped(state(k), kit::Weather::calm);
+    State world = state(k);
+    orderly_.strip(world, kit::Weather::calm);
+    return world;
   }
   [[nodiscard]] Action delivery_of(kit::Value message) const {
     return {machine_.kinds().delivery_of(rules_.envelope(message).type), no_server, message};
@@ -354,8 +356,9 @@ class LoopJudge {
       const State& plain = all.state(k);
       found.has_goal = classes.has_goal(plain);
       const TermClasses::From from = classes.from(plain, kit::Weather::calm);
-      const auto note = [&](const Action&, State next) {
-        const TermClasses::Step step = classes.step(from, std::move(next));
+      TermClasses::Step step;
+      const auto note = [&](const Action&, const State& next) {
+        classes.take(from, next, step);
         is_at_bound = is_at_bound || step.is_beyond;
         if (!step.is_beyond) forks.add(k, step, {0, step.begins_term}, found);
       };

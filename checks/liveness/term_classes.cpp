@@ -2,10 +2,8 @@
 
 #include <algorithm>
 #include <array>
-#include <unordered_set>
 
 #include <fmt/format.h>
-#include <boost/container_hash/hash.hpp>
 
 #include "model/kit/condition.h"
 #include "model/kit/texts.h"
@@ -57,7 +55,7 @@ class GapCheck {
       const std::uint64_t where = std::uint64_t{far_} << 8U | at(i);
       return turns_.insert({where, plain.node[at(i)], message, first, second, third}).second;
     };
-    for (ServerId i = 1; i <= rules_.servers(); ++i) {
+    for (ServerId i = 1; i <= machine_.bounds().servers; ++i) {
       if (!parts.contains(i) || !is_new(i, ~kit::Value{0})) continue;
       for (const Action& input : inputs_) {
         if (input.server == i || input.server == no_server) compare_turns(state(), input, i);
@@ -190,8 +188,8 @@ class GapCheck {
   kit::TermGaps gaps_;
   Property<kit::Cluster> goal_;
   std::vector<Action> inputs_;
-  std::unordered_set<Turn, boost::hash<Turn>> turns_;
-  std::unordered_set<State, boost::hash<State>> clusters_;
+  StateIndex<Turn> turns_;
+  StateIndex<State> clusters_;
   kit::TermSet far_ = 0;  // these two are of the state that is looked at
   int latest_ = 0;
 };
@@ -202,7 +200,8 @@ TermClasses::TermClasses(Settings settings, const LivenessQuestion& question, in
                          kit::GapWidths widths)
     : settings_(std::move(settings)),
       question_(question),
-      rules_(*settings_.machine, span, widths),
+      machine_(settings_.machine->remembering()),
+      rules_(machine_, span, widths),
       goal_(goal_of(settings_, question)) {}
 
 State TermClasses::class_of(const kit::Machine& from, const State& state, Weather weather) const {
@@ -228,28 +227,28 @@ TermClasses::From TermClasses::from(const State& plain, Weather weather) const {
   return {plain, weather, terms, parts, rules_.latest_term(plain, parts)};
 }
 
-TermClasses::Step TermClasses::step(const From& from, State next) const {
+void TermClasses::take(const From& from, const State& after, Step& step) const {
   const kit::TermGaps& gaps = rules_.gaps();
-  const bool begins_term = rules_.latest_term(next, from.counted) > from.latest;
-  next = rules_.stripped(std::move(next), from.weather);
+  State& next = step.plain = after;
+  rules_.strip(next, from.weather);
   const ServerSet parts = rules_.parts(next, from.weather);
   const kit::StateTerms terms = gaps.terms_of(next, parts);
   const kit::TermSet unknown = gaps.narrowed_gaps(from.terms, terms);
-  const Rise rise = may_run_away() ? rise_of(from, next, terms) : Rise::none;
-  const State whole = unknown == 0 ? State() : next;
-  Step step{gaps.narrowed(std::move(next), parts, terms)};
-  step.begins_term = begins_term;
+  step.rise = may_run_away() ? rise_of(from, next, terms) : Rise::none;
+  const std::optional<State> whole = unknown == 0 ? std::nullopt : std::optional(next);
+  step.wider.clear();
+  step.begins_term = from.weather == Weather::calm && after.node != from.plain.node &&
+                     rules_.latest_term(after, from.counted) > from.latest;
   const kit::StateTerms plain_terms = gaps.narrowed(terms);
   step.is_shift = plain_terms.all != terms.all;
+  if (step.is_shift) next = gaps.narrowed(std::move(next), parts, terms);
   step.is_beyond = is_beyond(from, plain_terms);
-  step.rise = rise;
-  if (unknown == 0 || step.is_beyond) return step;
+  if (!whole || step.is_beyond) return;
   // Somebody goes on from an old term. Within the bound on the lag, its gap has to be exact.
   if (!may_run_away() && gaps.widths().old <= rules_.terms()) {
     throw NarrowGaps("a node takes up a term that all have left behind");
   }
-  step.is_beyond = !may_run_away() || !add_wider(whole, unknown, step);
-  return step;
+  step.is_beyond = !may_run_away() || !add_wider(*whole, unknown, step);
 }
 
 // A trace may end with more terms in flight than the bound allows. They can still be delivered.

@@ -81,7 +81,7 @@ class TermClasses {
   TermClasses(const TermClasses&) = delete;
   TermClasses& operator=(const TermClasses&) = delete;
 
-  [[nodiscard]] const kit::Machine& machine() const { return *settings_.machine; }
+  [[nodiscard]] const kit::Machine& machine() const { return machine_; }
   [[nodiscard]] const kit::Orderly& rules() const { return rules_; }
   [[nodiscard]] bool may_run_away() const {
     return rules_.gaps().widths().live != kit::GapWidths::exact;
@@ -108,12 +108,12 @@ class TermClasses {
     State plain;
     std::vector<State> wider = {};  // the other ends of a fork
     bool is_beyond = false;
-    bool begins_term = false;
-    bool is_shift = false;   // terms have other numbers after it
-    Rise rise = Rise::none;  // only where terms may run away
+    bool begins_term = false;  // only in calm weather
+    bool is_shift = false;     // terms have other numbers after it
+    Rise rise = Rise::none;    // only where terms may run away
   };
-  /// Throws NarrowGaps.
-  [[nodiscard]] Step step(const From& from, State next) const;
+  /// Overwrites `step`, whose memory thus serves many steps. Throws NarrowGaps.
+  void take(const From& from, const State& after, Step& step) const;
 
   /// Takes each turn of these states again with each far gap wider, and asks the goal again. Throws
   /// NarrowGaps if anything differs, and SettingError if the goal names a term. Returns why it
@@ -129,6 +129,7 @@ class TermClasses {
 
   Settings settings_;
   const LivenessQuestion& question_;
+  kit::Machine machine_;
   kit::Orderly rules_;
   Property<kit::Cluster> goal_;
 };

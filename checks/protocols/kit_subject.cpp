@@ -197,6 +197,19 @@ ReductionPlan KitSubject::plan(const Values& values, const PropertyChoice& choic
   return own.in_force.size() >= derived.in_force.size() ? own : derived;
 }
 
+// Only a search could tell that of other rules, or of a property in Lua.
+bool KitSubject::are_servers_alike(const Values& values, const PropertyChoice& choice) const {
+  if (representatives_ == nullptr || !representatives_->are_servers_alike(values) ||
+      !start_.empty())
+    return false;
+  const served::Settings here = rulebook_.configured(values, choice.names_and_witnesses());
+  std::vector<Property<kit::Cluster>> read = rulebook_.chosen(choice, here);
+  for (auto& one : rulebook_.constraints(here)) read.push_back(std::move(one));
+  for (const LivenessQuestion& one : choice.liveness)
+    read.push_back(rulebook_.property(here, one.goal));
+  return std::ranges::all_of(read, &Property<kit::Cluster>::is_symmetric);
+}
+
 // ---- searches
 
 std::vector<CheckedProperty> KitSubject::with_traces(

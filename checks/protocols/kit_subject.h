@@ -29,6 +29,7 @@ class OwnRepresentatives {
 
   [[nodiscard]] virtual std::span<const ReductionText> reductions() const = 0;
   [[nodiscard]] virtual bool exist(const Values& values) const = 0;
+  [[nodiscard]] virtual bool are_servers_alike(const Values& values) const = 0;
   /// Prepares the settings for a liveness check. `is_visited`: `visit` has returned a function.
   /// Throws SettingError.
   [[nodiscard]] virtual Values for_liveness(const Values& values, bool is_visited) const = 0;
@@ -65,6 +66,8 @@ class KitSubject : public Subject {
 
   [[nodiscard]] ReductionPlan plan(const Values& values, const PropertyChoice& choice,
                                    const ReductionNames& asked) const override;
+  [[nodiscard]] bool are_servers_alike(const Values& values,
+                                       const PropertyChoice& choice) const override;
   [[nodiscard]] CheckOutcome check(const Values& values, const PropertyChoice& choice,
                                    const CheckOptions& options,
                                    const ReductionNames& in_force) const override;

@@ -8,6 +8,7 @@
 #include "checks/report/simulated.h"
 #include "checks/subject/basis.h"
 #include "checks/subject/subject.h"
+#include "model/kit/shapes.h"
 #include "model/version.h"
 #include "properties/lua/question_text.h"
 #include "traces/json/fields.h"
@@ -83,6 +84,12 @@ Json future_json(const LivenessResult& future) {
   return json;
 }
 
+Json shapes_json(const std::vector<kit::LinkSet>& shapes) {
+  Json json = Json::array();
+  for (const kit::LinkSet& one : shapes) json.push_back(kit::setting_text(one));
+  return json;
+}
+
 Json properties_json(const CheckOutcome& outcome, const Check& check,
                      const std::vector<const Story*>& told) {
   Json json = Json::array();
@@ -98,6 +105,7 @@ Json properties_json(const CheckOutcome& outcome, const Check& check,
                     {"explanation", explanation_json(one, check, told)},
                     {"trace", one.trace ? trace_json(*one.trace) : Json()}});
     if (one.liveness) json.back()["future"] = future_json(*one.liveness);
+    if (outcome.shapes) json.back()["failing_shapes"] = shapes_json(one.failing_shapes);
     // A result can be read without the file that has the question.
     const std::string asked = asked_as(check.protocol->properties, one.name);
     if (asked != one.name) json.back()["question"] = asked;
@@ -165,6 +173,11 @@ Json result_json(const Check& check, const CheckOutcome& outcome,
                      {"rows", cover->rows},
                      {"certified", cover->is_certified},
                      {"suspected", cover->suspected}};
+  }
+  if (const auto& shapes = outcome.shapes) {
+    json["shapes"] = {{"count", shapes->shapes},
+                      {"searches", shapes->searches},
+                      {"undecided", shapes_json(shapes->undecided)}};
   }
   if (outcome.simulated) json["simulation"] = tally_json(*outcome.simulated);
   if (outcome.basis != nullptr) outcome.basis->add_to(json, outcome);

@@ -8,6 +8,7 @@
 
 #include "checks/report/advice.h"
 #include "checks/report/coverage.h"
+#include "checks/report/partitions.h"
 #include "checks/subject/basis.h"
 #include "checks/subject/liveness.h"
 #include "checks/subject/subject.h"
@@ -274,6 +275,7 @@ Story story_with(const Check& check, const One& one, const Trace& trace,
   const TraceFile file = trace_file_of(check, one, trace);
   Story story = file.model->story(file);
   story.explanation.shortest = shortest;
+  story.failing_shapes = one.failing_shapes;
   add_shown_values(story, file, check.shown);
   return story;
 }
@@ -537,6 +539,8 @@ std::string report_text(const Check& check, const CheckOutcome& outcome,
     text += coverage_text(outcome.coverage, std::string_view("rests on    ").size(),
                           is_one_screen ? 3 : 5);
   }
+  for (const std::string& line : partition_lines(check, outcome))
+    text += fmt::format("partitions  {}\n", line);
   return text + masked_text(check, outcome) + unasked_text(check) + verdict;
 }
 

@@ -63,7 +63,8 @@ struct LivenessResult {
 
   /// A shortest way into a trap; or into what never settles, and once around there. Empty for none.
   std::optional<Trace> trace;
-  Sequel sequel = {};  // of that trace
+  Sequel sequel = {};                             // of that trace
+  std::vector<kit::LinkSet> failing_shapes = {};  // See PropertySummary.
   /// If set, each situation of this sample is one of these runs.
   std::shared_ptr<const simulation::Tally> simulated = nullptr;
   std::shared_ptr<const TraceModel> simulated_model = nullptr;  // See CheckedProperty.

@@ -13,6 +13,7 @@
 #include "explorer/path.h"
 #include "explorer/verdict.h"
 #include "explorer/walks/simulation.h"
+#include "model/kit/links.h"
 #include "model/reductions.h"
 #include "properties/property.h"
 #include "properties/property_choice.h"
@@ -51,6 +52,8 @@ struct PropertySummary {
   std::shared_ptr<const LivenessResult> liveness = nullptr;
   /// A simulated run lies beyond the bounds of its check, so its trace has this model of its own.
   std::shared_ptr<const TraceModel> simulated_model = nullptr;
+  /// It is violated if one of these sets of links fails. Each has another shape (`each_shape.h`).
+  std::vector<kit::LinkSet> failing_shapes = {};
 
   /// The property that the last state of its trace decides.
   [[nodiscard]] std::string_view of_trace() const { return liveness ? no_property : name; }
@@ -164,6 +167,12 @@ struct CoverSummary {
   std::vector<std::string> suspected = {};
 };
 
+/// What the searches of single sets of links have come to (`checks/each_shape.h`).
+struct ShapeSummary {
+  std::size_t shapes = 0, searches = 0;
+  std::vector<kit::LinkSet> undecided = {};  // Each has another shape.
+};
+
 /// What a search found, but for the properties.
 struct OutcomeSummary {
   Verdict verdict = Verdict::incomplete;
@@ -188,6 +197,7 @@ struct OutcomeSummary {
   std::optional<StopReason> stop_before_answers;
   std::optional<TableSummary> tables;  // empty for other models than the kit's
   std::optional<CoverSummary> cover;
+  std::optional<ShapeSummary> shapes;
   std::shared_ptr<const Basis> basis;        // null if the verdict rests on the bounds alone
   std::shared_ptr<const Coverage> coverage;  // null unless the rules tell which of their code runs
   std::shared_ptr<const simulation::Tally> simulated;  // null unless a simulation has the outcome

@@ -89,6 +89,7 @@ void add_answer(CheckOutcome& outcome, std::shared_ptr<const LivenessResult> ans
   one.sentence = answer->question.sentence();
   one.verdict = earned_verdict(*answer);
   one.trace = answer->trace;
+  one.failing_shapes = answer->failing_shapes;
   one.simulated_model = answer->simulated_model;
   one.liveness = std::move(answer);
   outcome.verdict = earned_verdict(outcome);

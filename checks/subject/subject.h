@@ -181,6 +181,11 @@ class Subject : public Catalogue {
   /// Says which of the asked reductions are sound in this check, and why the others are not.
   [[nodiscard]] virtual ReductionPlan plan(const Settings& values, const PropertyChoice& choice,
                                            const ReductionNames& asked) const = 0;
+  /// Whether it is certain that neither the rules nor these properties tell the servers apart.
+  [[nodiscard]] virtual bool are_servers_alike(const Settings& /*values*/,
+                                               const PropertyChoice& /*choice*/) const {
+    return false;
+  }
   /// Searches for violations and witnesses, with exactly these reductions.
   [[nodiscard]] virtual CheckOutcome check(const Settings& values, const PropertyChoice& choice,
                                            const CheckOptions& options,

@@ -147,11 +147,12 @@ CheckOutcome outcome_of(const Json& json, const SuiteRun& run) {
 
 }  // namespace
 
-// A sample is quick, and a record has neither its seed nor its remarks.
+// A sample is quick, and a record has neither its seed nor its remarks. It has no shapes either.
 bool is_lasting(const CheckOutcome& outcome) {
-  return !is_limit(outcome.stop) && std::ranges::none_of(outcome.properties, [](const auto& one) {
-    return one.liveness != nullptr && one.liveness->question.is_sampled();
-  });
+  return !is_limit(outcome.stop) && !outcome.shapes &&
+         std::ranges::none_of(outcome.properties, [](const auto& one) {
+           return one.liveness != nullptr && one.liveness->question.is_sampled();
+         });
 }
 
 std::string record_key(std::string_view program, const SuiteRun& run,

@@ -54,7 +54,7 @@ std::optional<CheckOutcome> ResultCache::recall(const SuiteRun& run, const Reduc
 
 void ResultCache::keep(const SuiteRun& run, const ReductionPlan& plan,
                        const CheckOutcome& outcome) {
-  if (folder_.empty() || run.protocol->may_change_unseen) return;
+  if (folder_.empty() || run.protocol->may_change_unseen || !is_lasting(outcome)) return;
   const std::string key = record_key(program_, run, plan.in_force);
   try {
     std::error_code error;  // write_file says what is wrong

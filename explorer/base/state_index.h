@@ -26,40 +26,55 @@ class StateIndex {
 
   /// The position of `state`, or `none`.
   [[nodiscard]] std::uint32_t find(const State& state) const {
-    return slots_.empty() ? none : slots_[slot_of(state)];
+    return slots_.empty() ? none : slots_[slot_of(state, hash_of(state))].position;
   }
   [[nodiscard]] bool contains(const State& state) const { return find(state) != none; }
 
   /// The position of `state`, and whether it is new.
-  std::pair<std::uint32_t, bool> insert(const State& state) {
+  template <class Given = State>
+  std::pair<std::uint32_t, bool> insert(Given&& state) {
     if (states_.size() * 2 >= slots_.size()) grow();
-    std::uint32_t& slot = slots_[slot_of(state)];
-    if (slot != none) return {slot, false};
-    slot = static_cast<std::uint32_t>(states_.size());
-    states_.push_back(state);
-    return {slot, true};
+    const std::uint32_t hash = hash_of(state);
+    Slot& slot = slots_[slot_of(state, hash)];
+    if (slot.position != none) return {slot.position, false};
+    slot = {static_cast<std::uint32_t>(states_.size()), hash};
+    states_.push_back(std::forward<Given>(state));
+    return {slot.position, true};
   }
 
  private:
+  // The hash spares a probe the look at another state, which is seldom in the cache.
+  struct Slot {
+    std::uint32_t position = none, hash = 0;
+  };
+
+  [[nodiscard]] static std::uint32_t hash_of(const State& state) {
+    return static_cast<std::uint32_t>(state_hash(state));
+  }
+
   // Where `state` is, or could be put.
-  [[nodiscard]] std::size_t slot_of(const State& state) const {
+  [[nodiscard]] std::size_t slot_of(const State& state, std::uint32_t hash) const {
     const std::size_t mask = slots_.size() - 1;
-    std::size_t slot = static_cast<std::size_t>(state_hash(state)) & mask;
-    while (slots_[slot] != none && !is_same_state(states_[slots_[slot]], state)) {
-      slot = (slot + 1) & mask;
-    }
-    return slot;
+    std::size_t k = hash & mask;
+    while (slots_[k].position != none &&
+           (slots_[k].hash != hash || !is_same_state(states_[slots_[k].position], state)))
+      k = (k + 1) & mask;
+    return k;
   }
 
   void grow() {
-    slots_.assign(slots_.empty() ? 16 : slots_.size() * 2, none);
-    for (std::size_t k = 0; k < states_.size(); ++k) {
-      slots_[slot_of(states_[k])] = static_cast<std::uint32_t>(k);
+    std::vector<Slot> more(slots_.empty() ? 16 : slots_.size() * 2);
+    for (const Slot& one : slots_) {
+      if (one.position == none) continue;
+      std::size_t k = one.hash & (more.size() - 1);
+      while (more[k].position != none) k = (k + 1) & (more.size() - 1);
+      more[k] = one;
     }
+    slots_ = std::move(more);
   }
 
   std::vector<State> states_;
-  std::vector<std::uint32_t> slots_;  // a power of two; at most half of them are used
+  std::vector<Slot> slots_;  // a power of two; at most half of them are used
 };
 
 }  // namespace scrutineer

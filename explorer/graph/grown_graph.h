@@ -82,6 +82,16 @@ class GrownGraph : public FoundGraph {
 
    private:
     friend GrownGraph;
+    // The lists keep their memory.
+    void begin(const StateIndex<State>& known) {
+      has_goal = is_at_bound = is_held_back = false;
+      known_ = &known;
+      ready.clear();
+      steps_.clear();
+      new_.clear();
+      reached_.clear();
+    }
+
     const StateIndex<State>* known_ = nullptr;
     std::vector<StepGraph::Step> steps_;
     std::vector<State> new_;  // where those lead that have no number yet
@@ -105,7 +115,7 @@ class GrownGraph : public FoundGraph {
     // The first states of a checkpoint are all expanded again, and ever fewer of the later ones.
     for (Node k = 0; k < graph_.size(); k += 1 + k / 512) {
       Expansion again;
-      again.known_ = &states_;
+      again.begin(states_);
       expand(k, again);
       if (!is_as_stored(k, again)) throw UnusableStates("this program finds other steps");
     }
@@ -113,14 +123,20 @@ class GrownGraph : public FoundGraph {
       constexpr std::size_t state_bytes = 2 * sizeof(State) + 64;  // with what analyses need
       if (const auto stop = limit(size(), graph_.bytes() + size() * state_bytes)) return stop;
       const std::size_t first = graph_.size();
-      std::vector<Expansion> all(std::min(at_once, size() - first));
-      workers.for_each_index((all.size() + a_piece - 1) / a_piece, all.size() > 256, [&](auto p) {
-        for (std::size_t k = p * a_piece; k < std::min(all.size(), (p + 1) * a_piece); ++k) {
-          all[k].known_ = &states_;
-          expand(static_cast<Node>(first + k), all[k]);
-        }
-      });
-      for (Expansion& one : all) take(one);
+      const std::size_t count = std::min(at_once, size() - first);
+      // One thread numbers at once what it finds, and so copies no state that it meets again.
+      const bool is_alone = workers.threads() == 1;
+      std::vector<Expansion> all(is_alone ? 1 : count);
+      workers.for_each_index(
+          (count + a_piece - 1) / a_piece, !is_alone && count > 256, [&](auto p) {
+            for (std::size_t k = p * a_piece; k < std::min(count, (p + 1) * a_piece); ++k) {
+              Expansion& found = all[is_alone ? 0 : k];
+              found.begin(states_);
+              expand(static_cast<Node>(first + k), found);
+              if (is_alone) take(found);
+            }
+          });
+      for (std::size_t k = 0; k < count && !is_alone; ++k) take(all[k]);
     }
     graph_.close();
     return std::nullopt;
@@ -176,8 +192,8 @@ class GrownGraph : public FoundGraph {
            std::ranges::equal(one.ready(0), graph_.ready(k)) && found.has_goal == has_goal_[k] &&
            found.is_at_bound == is_at_bound_[k] && found.is_held_back == is_held_back_[k];
   }
-  Node number_of(const State& state, Node from, std::uint32_t depth) {
-    const auto [number, is_new] = states_.insert(state);
+  Node number_of(State state, Node from, std::uint32_t depth) {
+    const auto [number, is_new] = states_.insert(std::move(state));
     if (is_new) {
       from_.push_back(from);
       depth_.push_back(depth);
@@ -188,13 +204,14 @@ class GrownGraph : public FoundGraph {
     const auto from = static_cast<Node>(graph_.size());
     auto next = found.new_.begin();
     for (StepGraph::Step& step : found.steps_) {
-      if (step.to == StateIndex<State>::none) step.to = number_of(*next++, from, depth_[from] + 1);
+      if (step.to == StateIndex<State>::none)
+        step.to = number_of(std::move(*next++), from, depth_[from] + 1);
     }
     for (const State& one : found.reached_) number_of(one, from, depth_[from] + 1);
     has_goal_.push_back(found.has_goal);
     is_at_bound_.push_back(found.is_at_bound);
     is_held_back_.push_back(found.is_held_back);
-    graph_.add(std::move(found.steps_), std::move(found.ready));
+    graph_.add(found.steps_, found.ready);
   }
 
   StateIndex<State> states_;

@@ -6,6 +6,7 @@
 
 #include "model/kit/links.h"
 #include "model/kit/renaming.h"
+#include "model/kit/shapes.h"
 #include "model/servers.h"
 
 namespace scrutineer::kit {
@@ -94,7 +95,9 @@ const Setting& failing_links_setting() {
     Setting one = bound_setting("failing_links", "the only links that fail, all at once");
     one.type = SettingType::text;
     one.min = one.max = no_bound;
-    one.form = "none; groups, as n1,n2/n3; or links, as n1-n2 (both ways) and n1>n2, with commas";
+    one.form =
+        "none; each; each-one-way; groups, as n1,n2/n3; or links, as n1-n2 (both ways) and "
+        "n1>n2, with commas";
     one.spelled = spelled_links;
     return one;
   }();
@@ -106,6 +109,10 @@ Bounds with_failing_links(Bounds bounds, int value) {
   bounds.failing_links = value_text(failing_links_setting(), value);
   bounds.cut = CutKind::groups;
   bounds.max_cuts = std::max(bounds.max_cuts, 1);
+  if (names_every_set(bounds.failing_links)) {
+    require_few_sets(bounds);
+    return bounds;
+  }
   const LinkSet links = splits_of(bounds).back();
   for (const auto& [from, to] : all_links(servers_max)) {
     if (std::max(from, to) <= bounds.servers || !links.contains(from, to)) continue;

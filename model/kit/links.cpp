@@ -6,6 +6,8 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "model/kit/shapes.h"
+
 namespace scrutineer::kit {
 namespace {
 
@@ -119,6 +121,7 @@ std::optional<LinkSet> links_of(const Named& all) {
 }  // namespace
 
 std::optional<std::string> spelled_links(std::string_view text) {
+  if (names_every_set(text)) return std::string(text);
   const std::optional<Named> all = named_in(text);
   if (!all || !links_of(*all)) return std::nullopt;
   std::string spelled;
@@ -128,7 +131,11 @@ std::optional<std::string> spelled_links(std::string_view text) {
 
 std::vector<LinkSet> splits_of(const Bounds& bounds) {
   if (bounds.failing_links.empty()) return partition_splits(bounds.servers);
-  return {LinkSet(), links_of(named_in(bounds.failing_links).value()).value()};
+  if (!names_every_set(bounds.failing_links))
+    return {LinkSet(), links_of(named_in(bounds.failing_links).value()).value()};
+  std::vector<LinkSet> all(1);
+  for (const Shape& shape : shapes_of(bounds)) all.insert(all.end(), shape.begin(), shape.end());
+  return all;
 }
 
 std::vector<LinkSet> partition_splits(int servers) {

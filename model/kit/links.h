@@ -42,7 +42,7 @@ class LinkSet {
 /// functions "server -> least member of its block". The first is the whole (no link fails).
 [[nodiscard]] std::vector<LinkSet> partition_splits(int servers);
 
-/// The same where these bounds name no links; else no link, and then the named ones.
+/// The same where these bounds name no links; else no link, and then each named set.
 [[nodiscard]] std::vector<LinkSet> splits_of(const Bounds& bounds);
 /// The usual spelling of a text that names links or groups: "n1-n2,n3>n1", "n1,n2/n3". Nothing for
 /// any other text.

@@ -132,22 +132,6 @@ Machine Machine::remembering() const {
   return other;
 }
 
-// A step asks for its envelope several times, and a protocol in C++ unpacks the whole message.
-Envelope Machine::envelope_of(Value message) const {
-  if (memory_ == 0) return protocol_->envelope(message);
-  struct Known {
-    std::uint64_t memory;
-    Value message;
-    Envelope envelope;
-  };
-  thread_local std::array<Known, 1024> all{};
-  Known& known = all[(message * 0x9e3779b97f4a7c15) >> 54U];
-  if (known.memory != memory_ || known.message != message) {
-    known = {memory_, message, protocol_->envelope(message)};
-  }
-  return known.envelope;
-}
-
 namespace {
 
 struct RecentTurn {
@@ -280,7 +264,7 @@ void Machine::hang_up(World& world, ServerId i) const {
 
 int Machine::signal_in(const World& world, ServerId i) const {
   const Value node = world.node[at(i)];
-  return protocol_->is_up(node) ? protocol_->signal(i, node) : 0;
+  return recall(i, node, [&] { return protocol_->is_up(node) ? protocol_->signal(i, node) : 0; });
 }
 
 // What the nodes show together after a step is never forgotten.
@@ -294,7 +278,8 @@ void Machine::look(Draft& next) const {
 }
 
 ServerId Machine::heard_by(const World& world, ServerId i) const {
-  const Heed heed = protocol_->heeds(i, world.node[at(i)]);
+  const Value node = world.node[at(i)];
+  const Heed heed = recall(i, node, [&] { return protocol_->heeds(i, node); });
   for (ServerId other = 1; other <= bounds_.servers; ++other) {
     if (other == i || world.cut.contains(other, i)) continue;
     const int signal = signal_in(world, other);
@@ -308,7 +293,7 @@ ServerSet Machine::company_of(const World& world, ServerId i) const {
   company.insert(i);
   for (ServerId j = 1; j <= bounds_.servers; ++j) {
     const bool is_linked = !world.cut.contains(i, j) && !world.cut.contains(j, i);
-    if (j != i && is_linked && protocol_->is_up(world.node[at(j)])) company.insert(j);
+    if (j != i && is_linked && is_up(world.node[at(j)])) company.insert(j);
   }
   return company;
 }
@@ -479,7 +464,9 @@ void Machine::for_each_action(const World& world, const F& f) const {
     for (ServerId i = 1; i <= bounds_.servers; ++i) f(Action{kind, i});
   };
   for (unsigned kind = 0; kind < kinds_.first_delivery; ++kind) at_each_node(kind);
-  const std::vector<Value> next = next_messages(world);
+  const std::vector<Value> heads =
+      bounds_.has_queues() ? next_messages(world) : std::vector<Value>();
+  const std::vector<Value>& next = bounds_.has_queues() ? heads : world.messages;
   const auto deliver = [&](bool to_services) {
     for (const Value message : next) {
       if (is_post(message) != to_services) continue;
@@ -497,6 +484,14 @@ void Machine::for_each_action(const World& world, const F& f) const {
       if (!is_post(message)) f(Action{kind, no_server, message});
     }
   }
+}
+
+void Machine::for_each_step(const World& world, FunctionRef<bool(const Action&)> is_wanted,
+                            Sink sink) const {
+  World scratch;
+  for_each_action(world, [&](const Action& action) {
+    if (is_wanted(action)) take(world, action, scratch, sink);
+  });
 }
 
 void Machine::for_each_step(const World& world, Sink sink) const {

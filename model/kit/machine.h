@@ -76,10 +76,33 @@ class Machine {
   /// The same machine for searches without tables: each thread remembers its recent turns.
   [[nodiscard]] Machine remembering() const;
 
+  /// Returns `ask()`, which must depend only on the server and the value. A machine that remembers
+  /// keeps the recent answers to each such function.
+  template <class Ask>
+  [[nodiscard]] auto recall(ServerId i, Value value, const Ask& ask) const {
+    if (memory_ == 0) return ask();
+    struct Recent {
+      std::uint64_t owner;
+      Value value;
+      decltype(ask()) answer;
+    };
+    thread_local std::array<Recent, 1024> all{};
+    const std::uint64_t owner = memory_ * (servers_max + 1) + at(i);
+    Recent& known = all[((value + (at(i) << 56U)) * 0x9e3779b97f4a7c15) >> 54U];
+    if (known.owner != owner || known.value != value) known = {owner, value, ask()};
+    return known.answer;
+  }
+  [[nodiscard]] bool is_up(Value node) const {
+    return recall(no_server, node, [&] { return protocol_->is_up(node); });
+  }
+
   /// Calls sink(action, next) for every enabled action, in their order. `next` lasts only for that
   /// call, and it may be `world` itself if the action changes nothing.
   using Sink = FunctionRef<void(const Action&, const World&)>;
   void for_each_step(const World& world, Sink sink) const;
+  /// The same for the actions that `is_wanted` accepts. The others run no handler.
+  void for_each_step(const World& world, FunctionRef<bool(const Action&)> is_wanted,
+                     Sink sink) const;
   /// The actions that may be enabled, in their order. It runs no handler.
   [[nodiscard]] std::vector<Action> actions_to_try(const World& world) const;
   /// Whether what surrounds the nodes has nothing against it; the handlers have a say of their own.
@@ -104,7 +127,9 @@ class Machine {
   /// The same of all inputs; and without the inputs that are no help to progress.
   [[nodiscard]] std::vector<Action> all_inputs() const;
   [[nodiscard]] std::vector<Action> helpful_inputs() const;
-  [[nodiscard]] Envelope envelope_of(Value message) const;
+  [[nodiscard]] Envelope envelope_of(Value message) const {
+    return recall(no_server, message, [&] { return protocol_->envelope(message); });
+  }
   /// The node at which it happens; `no_server` if it is not one alone.
   [[nodiscard]] ServerId actor_of(const Action& action) const;
   /// The input of all nodes that an action is; null for any other.

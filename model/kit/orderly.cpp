@@ -32,12 +32,12 @@ bool Orderly::is_own_quorum(const World& world, ServerId i) const {
 
 // By somebody who is up.
 bool Orderly::is_heard(const World& world, ServerId i) const {
-  const Protocol& protocol = machine_.protocol();
-  if (!protocol.is_up(world.node[at(i)])) return false;
-  for (ServerId j = 1; j <= protocol.servers(); ++j) {
-    if (j != i && !world.cut.contains(i, j) && protocol.is_up(world.node[at(j)])) return true;
+  const int servers = machine_.bounds().servers;
+  if (!machine_.is_up(world.node[at(i)])) return false;
+  for (ServerId j = 1; j <= servers; ++j) {
+    if (j != i && !world.cut.contains(i, j) && machine_.is_up(world.node[at(j)])) return true;
   }
-  return protocol.servers() == 1 || is_own_quorum(world, i);
+  return servers == 1 || is_own_quorum(world, i);
 }
 
 bool Orderly::is_left_out(const World& world, ServerId i, Weather weather) const {
@@ -91,10 +91,9 @@ World Orderly::without_unheard(World world) const {
 }
 
 int Orderly::latest_term(const World& world, ServerSet nodes) const {
-  const Protocol& protocol = machine_.protocol();
   StateTerms terms;
-  for (ServerId i = 1; i <= protocol.servers(); ++i) {
-    if (nodes.contains(i)) terms.all |= term_set(protocol.node_fields(), world.node[at(i)]);
+  for (ServerId i = 1; i <= machine_.bounds().servers; ++i) {
+    if (nodes.contains(i)) terms.all |= gaps_.terms_of_node(world.node[at(i)]);
   }
   return terms.latest();
 }
@@ -112,52 +111,57 @@ bool Orderly::is_beyond(const StateTerms& terms) const {
 }
 
 World Orderly::plain(World world, Weather weather) const {
-  world = stripped(std::move(world), weather);
+  strip(world, weather);
   const ServerSet nodes = parts(world, weather);
   return gaps_.narrowed(std::move(world), nodes);
 }
 
-World Orderly::stripped(World world, Weather weather) const {
+void Orderly::strip(World& world, Weather weather) const {
   const Protocol& protocol = machine_.protocol();
-  const bool is_calm = weather == Weather::calm;
   if (!has_common_inputs_) {  // which may read what became history
     world.records = {};
     world.marks.clear();
     world.seen = 0;
   }
-  if (is_calm) {
-    world = without_unheard(std::move(world));
-    world.crashes = world.cuts = 0;
-  }
+  if (weather == Weather::troubled) return;
+  world = without_unheard(std::move(world));
+  world.crashes = world.cuts = 0;
   std::erase_if(world.messages, [&](Value message) {  // that will never be delivered
-    const Envelope envelope = protocol.envelope(message);
-    if (!is_calm || protocol.service_of(envelope.type) >= 0) return false;
+    const Envelope envelope = machine_.envelope_of(message);
+    if (protocol.service_of(envelope.type) >= 0) return false;
     return world.cut.contains(envelope.from, envelope.to) ||
-           !protocol.is_up(world.node[at(envelope.to)]);
+           !machine_.is_up(world.node[at(envelope.to)]);
   });
-  return world;
 }
 
-bool Orderly::for_each_step(const World& world, Weather weather, const Sink& sink,
+bool Orderly::for_each_step(const World& world, Weather weather, Machine::Sink sink,
                             std::vector<Ready>* ready) const {
   const ActionKinds& kinds = machine_.kinds();
-  std::vector<std::pair<Action, World>> own;
+  const auto is_own = [&](const Action& action) {
+    return !kinds.is_fault(action.kind) && !kinds.is_delivery(action.kind);
+  };
+  const auto may_happen = [&](const Action& action) {
+    return weather == Weather::troubled || kinds.is_calm(action.kind);
+  };
   bool is_quiet = true;
-  machine_.for_each_step(world, [&](const Action& action, World next) {
-    if (weather == Weather::calm && !kinds.is_calm(action.kind)) return;
-    if (kinds.is_fault(action.kind)) {
-      sink(action, std::move(next));
-    } else if (kinds.is_delivery(action.kind)) {
-      is_quiet = false;
-      sink(action, std::move(next));
-    } else if (action.server == no_server || !is_left_out(world, action.server, weather)) {
-      if (ready != nullptr) ready->emplace_back(action, next.node[at(action.server)]);
-      if (is_quiet) own.emplace_back(action, std::move(next));
-    }
-  });
-  if (!is_quiet) return false;
-  for (auto& [action, next] : own) sink(action, std::move(next));
-  return true;
+  machine_.for_each_step(
+      world, [&](const Action& action) { return !is_own(action) && may_happen(action); },
+      [&](const Action& action, const World& next) {
+        is_quiet = is_quiet && kinds.is_fault(action.kind);
+        sink(action, next);
+      });
+  if (!is_quiet && ready == nullptr) return false;
+  machine_.for_each_step(
+      world,
+      [&](const Action& action) {
+        return is_own(action) && may_happen(action) &&
+               (action.server == no_server || !is_left_out(world, action.server, weather));
+      },
+      [&](const Action& action, const World& next) {
+        if (ready != nullptr) ready->emplace_back(action, next.node[at(action.server)]);
+        if (is_quiet) sink(action, next);
+      });
+  return is_quiet;
 }
 
 bool Orderly::is_at_rest(const World& world) const {

@@ -16,7 +16,6 @@
 
 #include <array>
 #include <cstdint>
-#include <functional>
 #include <optional>
 #include <vector>
 
@@ -42,8 +41,9 @@ class Orderly {
   /// The state without what cannot matter. The same of all states that can do the same from then
   /// on.
   [[nodiscard]] World plain(World world, Weather weather) const;
-  /// The same with its terms as they are; and of such a state, the nodes whose terms count.
-  [[nodiscard]] World stripped(World world, Weather weather) const;
+  /// Takes the same out of a state, but leaves its terms as they are.
+  void strip(World& world, Weather weather) const;
+  /// Returns the nodes whose terms count.
   [[nodiscard]] ServerSet parts(const World& stripped, Weather weather) const;
 
   /// Whether a plain state with these terms has gone beyond the bound on terms.
@@ -60,9 +60,8 @@ class Orderly {
   /// Calls sink(action, next) for every step; `next` is not plain. Returns whether nothing is left
   /// to be delivered. `ready`, if given, gets what nodes could do by themselves, also while they
   /// have to wait for messages.
-  using Sink = std::function<void(const Action&, World next)>;
   using Ready = std::pair<Action, Value>;  // with its node after it
-  bool for_each_step(const World& world, Weather weather, const Sink& sink,
+  bool for_each_step(const World& world, Weather weather, Machine::Sink sink,
                      std::vector<Ready>* ready = nullptr) const;
 
   /// Whether nothing is left to be delivered, once it is calm.

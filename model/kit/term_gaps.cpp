@@ -8,21 +8,6 @@
 namespace scrutineer::kit {
 namespace {
 
-// Calls visit(fields, value, type, is_node) for all that has terms.
-template <class AnyWorld, class Visit>
-void for_each_value(const Machine& machine, AnyWorld& world, ServerSet parts, const Visit& visit) {
-  const Protocol& protocol = machine.protocol();
-  for (ServerId i = 1; i <= protocol.servers(); ++i) {
-    if (parts.contains(i)) visit(protocol.node_fields(), world.node[at(i)], 0U, true);
-  }
-  for (std::size_t k = 0; k < protocol.services().size(); ++k) {
-    visit(protocol.services()[k].fields, world.service[k], 0U, false);
-  }
-  for (auto& message : world.messages) {
-    visit(protocol.message_fields(), message, machine.envelope_of(message).type, false);
-  }
-}
-
 // Calls visit(gap, width) for each gap, ascending.
 template <class Visit>
 void for_each_gap(TermSet all, const Visit& visit) {
@@ -54,12 +39,25 @@ StateTerms TermGaps::terms_of(const World& world, ServerSet parts) const {
   StateTerms terms;
   TermSet of_nodes = 1;
   TermSet latest_of_others = 0;
-  for_each_value(machine_, world, parts, [&](auto fields, Value one, unsigned type, bool is_node) {
-    const TermSet own = term_set(fields, one, type);
+  const Protocol& protocol = machine_.protocol();
+  for (ServerId i = 1; i <= machine_.bounds().servers; ++i) {
+    if (!parts.contains(i)) continue;
+    const TermSet own = terms_of_node(world.node[at(i)]);
+    of_nodes |= own;
+    terms.live |= std::bit_floor(own);
+  }
+  terms.all |= of_nodes;
+  const auto add_other = [&](TermSet own) {
     terms.all |= own;
-    if (is_node) of_nodes |= own;
-    (is_node ? terms.live : latest_of_others) |= std::bit_floor(own);
-  });
+    latest_of_others |= std::bit_floor(own);
+  };
+  for (std::size_t k = 0; const ServiceText& one : protocol.services())
+    add_other(term_set(one.fields, world.service[k++]));
+  for (const Value one : world.messages) {
+    add_other(machine_.recall(no_server, one, [&] {
+      return term_set(protocol.message_fields(), one, machine_.envelope_of(one).type);
+    }));
+  }
   terms.live |= latest_of_others & ~of_nodes;
   return terms;
 }
@@ -87,9 +85,15 @@ TermSet TermGaps::narrowed_gaps(const StateTerms& before, const StateTerms& afte
 
 template <class Other>
 void TermGaps::renumber(World& world, ServerSet parts, const Other& other) const {
-  for_each_value(machine_, world, parts, [&](auto fields, Value& one, unsigned type, bool) {
-    one = with_terms(fields, one, other, type);
-  });
+  const Protocol& protocol = machine_.protocol();
+  for (ServerId i = 1; i <= protocol.servers(); ++i) {
+    Value& node = world.node[at(i)];
+    if (parts.contains(i)) node = with_terms(protocol.node_fields(), node, other);
+  }
+  for (std::size_t k = 0; k < protocol.services().size(); ++k)
+    world.service[k] = with_terms(protocol.services()[k].fields, world.service[k], other);
+  for (Value& one : world.messages)
+    one = with_terms(protocol.message_fields(), one, other, machine_.envelope_of(one).type);
   machine_.sort_messages(world);  // wide values are hashes
 }
 

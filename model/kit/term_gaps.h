@@ -50,6 +50,10 @@ class TermGaps {
 
   [[nodiscard]] const GapWidths& widths() const { return widths_; }
   [[nodiscard]] StateTerms terms_of(const World& world, ServerSet parts) const;
+  [[nodiscard]] TermSet terms_of_node(Value node) const {
+    return machine_.recall(no_server, node,
+                           [&] { return term_set(machine_.protocol().node_fields(), node); });
+  }
   /// Each gap is named by the term at its upper end.
   [[nodiscard]] TermSet far_gaps(const StateTerms& terms) const;
   /// The gaps after a step that are near, but hold a gap that was far before it. Their true width

@@ -16,6 +16,7 @@
 #include "traces/formats/format_list.h"
 #include "traces/formats/html.h"
 #include "traces/formats/html_details.h"
+#include "traces/formats/html_shapes.h"
 #include "traces/formats/notes.h"
 #include "traces/formats/source.h"
 #include "traces/formats/table_rows.h"
@@ -155,6 +156,7 @@ std::string render_html(const Story& story, const RenderOptions& options) {
   page += fmt::format("<body{}>\n{}", is_good ? " class=\"good\"" : "",
                       page_head(story, title, options.parent));
   page += "<main>\n";
+  page += html::shapes_section(story);
   if (story.is_of_code) page += html::finding(story) + margin_list(story.margins);
   page += fmt::format("<div class=\"board\" id=\"board\" style=\"--natural: {}px\">\n{}",
                       drawn.width, picture(pictured, drawn));

@@ -187,8 +187,10 @@ std::vector<Action> all_actions(const Settings& settings) {
   for (const kit::LinkSet& split : kit::partition_splits(servers)) {
     all.push_back({kinds.partition, no_server, 0, split});
   }
-  const Action named{kinds.partition, no_server, 0, kit::splits_of(machine.bounds()).back()};
-  if (std::ranges::count(all, named) == 0) all.push_back(named);
+  for (const kit::LinkSet& links : kit::splits_of(machine.bounds())) {
+    const Action named{kinds.partition, no_server, 0, links};
+    if (std::ranges::count(all, named) == 0) all.push_back(named);
+  }
   for (const unsigned kind : {kinds.cut_link, kinds.heal_link}) {
     for (const auto& [from, to] : kit::all_links(servers)) {
       kit::LinkSet link;

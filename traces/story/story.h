@@ -13,6 +13,7 @@
 #include <utility>
 #include <vector>
 
+#include "model/kit/links.h"
 #include "properties/property.h"
 #include "traces/explanation.h"
 #include "traces/story/lease_timeline.h"
@@ -153,10 +154,11 @@ struct Story {
   std::optional<Loop> loop;
   std::size_t losses = 0;  // the last moments, as many, lose what is in flight: see `sequel.h`
   Explanation explanation;
-  std::optional<LeaseTimeline> timeline;  // only a finding of a lease in real code has one
-  bool is_of_code = false;                // the rules are the user's real code, and not a model
-  bool has_sites = false;                 // and that code names its lines
-  std::vector<std::string> margins;       // what a sweep has found that the code survives
+  std::optional<LeaseTimeline> timeline;     // only a finding of a lease in real code has one
+  bool is_of_code = false;                   // the rules are the user's real code, and not a model
+  bool has_sites = false;                    // and that code names its lines
+  std::vector<std::string> margins;          // what a sweep has found that the code survives
+  std::vector<kit::LinkSet> failing_shapes;  // Each of these sets of links breaks the property.
   /// The nearest run that keeps the property (see Contrast), told the same way; at most one.
   std::vector<Story> passing;
   /// Writes the trace file that `replay` reads back; see docs/json.md. Most forms need none.

@@ -182,6 +182,10 @@ class Representatives final : public served::OwnRepresentatives {
   }
 
   // They say nothing of single messages, so a question about messages gets no reduction.
+  [[nodiscard]] bool are_servers_alike(const Values& values) const override {
+    return settings_of(values).mitigations.max_removals == 0;
+  }
+
   [[nodiscard]] ReductionPlan plan(const Values& values, const PropertyChoice& choice,
                                    const Questions& questions,
                                    const ReductionNames& asked) const override {

@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "checks/report/partitions.h"
 #include "checks/report/text.h"
 #include "checks/suite/reports/suite_report.h"
 #include "model/user_text.h"
@@ -159,6 +160,10 @@ std::string suite_run_text(const SuiteRun& run, const RunResult& result, bool ha
   text += "\n";
   const bool is_told = !result.outcome || result.status == RunStatus::passed;
   if (!is_told) text += fmt::format("      {}\n", printable(result.reason));
+  if (result.outcome && result.outcome->shapes) {
+    for (const std::string& line : partition_lines(run.check(), *result.outcome))
+      text += fmt::format("      {}\n", line);
+  }
   for (const Bug& bug : result.bugs) {
     if (bug.standing != BugStanding::expected) text += bug_text(result, bug, has_baseline);
   }

@@ -81,7 +81,7 @@
     document.querySelector("#board .row.current")?.scrollIntoView({ block: "nearest" });
     panel.scrollTop = 0;
     scrollTo(0, 0);
-    if (!location.hash && document.querySelector(".finding")) return;  // it stands above the board
+    if (!location.hash && document.querySelector(".finding, .shapes")) return;  // above the board
     reveal(location.hash ? steps[current - first] : document.querySelector(".stepper"));
   }));
 })();
