@@ -13,6 +13,7 @@
 #include "model/kit/bounds.h"
 #include "model/kit/orderly.h"
 #include "model/kit/texts.h"
+#include "traces/explain/wording.h"
 #include "traces/kit/phrases.h"
 #include "traces/text/amounts.h"
 
@@ -41,6 +42,7 @@ class SequelProof {
     of_calm();
     of_round();
     of_absent();
+    of_leader_without_quorum();
     of_new_terms();
     of_runaway();
     if (sequel_.terms_later == 0) of_refusals(state(last_), "", orderly_.heard(state(last_)));
@@ -252,8 +254,12 @@ class SequelProof {
       } else if (!is_chance) {
         text += sequel_.is_shortest ? ". No shorter round from there meets all assumptions."
                                     : ". It meets all assumptions; a shorter round may do so too.";
-      } else if (question_.kind == LivenessKind::settles) {
+      } else if (question_.kind == LivenessKind::settles && sequel_.terms_later > 0) {
         text += ". Whatever else happens, the elections never end.";
+      } else if (question_.kind == LivenessKind::settles) {
+        text += fmt::format(
+            ". No new term begins in them, and whatever else happens, {} does not stay true.",
+            question_.goal);
       } else {
         text +=
             fmt::format(". Whatever else happens, {} never becomes true again.", question_.goal);
@@ -282,6 +288,58 @@ class SequelProof {
                 : fmt::format("n{} does not hear n{}.", is_deaf ? i : j, is_deaf ? j : i));
       }
     }
+  }
+
+  [[nodiscard]] bool keeps_hearing(ServerId hearer, ServerId heard) const {
+    for (std::size_t k = begin_; k <= last_; ++k) {
+      if (!machine_.is_up(state(k).node[at(hearer)]) ||
+          machine_.heard_by(state(k), hearer) != heard)
+        return false;
+    }
+    return true;
+  }
+
+  // Such a leader achieves nothing, but its signal keeps the others from replacing it.
+  void of_leader_without_quorum() {
+    const State& end = state(last_);
+    const int servers = machine_.bounds().needs_suspicion ? machine_.bounds().servers : 0;
+    for (ServerId i = 1; i <= servers; ++i) {
+      const ServerSet company = machine_.company_of(end, i);
+      std::vector<std::string> linked;
+      std::vector<ServerId> hearers;
+      for (ServerId j = 1; j <= servers; ++j) {
+        if (j != i && company.contains(j)) linked.push_back(fmt::format("n{}", j));
+        if (keeps_hearing(j, i)) hearers.push_back(j);
+      }
+      if (hearers.empty() || machine_.protocol().is_electable(end.node, i, company)) continue;
+      say(fmt::format("n{} leads without a quorum: {}.", i,
+                      linked.empty() ? "none of its links works both ways"
+                                     : "it has a link both ways only with " + listed(linked)));
+      for (const ServerId j : hearers) of_hearer(j, i);
+    }
+  }
+
+  // Names the first message of the round that the node would answer otherwise without the signal.
+  void of_hearer(ServerId hearer, ServerId heard) {
+    const kit::Protocol& rules = machine_.protocol();
+    const std::string text =
+        fmt::format("n{} still hears n{}, so its timer never fires", hearer, heard);
+    for (std::size_t k = begin_ + 1; k <= last_; ++k) {
+      if (!machine_.kinds().is_delivery(action(k).kind) || machine_.actor_of(action(k)) != hearer)
+        continue;
+      kit::Event event = machine_.events_of(state(k - 1), action(k))[0].event;
+      const kit::Value node = state(k - 1).node[at(hearer)];
+      const auto sent = rules.turn(hearer, node, event).sent;
+      event.hears = false;
+      bool is_same = true;
+      (void)kit::fault_in([&] { is_same = rules.turn(hearer, node, event).sent == sent; });
+      if (is_same) continue;
+      return say(fmt::format("{}, and it {} each {} (step {}).", text,
+                             sent.empty() ? "ignores" : "refuses",
+                             rules.types()[rules.envelope(action(k).message).type], k),
+                 {k});
+    }
+    say(text + ".");
   }
 
   void of_new_terms() {
