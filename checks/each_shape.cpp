@@ -23,7 +23,8 @@ struct Part {
 
 // The highest rank among the parts decides. One trace is enough, and a proof needs all parts.
 int rank_of(const CheckedProperty& one) {
-  if (one.trace) return 3;
+  const bool is_goal = one.kind == PropertyKind::reachable;
+  if (one.verdict == (is_goal ? PropertyVerdict::holds : PropertyVerdict::violated)) return 3;
   if (one.verdict == PropertyVerdict::undecided) return 2;
   return one.verdict == PropertyVerdict::holds ? 1 : 0;
 }
@@ -76,7 +77,7 @@ void add_counts(CheckOutcome& whole, const CheckOutcome& part) {
 CheckOutcome merged(const std::vector<Part>& parts, int setting) {
   // A limit says more than a violation, since it leaves the list of shapes open.
   const Part& first = *std::ranges::max_element(parts, {}, [](const Part& one) {
-    return std::pair(is_limit(one.outcome.stop), one.outcome.stop == StopReason::violation);
+    return std::pair(is_limit(one.outcome.stop), one.outcome.stop != StopReason::exhausted);
   });
   CheckOutcome whole = first.outcome;
   whole.shapes = {parts.back().shape + 1, parts.size()};
