@@ -31,7 +31,7 @@ list(APPEND only_with_all nodes/hashicorp)
 list(APPEND only_with_all go/hashicorp nodes/etcd nodes/pysyncobj green/mutants
   portable_build packages fetched_package installed_package clients/redis_old nodes/c-raft
   nodes/into nodes/kubernetes scripts/go_modules_slow scripts/go_services_slow clients/museum
-  clients/worker java/museum java/sweeps)
+  clients/worker clients/postgres_python java/museum java/sweeps)
 # Neither do these. They need a debugger, a terminal, a browser, empty caches or a second Go.
 list(APPEND only_with_all green/debug green/terminal traces/formats/browser_slow go/loops go/reuse
   green/docker scripts/contributing)

@@ -1,7 +1,7 @@
 """Tests the trial of an adapter, and sweeps of code that only a simulation can run."""
 import unittest
 
-from running import HERE, expect, folder_of, python, run
+from running import HERE, expect, folder_of, only_with_all, python, run
 
 ADAPTER = "scrutineer_adapter.py"
 PEERS = (HERE / "simulation/heartbeat-gone.py").read_text().replace(
@@ -98,6 +98,7 @@ class WithoutSearch(Case):
         self.assertNotIn('{"', done.stdout)
         expect(self.call(*sweep, "--full"), 2, 'no search no dump. It has {"a":1}. Hide that')
 
+    @only_with_all
     def test_a_trace_does_not_wait_for_a_slow_search_of_a_simpler_one(self):
         self.write(PEERS, VOTES_TWICE)
         done = self.call("sweep", *self.spoiled("slow"), "--time-limit", "20s")

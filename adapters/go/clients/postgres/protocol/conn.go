@@ -100,8 +100,8 @@ func (c *Conn) Read(bytes []byte) (int, error) {
 	} else if len(c.output) == 0 && c.err != nil {
 		return 0, c.err
 	} else if len(c.output) == 0 {
-		sched.Refuse("PostgreSQL never sends a notification; let the adapter replace the function " +
-			"that waits for one, so that the code polls")
+		sched.Refuse("in a search PostgreSQL never sends a notification; let the adapter replace " +
+			"the function that waits for one, so that the code polls")
 	}
 	count := copy(bytes, c.output)
 	c.output = c.output[count:]
