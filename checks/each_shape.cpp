@@ -29,7 +29,8 @@ int rank_of(const CheckedProperty& one) {
   return one.verdict == PropertyVerdict::holds ? 1 : 0;
 }
 
-CheckedProperty merged_property(const std::vector<Part>& parts, std::size_t k, int setting) {
+CheckedProperty merged_property(const std::vector<Part>& parts, std::size_t k, int setting,
+                                bool are_alike) {
   const auto order = [k](const Part& part) {
     const CheckedProperty& one = part.outcome.properties.at(k);
     return std::pair(-rank_of(one), one.trace && !one.liveness ? one.length() : 0);
@@ -47,6 +48,9 @@ CheckedProperty merged_property(const std::vector<Part>& parts, std::size_t k, i
   const auto chosen = std::exchange(whole.liveness, sum);
   sum->failing_shapes = whole.failing_shapes;
   if (whole.trace) return whole;  // The answer has the settings of its trace.
+  for (SwitchedOff& one : sum->reductions.switched_off) {
+    if (are_alike && one.name == "symmetry") one.reason = "only shapes and idle states are renamed";
+  }
   sum->settings.set(setting_named(sum->settings.table(), "failing_links"), setting);
   for (const Part& part : parts) {
     const LivenessResult& one = *part.outcome.properties[k].liveness;
@@ -74,7 +78,7 @@ void add_counts(CheckOutcome& whole, const CheckOutcome& part) {
   }
 }
 
-CheckOutcome merged(const std::vector<Part>& parts, int setting) {
+CheckOutcome merged(const std::vector<Part>& parts, int setting, bool are_alike) {
   // A limit says more than a violation, since it leaves the list of shapes open.
   const Part& first = *std::ranges::max_element(parts, {}, [](const Part& one) {
     return std::pair(is_limit(one.outcome.stop), one.outcome.stop != StopReason::exhausted);
@@ -92,7 +96,7 @@ CheckOutcome merged(const std::vector<Part>& parts, int setting) {
       whole.shapes->undecided.push_back(part.links);
   }
   for (std::size_t k = 0; k < whole.properties.size(); ++k)
-    whole.properties[k] = merged_property(parts, k, setting);
+    whole.properties[k] = merged_property(parts, k, setting, are_alike);
   whole.verdict = earned_verdict(whole);
   return whole;
 }
@@ -105,8 +109,13 @@ bool needs_one_search(const Check& check, const kit::Bounds& bounds, const Check
          !options.search.ranks->is_alone();
 }
 
-std::vector<Part> parts_of(const Check& check, const kit::Bounds& bounds) {
-  const bool is_one_enough = check.protocol->are_servers_alike(check.settings, check.properties);
+// The plan has switched symmetry off for a single search, unless the user has not asked for it.
+bool may_use_symmetry(const Check& check) {
+  return std::ranges::count(check.reductions.switched_off, "symmetry", &SwitchedOff::name) > 0 &&
+         check.protocol->are_servers_alike(check.settings, check.properties);
+}
+
+std::vector<Part> parts_of(const Check& check, const kit::Bounds& bounds, bool is_one_enough) {
   const std::vector<kit::Shape> shapes = kit::shapes_of(bounds);
   std::vector<Part> parts;
   for (std::size_t k = 0; k < shapes.size(); ++k) {
@@ -129,11 +138,13 @@ std::optional<CheckOutcome> search_each_shape(
   const kit::Bounds bounds = kit::bounds_of(check.settings);
   if (needs_one_search(check, bounds, options)) return {};
   const auto begin = WorkClock::now();
-  std::vector<Part> parts = parts_of(check, bounds);
+  const bool are_alike = may_use_symmetry(check);
+  std::vector<Part> parts = parts_of(check, bounds, are_alike);
   Workers workers(options.search.threads);
   const std::size_t threads = std::min<std::size_t>(workers.threads(), parts.size());
   CheckOptions own = options;
   own.known = nullptr;
+  own.may_rename_servers = are_alike;
   own.search.threads = 1;
   own.search.on_progress = nullptr;
   if (auto& bytes = own.search.limits.memory_bytes_max) *bytes /= threads;
@@ -148,7 +159,7 @@ std::optional<CheckOutcome> search_each_shape(
       parts[k].outcome = search(parts[k].check, own.left_since(begin));
   });
   for (const Part& part : parts) check.reductions.switch_off(part.check.reductions.switched_off);
-  CheckOutcome whole = merged(parts, check.settings.get(*row));
+  CheckOutcome whole = merged(parts, check.settings.get(*row), are_alike);
   whole.seconds = std::chrono::duration<double>(WorkClock::now() - begin).count();
   return whole;
 }

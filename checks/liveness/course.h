@@ -57,6 +57,9 @@ class Course {
   [[nodiscard]] bool is_held_back() const {
     return troubled().is_held_back() || calm().is_held_back();
   }
+  /// Whether a step may rename the servers. Such graphs give a verdict under `chance`, but no
+  /// trace.
+  [[nodiscard]] virtual bool renames_servers() const { return false; }
   /// See `explorer/graph/step_graph.h`.
   [[nodiscard]] virtual bool ages(StepGraph::Task) const { return false; }
   /// The types of messages that nobody takes where the bound on terms ends the way.
@@ -77,7 +80,7 @@ class Course {
 /// Where messages are faster than timers, and where they take any time. `width`: from which on an
 /// old gap is far; 0 is as 1, within the terms of a trace.
 [[nodiscard]] std::unique_ptr<Course> fast_course(const Asked& asked, const Effort& effort,
-                                                  int width);
+                                                  int width, bool renames_servers = false);
 [[nodiscard]] std::unique_ptr<Course> free_course(const Asked& asked);
 
 /// Tasks: what a server does by itself, and about whom; then deliveries.

@@ -6,8 +6,14 @@
 //
 // While anything fails, the lag has its bound: messages for a node that is down would pile up. The
 // calm graph is first made within that bound too, which is enough for most questions.
+//
+// If the servers are alike and no link can fail any more, renaming them in a state gives the same
+// future under other names. Few states have nothing in flight, but all others follow from these. So
+// it is enough, and cheap, to keep only the least renaming of each such state.
 #include <bit>
 #include <deque>
+#include <mutex>
+#include <numeric>
 #include <set>
 #include <unordered_map>
 
@@ -47,6 +53,30 @@ struct WorldCode {
   }
 };
 
+// Any thread.
+class LeastRenamings {
+ public:
+  void rename(const kit::Machine& machine, State& state, Weather weather) {
+    const bool may_cut = weather == Weather::troubled && state.cuts < machine.bounds().max_cuts;
+    if (may_cut || !state.messages.empty()) return;
+    const std::lock_guard lock(mutex_);
+    const auto [k, is_new] = known_.insert(state);
+    if (is_new) {
+      kit::Cluster& least = least_.emplace_back(state);
+      kit::NewNames names;
+      std::iota(names.begin(), names.end(), std::uint8_t{0});
+      while (std::next_permutation(&names[1], &names[1] + machine.bounds().servers))
+        least = std::min(least, renamed(machine.protocol(), state, names));
+    }
+    static_cast<kit::Cluster&>(state) = least_[k];
+  }
+
+ private:
+  std::mutex mutex_;
+  StateIndex<State> known_;
+  std::vector<kit::Cluster> least_;
+};
+
 // The classes and the graph of one weather.
 struct Phase {
   Phase(Settings settings, const Asked& asked, kit::GapWidths widths)
@@ -54,11 +84,12 @@ struct Phase {
 
   TermClasses classes;
   TermClasses::Graph graph;
+  LeastRenamings renamings;
 };
 
 class FastCourse final : public Course {
  public:
-  FastCourse(const Asked& asked, const Effort& effort, int width)
+  FastCourse(const Asked& asked, const Effort& effort, int width, bool renames_servers)
       : asked_(asked),
         effort_(effort),
         real_(*asked.settings.machine),
@@ -66,7 +97,8 @@ class FastCourse final : public Course {
         has_many_terms_(width > 0),
         troubled_(has_many_terms_ ? with_many_terms(asked.settings) : asked.settings, asked,
                   gap_widths(width_, false)),
-        may_stay_(!asked.question.assumes(Assumption::chance)) {
+        may_stay_(!asked.question.assumes(Assumption::chance)),
+        renames_servers_(renames_servers) {
     calm_.emplace_back(has_many_terms_ ? with_many_terms(asked.settings) : asked.settings, asked,
                        gap_widths(width_, false));
   }
@@ -99,6 +131,7 @@ class FastCourse final : public Course {
   [[nodiscard]] const FoundGraph& troubled() const override { return troubled_.graph; }
   [[nodiscard]] const FoundGraph& calm() const override { return calm_.back().graph; }
 
+  [[nodiscard]] bool renames_servers() const override { return renames_servers_; }
   [[nodiscard]] bool ages(StepGraph::Task task) const override {
     if (task < first_delivery_task) return false;
     const kit::Protocol& rules = calm_.back().classes.machine().protocol();
@@ -169,8 +202,8 @@ class FastCourse final : public Course {
     for (Node k = 0; k < troubled.size(); ++k) {
       if (!may_stay_ && !is_at_rest(troubled.graph(), k) && may_end[k]) continue;
       if (!demands.may_stay_calm(troubled.state(k))) continue;
-      const State plain =
-          classes.class_of(troubled_.classes.machine(), troubled.state(k), Weather::calm);
+      State plain = classes.class_of(troubled_.classes.machine(), troubled.state(k), Weather::calm);
+      if (renames_servers_) calm_.back().renamings.rename(classes.machine(), plain, Weather::calm);
       if (has_majority(classes.machine(), plain)) {
         begins_.push_back({k, calm_.back().graph.add(plain)});
       } else {
@@ -208,7 +241,7 @@ class FastCourse final : public Course {
   }
 
   // In trouble, the steps that are faults and repairs are marked.
-  void expand(const Phase& phase, Node k, Weather weather, Graph::Expansion& found) {
+  void expand(Phase& phase, Node k, Weather weather, Graph::Expansion& found) {
     const TermClasses& classes = phase.classes;
     const State& state = phase.graph.state(k);
     if (weather == Weather::calm) number_messages(state);
@@ -218,6 +251,7 @@ class FastCourse final : public Course {
     const auto note = [&](const Action& action, const State& next) {
       const StepGraph::Task task = number_of(action, weather);
       classes.take(from, next, step);
+      if (renames_servers_) phase.renamings.rename(classes.machine(), step.plain, weather);
       if (task >= first_delivery_task && task != StepGraph::no_task)
         found.ready.push_back({task, step.is_beyond});
       if (step.is_beyond) {
@@ -267,15 +301,16 @@ class FastCourse final : public Course {
   Phase troubled_;
   std::deque<Phase> calm_;  // a checkpoint refers to the first one
   ForkList forks_;
-  bool may_stay_;
+  bool may_stay_, renames_servers_;
   std::unordered_map<kit::Value, StepGraph::Task> numbers_;  // of messages
   std::vector<kit::Value> messages_;
 };
 
 }  // namespace
 
-std::unique_ptr<Course> fast_course(const Asked& asked, const Effort& effort, int width) {
-  return std::make_unique<FastCourse>(asked, effort, width);
+std::unique_ptr<Course> fast_course(const Asked& asked, const Effort& effort, int width,
+                                    bool renames_servers) {
+  return std::make_unique<FastCourse>(asked, effort, width, renames_servers);
 }
 
 }  // namespace scrutineer::served

@@ -68,13 +68,15 @@ class Settling {
         first_open = &begin;
       }
     }
-    if (found.failing > 0) {
+    if (course_.renames_servers() && found.failing > 0) {
+      found.verdict = Verdict::violated;
+    } else if (found.failing > 0) {
       tell_nearest(found);
     } else if (found.at_bound > 0 || course_.is_held_back()) {
       found.stop = StopReason::max_term;
       found.open_reason = open_reason();
       Path<Model> path{{asked_.settings.machine->initial(), {}}};
-      if (first_open != nullptr && course_.go_to(*first_open, path)) {
+      if (first_open != nullptr && !course_.renames_servers() && course_.go_to(*first_open, path)) {
         found.first_open = actions_of(trace_of(asked_.settings, path));
       }
     } else {
@@ -319,12 +321,24 @@ class UnrestSearch {
 
   LivenessResult run() {
     if (!asked_.question.assumes(Assumption::fast)) return answer(*free_course(asked_), true);
+    if (asked_.options.may_rename_servers && asked_.question.assumes(Assumption::chance)) {
+      // Any other answer needs a trace.
+      const LivenessResult found = answer_fast(true);
+      if (found.verdict == Verdict::holds || has_ended(found)) return found;
+      within_lag_.reset();
+    }
+    return answer_fast(false);
+  }
+
+ private:
+  LivenessResult answer_fast(bool renames_servers) {
     const kit::Protocol& rules = *asked_.settings.rules;
     for (int width = rules.term_period() > 1 ? 1 : 0;;) {
       try {
         // Readable states are stored as their values, and a wide value means nothing to a later
         // run.
-        return answer(*fast_course(asked_, effort_, width), width == 0 && !has_wide_values(rules));
+        return answer(*fast_course(asked_, effort_, width, renames_servers),
+                      width == 0 && !has_wide_values(rules));
       } catch (const NarrowGaps& narrow) {
         width = width == 0 && narrow.needs_only_room ? 1 : std::max(width, 1) + 1;
         if (width <= gap_width_max) continue;
@@ -343,7 +357,6 @@ class UnrestSearch {
     }
   }
 
- private:
   LivenessResult answer(Course& course, bool is_saved) {
     SearchOptions saving = asked_.options.search;
     if (!is_saved) saving.checkpoint = nullptr;

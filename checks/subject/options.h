@@ -34,6 +34,9 @@ struct CheckOptions {
   bool guesses = true;
   /// Whether a search may go on without tables where they are too large.
   bool may_lack_tables = true;
+  /// Neither the rules nor the goal tell the servers apart, so a search for loops may first try
+  /// with fewer states (`checks/liveness/fast_course.cpp`). Only its counts and speed depend on it.
+  bool may_rename_servers = false;
   /// Learned tables begin with these values, and leave theirs here. For searches in a row whose
   /// rules have the same values.
   kit::Known* known = nullptr;
