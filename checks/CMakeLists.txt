@@ -4,7 +4,7 @@ target_sources(scrutineer_search PRIVATE
   safety/packed_check.cpp)
 
 target_sources(scrutineer_steps PRIVATE
-  liveness/fast_course.cpp liveness/term_classes.cpp
+  liveness/fast_course.cpp liveness/renamer.cpp liveness/term_classes.cpp
   protocols/kit_hunt.cpp
   safety/novelty.cpp)
 

@@ -48,8 +48,10 @@ CheckedProperty merged_property(const std::vector<Part>& parts, std::size_t k, i
   const auto chosen = std::exchange(whole.liveness, sum);
   sum->failing_shapes = whole.failing_shapes;
   if (whole.trace) return whole;  // The answer has the settings of its trace.
-  for (SwitchedOff& one : sum->reductions.switched_off) {
-    if (are_alike && one.name == "symmetry") one.reason = "only shapes and idle states are renamed";
+  if (are_alike && sum->verdict == Verdict::holds) {
+    std::erase_if(sum->reductions.switched_off,
+                  [](const auto& one) { return one.name == "symmetry"; });
+    sum->reductions.in_force.emplace_back("symmetry");
   }
   sum->settings.set(setting_named(sum->settings.table(), "failing_links"), setting);
   for (const Part& part : parts) {

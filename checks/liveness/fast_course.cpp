@@ -6,19 +6,14 @@
 //
 // While anything fails, the lag has its bound: messages for a node that is down would pile up. The
 // calm graph is first made within that bound too, which is enough for most questions.
-//
-// If the servers are alike and no link can fail any more, renaming them in a state gives the same
-// future under other names. Few states have nothing in flight, but all others follow from these. So
-// it is enough, and cheap, to keep only the least renaming of each such state.
 #include <bit>
 #include <deque>
-#include <mutex>
-#include <numeric>
 #include <set>
 #include <unordered_map>
 
 #include "checks/liveness/course.h"
 #include "checks/liveness/futures.h"
+#include "checks/liveness/renamer.h"
 #include "checks/liveness/term_classes.h"
 
 namespace scrutineer::served {
@@ -53,30 +48,6 @@ struct WorldCode {
   }
 };
 
-// Any thread.
-class LeastRenamings {
- public:
-  void rename(const kit::Machine& machine, State& state, Weather weather) {
-    const bool may_cut = weather == Weather::troubled && state.cuts < machine.bounds().max_cuts;
-    if (may_cut || !state.messages.empty()) return;
-    const std::lock_guard lock(mutex_);
-    const auto [k, is_new] = known_.insert(state);
-    if (is_new) {
-      kit::Cluster& least = least_.emplace_back(state);
-      kit::NewNames names;
-      std::iota(names.begin(), names.end(), std::uint8_t{0});
-      while (std::next_permutation(&names[1], &names[1] + machine.bounds().servers))
-        least = std::min(least, renamed(machine.protocol(), state, names));
-    }
-    static_cast<kit::Cluster&>(state) = least_[k];
-  }
-
- private:
-  std::mutex mutex_;
-  StateIndex<State> known_;
-  std::vector<kit::Cluster> least_;
-};
-
 // The classes and the graph of one weather.
 struct Phase {
   Phase(Settings settings, const Asked& asked, kit::GapWidths widths)
@@ -84,7 +55,7 @@ struct Phase {
 
   TermClasses classes;
   TermClasses::Graph graph;
-  LeastRenamings renamings;
+  Renamer renamer;
 };
 
 class FastCourse final : public Course {
@@ -203,7 +174,7 @@ class FastCourse final : public Course {
       if (!may_stay_ && !is_at_rest(troubled.graph(), k) && may_end[k]) continue;
       if (!demands.may_stay_calm(troubled.state(k))) continue;
       State plain = classes.class_of(troubled_.classes.machine(), troubled.state(k), Weather::calm);
-      if (renames_servers_) calm_.back().renamings.rename(classes.machine(), plain, Weather::calm);
+      if (renames_servers_) calm_.back().renamer.rename(classes.machine(), plain, Weather::calm);
       if (has_majority(classes.machine(), plain)) {
         begins_.push_back({k, calm_.back().graph.add(plain)});
       } else {
@@ -251,7 +222,7 @@ class FastCourse final : public Course {
     const auto note = [&](const Action& action, const State& next) {
       const StepGraph::Task task = number_of(action, weather);
       classes.take(from, next, step);
-      if (renames_servers_) phase.renamings.rename(classes.machine(), step.plain, weather);
+      if (renames_servers_) phase.renamer.rename(classes.machine(), step.plain, weather);
       if (task >= first_delivery_task && task != StepGraph::no_task)
         found.ready.push_back({task, step.is_beyond});
       if (step.is_beyond) {
