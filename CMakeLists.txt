@@ -317,23 +317,38 @@ if(SCRUTINEER_SHUFFLE_NUMBERS)
     COMPILE_DEFINITIONS SCRUTINEER_NUMBER_SEED=${seed} SKIP_UNITY_BUILD_INCLUSION ON)
 endif()
 
-# Only these two parts gain from this machine's vector and bit instructions. A package takes a
-# portable twin of each, and shares all other parts with the build.
+# Only these two parts gain from vector and bit instructions. A package takes twins of them, and
+# shares all other parts with the build.
 set(native)
-set(portable_parts ${parts})
 if(SCRUTINEER_NATIVE AND SCRUTINEER_HAS_MARCH_NATIVE)
   set(native -march=native)
-  set(own_parts ${parts})
+endif()
+function(add_twins twin flags)
+  set(all ${parts})
   foreach(name engine search)
     get_target_property(sources scrutineer_${name} SOURCES)
-    add_part(portable_${name} each_state ${sources})
-    set_target_properties(scrutineer_portable_${name} PROPERTIES
+    add_part(${twin}_${name} each_state ${sources})
+    set_target_properties(scrutineer_${twin}_${name} PROPERTIES
       EXCLUDE_FROM_ALL ON EXPORT_COMPILE_COMMANDS OFF)
-    list(TRANSFORM portable_parts REPLACE "_${name}>" "_portable_${name}>")
-    target_compile_options(scrutineer_${name} PRIVATE ${native})
+    target_compile_options(scrutineer_${twin}_${name} PRIVATE ${flags})
+    list(TRANSFORM all REPLACE "_${name}>" "_${twin}_${name}>")
   endforeach()
-  set(parts ${own_parts})
+  set(${twin}_parts ${all} PARENT_SCOPE)
+endfunction()
+set(portable_parts ${parts})
+if(native)
+  add_twins(portable "")
 endif()
+# The packaged program hands over to the one for the highest of these levels that it can run.
+set(levels)
+if(CMAKE_SYSTEM_PROCESSOR STREQUAL x86_64)
+  set(levels v3 v4)
+endif()
+foreach(level ${levels})
+  add_twins(${level} -march=x86-64-${level})
+endforeach()
+target_compile_options(scrutineer_engine PRIVATE ${native})
+target_compile_options(scrutineer_search PRIVATE ${native})
 
 add_library(scrutineer_library STATIC ${parts})
 add_library(scrutineer::scrutineer ALIAS scrutineer_library)

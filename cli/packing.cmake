@@ -14,10 +14,20 @@ function(replace_by_twin name)
 endfunction()
 replace_by_twin(libscrutineer.a)
 replace_by_twin(scrutineer)
+get_filename_component(prefix ${installed}/../.. ABSOLUTE)
+
+# All levels get one build ID, so that each of them takes up the checkpoints of the others.
+set(id ${CPACK_SCRUTINEER_PORTABLE}/build-id)
+execute_process(COMMAND objcopy -O binary -j .note.gnu.build-id ${installed} ${id}
+                COMMAND_ERROR_IS_FATAL ANY)
+foreach(level ${CPACK_SCRUTINEER_LEVELS})
+  file(COPY ${CPACK_SCRUTINEER_PORTABLE}/scrutineer-${level} DESTINATION ${prefix}/lib/scrutineer)
+  execute_process(COMMAND objcopy --update-section .note.gnu.build-id=${id}
+                          ${prefix}/lib/scrutineer/scrutineer-${level} COMMAND_ERROR_IS_FATAL ANY)
+endforeach()
 
 # A .deb names the libraries that it needs. The tarball has them, but for those of C and C++.
 if(CPACK_GENERATOR STREQUAL TGZ)
-  get_filename_component(prefix ${installed}/../.. ABSOLUTE)
   file(GET_RUNTIME_DEPENDENCIES EXECUTABLES ${installed} RESOLVED_DEPENDENCIES_VAR libraries
        PRE_EXCLUDE_REGEXES "^(ld-|lib(c|m|dl|pthread|gcc_s|stdc[+][+])[.])")
   foreach(library ${libraries})

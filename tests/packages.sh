@@ -55,6 +55,18 @@ is_whole() {
   exits 0 "$1/bin/scrutineer" check raft --quiet
   exits 0 "$1/bin/scrutineer" suite --list "$1/share/doc/scrutineer/examples/suites/members.toml"
   exits 0 cmp "$1/bin/scrutineer" "$binary_dir/portable/scrutineer"
+  # Each level that this processor can run has the same answer, and the highest one does the work.
+  for level in v3 v4; do
+    ld.so --help | grep -q "x86-64-$level (supported" || continue
+    best=$level
+    exits 0 "$1/lib/scrutineer/scrutineer-$level" check raft --set max_entries=1 --json -
+    said '"distinct": '"$("$binary_dir/scrutineer" check raft --set max_entries=1 --json - \
+      2>/dev/null | sed -n 's/^  "distinct": //p')"
+    [ "$(file -b "$1/lib/scrutineer/scrutineer-$level" | grep -o 'BuildID[^,]*')" = \
+      "$(file -b "$1/bin/scrutineer" | grep -o 'BuildID[^,]*')" ] || fail "$level has its own ID"
+  done
+  exits 0 env LD_SHOW_AUXV=1 "$1/bin/scrutineer" --version
+  [ -z "${best:-}" ] || said "^AT_EXECFN: .*scrutineer-$best\$"
   exits 0 cmp "$(find "$1" -name libscrutineer.a)" "$binary_dir/portable/libscrutineer.a"
 }
 

@@ -36,7 +36,8 @@ class Workflow(GatedProjects, ProjectCase):
         build = os.path.dirname(os.environ["SCRUTINEER"])
         (self.source / "bootstrap").write_text(
             f"#!/bin/sh\necho \"$*$CI\" >> '{self.builds}'\ncpack -G TGZ -B build/release/dist "
-            f"--config '{build}/CPackConfig.cmake' -D 'CPACK_SCRUTINEER_PORTABLE={build}'\n")
+            f"--config '{build}/CPackConfig.cmake' -D 'CPACK_SCRUTINEER_PORTABLE={build}' "
+            "-D CPACK_SCRUTINEER_LEVELS=\n")
         expect(shell("chmod +x bootstrap; git init; git add .; git -c user.name=test "
                      "-c user.email=test@localhost commit -m all", self.source), 0)
 
