@@ -277,7 +277,7 @@ class Exchange {
       renaming_.mark[m] = *number;
     }
     const CutCode& cuts = tables_.cut_code();
-    const bool is_named = !tables_.bounds().failing_links.empty();
+    const bool is_named = !tables_.bounds().failing_links.empty() && cuts.greatest() > 0;
     if (is_named && renamed(cuts.decode(1), renaming_.to) != cuts.decode(1)) return false;
     for (std::size_t c = 0; c < renaming_.cut.size(); ++c) {
       const bool is_of_links = tables_.bounds().cut == CutKind::links;
