@@ -182,7 +182,11 @@ class Phrases final : public served::Phrases {
     if (right.mitigations.max_repairs > 0) {
       right.mitigations.repair_rule = mitigations::RepairRule::highest_term;
     }
-    return values_of(right);
+    // `settings_of` has spelled out what `failing_links` means for these two.
+    Values all = values_of(right);
+    for (const char* key : {"max_cuts", "cut"})
+      all.set(scrutineer::setting_named(all.table(), key), values[key]);
+    return all;
   }
   [[nodiscard]] BrokenRule broken(const scrutineer::Setting& row, const Values& values,
                                   const Values& right) const override {
