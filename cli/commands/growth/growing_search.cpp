@@ -23,6 +23,12 @@ GrowingSearch::GrowingSearch(const Check& check, ReductionNames reductions, Rows
       last_(std::move(last)),
       open_({{first_, std::nullopt}}) {}
 
+Settings GrowingSearch::settings_within(const Bounds& bounds) const {
+  Settings settings = check_.settings;
+  for (std::size_t a = 0; a < bounds.size(); ++a) settings.set(*rows_[a], bounds[a]);
+  return settings;
+}
+
 // Each bound raised by one, as far as it may go.
 void GrowingSearch::open_next(const Bounds& bounds) {
   for (std::size_t a = 0; a < bounds.size(); ++a) {
@@ -34,8 +40,7 @@ void GrowingSearch::open_next(const Bounds& bounds) {
 std::optional<CheckOutcome> GrowingSearch::search(const Bounds& bounds, const CheckOptions& options,
                                                   bool is_judged) {
   open_.erase(bounds);
-  Settings settings = check_.settings;
-  for (std::size_t a = 0; a < bounds.size(); ++a) settings.set(*rows_[a], bounds[a]);
+  const Settings settings = settings_within(bounds);
   const Subject& protocol = *check_.protocol;
   if (!is_supported(protocol, check_.properties, settings)) {
     // A least bound may be too low for the other settings, as a single term is for relative terms.
@@ -51,6 +56,9 @@ std::optional<CheckOutcome> GrowingSearch::search(const Bounds& bounds, const Ch
   Check smaller = check_;
   smaller.settings = settings;
   plan_reductions(smaller, reductions_);
+  // `failing_links=each` still gains from a symmetry that was asked for and is off.
+  std::ranges::copy(check_.reductions.switched_off,
+                    std::back_inserter(smaller.reductions.switched_off));
   CheckOutcome outcome = run_searches(smaller, options);
   const SearchCost cost{static_cast<double>(outcome.distinct), outcome.seconds,
                         static_cast<double>(outcome.search_bytes)};
@@ -103,7 +111,8 @@ std::vector<std::pair<GrowingSearch::Bounds, ExpectedCost>> GrowingSearch::fores
   std::vector<std::pair<Bounds, ExpectedCost>> all;
   for (const auto& [bounds, begun] : open_) {
     const auto cost = states_below(bounds) ? foresee(bounds) : std::nullopt;
-    if (cost) all.emplace_back(bounds, *cost);
+    if (cost && is_supported(*check_.protocol, check_.properties, settings_within(bounds)))
+      all.emplace_back(bounds, *cost);
   }
   std::sort(all.begin(), all.end(),
             [](const auto& a, const auto& b) { return a.second.states < b.second.states; });

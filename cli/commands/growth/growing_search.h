@@ -44,6 +44,7 @@ class GrowingSearch {
   [[nodiscard]] std::vector<std::pair<Bounds, ExpectedCost>> foreseen() const;
 
  private:
+  [[nodiscard]] Settings settings_within(const Bounds& bounds) const;
   void open_next(const Bounds& bounds);
   [[nodiscard]] std::optional<double> states_below(const Bounds& bounds) const;
 
