@@ -103,12 +103,13 @@ CheckOutcome merged(const std::vector<Part>& parts, int setting, bool are_alike)
   return whole;
 }
 
-// With two cuts, a run may have two sets. Real code shares its answers among all sets.
+// With two cuts, a run may have two sets, and a start may have chosen one. Real code shares its
+// answers among all sets.
 bool needs_one_search(const Check& check, const kit::Bounds& bounds, const CheckOptions& options) {
-  return bounds.max_cuts > 1 || bounds.servers == 1 || check.protocol->runs_code() ||
-         check.method != Method::check || check.properties.recovery() != nullptr ||
-         options.graph_states_max || options.search.checkpoint != nullptr ||
-         !options.search.ranks->is_alone();
+  return bounds.max_cuts > 1 || bounds.servers == 1 || !check.protocol->start().empty() ||
+         check.protocol->runs_code() || check.method != Method::check ||
+         check.properties.recovery() != nullptr || options.graph_states_max ||
+         options.search.checkpoint != nullptr || !options.search.ranks->is_alone();
 }
 
 // The plan has switched symmetry off for a single search, unless the user has not asked for it.

@@ -3,7 +3,6 @@
 #include <algorithm>
 
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 
 #include "model/kit/shapes.h"
 #include "model/user_text.h"
@@ -27,20 +26,22 @@ std::string covered_text(const kit::Bounds& bounds) {
   return fmt::format("only {}; --set failing_links=each tries every shape", own);
 }
 
-std::string shapes_text(const CheckOutcome& outcome, const std::vector<kit::LinkSet>& shapes) {
+void add_shapes(std::vector<std::string>& lines, const std::vector<kit::LinkSet>& shapes) {
   constexpr std::size_t listed_max = 8;
-  std::vector<std::string> texts;
-  for (const kit::LinkSet& one : shapes) {
-    if (texts.size() < listed_max) texts.push_back(kit::setting_text(one));
-  }
+  for (std::size_t k = 0; k < std::min(shapes.size(), listed_max); ++k)
+    lines.push_back("  " + kit::setting_text(shapes[k]));
   if (shapes.size() > listed_max)
-    texts.push_back(fmt::format("and {} more, which --json lists", shapes.size() - listed_max));
-  return fmt::format("{} of {} of failed links: {}", shapes.size(),
-                     count_text(outcome.shapes.value().shapes, "shape", "shapes"),
-                     fmt::join(texts, "; "));
+    lines.push_back(fmt::format("  and {} more, which --json lists", shapes.size() - listed_max));
 }
 
 }  // namespace
+
+std::vector<kit::LinkSet> blamed_shapes(const CheckedProperty& one) {
+  const auto is_cut = [](const std::string& action) { return action.starts_with("Partition("); };
+  const bool needs_links = one.trace && !one.failing_shapes.empty() &&
+                           std::ranges::any_of(actions_of(*one.trace), is_cut);
+  return needs_links ? one.failing_shapes : std::vector<kit::LinkSet>();
+}
 
 std::vector<std::string> partition_lines(const Check& check, const CheckOutcome& outcome) {
   if (check.protocol == nullptr || check.protocol->rulebook() == nullptr) return {};
@@ -50,14 +51,23 @@ std::vector<std::string> partition_lines(const Check& check, const CheckOutcome&
                         covered_text(bounds))};
   }
   if (!outcome.shapes) return {};
+  const auto share = [&](const std::vector<kit::LinkSet>& shapes) {
+    return fmt::format("with {} servers, {} of {} of failed links", bounds.servers, shapes.size(),
+                       count_text(outcome.shapes->shapes, "shape", "shapes"));
+  };
   std::vector<std::string> lines;
   for (const CheckedProperty& one : outcome.properties) {
     if (one.failing_shapes.empty()) continue;
-    lines.push_back(fmt::format("with {} servers, {} is violated by {}", bounds.servers,
-                                printable(one.name), shapes_text(outcome, one.failing_shapes)));
+    const std::vector<kit::LinkSet> shapes = blamed_shapes(one);
+    lines.push_back(shapes.empty()
+                        ? fmt::format("no link has to fail to break \"{}\"", printable(one.name))
+                        : fmt::format("{} can break \"{}\":", share(shapes), printable(one.name)));
+    add_shapes(lines, shapes);
   }
-  if (!outcome.shapes->undecided.empty())
-    lines.push_back("it is undecided for " + shapes_text(outcome, outcome.shapes->undecided));
+  if (const auto& open = outcome.shapes->undecided; !open.empty()) {
+    lines.push_back(share(open) + " remain undecided:");
+    add_shapes(lines, open);
+  }
   return lines;
 }
 

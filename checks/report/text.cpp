@@ -275,7 +275,7 @@ Story story_with(const Check& check, const One& one, const Trace& trace,
   const TraceFile file = trace_file_of(check, one, trace);
   Story story = file.model->story(file);
   story.explanation.shortest = shortest;
-  story.failing_shapes = one.failing_shapes;
+  story.failing_shapes = blamed_shapes(one);
   add_shown_values(story, file, check.shown);
   return story;
 }
@@ -539,8 +539,9 @@ std::string report_text(const Check& check, const CheckOutcome& outcome,
     text += coverage_text(outcome.coverage, std::string_view("rests on    ").size(),
                           is_one_screen ? 3 : 5);
   }
+  std::string_view label = "partitions";
   for (const std::string& line : partition_lines(check, outcome))
-    text += fmt::format("partitions  {}\n", line);
+    text += fmt::format("{:<12}{}\n", std::exchange(label, ""), line);
   return text + masked_text(check, outcome) + unasked_text(check) + verdict;
 }
 

@@ -6,6 +6,7 @@
 #include <fmt/ranges.h>
 
 #include "checks/check.h"
+#include "checks/report/partitions.h"
 #include "checks/report/text.h"
 #include "checks/subject/liveness.h"
 #include "checks/subject/subject.h"
@@ -57,6 +58,7 @@ std::vector<Bug> bugs_of(const SuiteRun& run, const CheckOutcome& outcome,
     bug.outcome = p;
     const TraceFile trace = trace_file_of(run.check(), one, *one.trace);
     bug.story = trace.model->story(trace);
+    bug.story.failing_shapes = blamed_shapes(one);
     add_shown_values(bug.story, trace, run.shown);
     bug.slice = trace.model->canonical_slice(trace.path, bug.story.explanation.is_needed);
     bug.fingerprint = fingerprint(one.name, bug.slice + stuck_source(trace, bug.story));

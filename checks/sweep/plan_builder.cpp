@@ -201,11 +201,15 @@ BoundsPlan PlanBuilder::finish(const Check& usual) {
   return std::move(plan);
 }
 
-void PlanBuilder::list_fixed(const Settings& usual) {
+void PlanBuilder::list_fixed(Settings usual) {
+  const kit::Bounds bounds = kit::bounds_of(usual);
+  if (!bounds.failing_links.empty())
+    usual.set(setting_named(usual.table(), "max_cuts"), bounds.max_cuts);
   for (const Setting& setting : usual.table()) {
     const std::string key(setting.key);
     const auto has_it = [&](const Axis& axis) { return std::ranges::count(axis.keys, key) > 0; };
     const bool matters = key == "network" || key == "max_cuts" || key == "timeouts" ||
+                         (key == "failing_links" && !bounds.failing_links.empty()) ||
                          setting.says_any || (key.starts_with("max_") && is_fixed(key)) ||
                          (key.starts_with(kit::budget_prefix) && usual.get(setting) != no_bound);
     if (!matters || has_key(plan.varied, key) || std::ranges::any_of(plan.axes, has_it)) continue;

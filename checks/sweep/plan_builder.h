@@ -71,7 +71,7 @@ class PlanBuilder {
   [[nodiscard]] bool is_fixed(std::string_view key) const;
   void push(Axis axis, Column column);
   void add_column(Axis axis, const Setting& setting, Column column);
-  void list_fixed(const Settings& usual);
+  void list_fixed(Settings usual);
   [[nodiscard]] Bounds bounds_for(const BoundsPreset& preset) const;
   void list_bounds();
 

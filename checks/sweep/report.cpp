@@ -9,6 +9,7 @@
 #include <nlohmann/json.hpp>
 
 #include "checks/report/json.h"
+#include "checks/report/partitions.h"
 #include "checks/report/simulated.h"
 #include "checks/report/summary_lines.h"
 #include "checks/subject/basis.h"
@@ -236,6 +237,13 @@ std::string verdict_details(const SweepResult& result) {
         fmt::format("  {}proved with {}\n", result.tables[0].plan.lacks_terms ? "no_panic is " : "",
                     bounds_text(*one.proof));
   }
+  std::set<std::string> partitions;
+  for (const ProvedRun& one : proved_runs(result)) {
+    if (one.proof->check.protocol->runs_code()) continue;
+    for (const std::string& line : partition_lines(one.proof->check, one.proof->outcome))
+      partitions.insert(line);
+  }
+  for (const std::string& line : partitions) text += fmt::format("  {}\n", line);
   const std::vector<std::string> faults = faults_left_out(result);
   return faults.empty() ? text : text + fmt::format("  no proof had {}\n", fmt::join(faults, ", "));
 }
