@@ -7,6 +7,7 @@ from client_project import Project
 from running import RUNS_ALL, expect, only_with_all, run, sample, sets
 
 PROJECT = Project("postgres", has_own_pins=True)
+PROJECT.folder = PROJECT.folder.with_name("postgres_drivers")  # postgres_test.py may run meanwhile.
 SCRIPTS = scripts.scripts(30 if RUNS_ALL else 4)
 SEARCHED = list(SCRIPTS)[:6 if RUNS_ALL else 1]
 # These scripts keep a transaction open for more statements than a search follows.
