@@ -83,8 +83,16 @@ class ProgramSimulator final : public Simulator {
 
   std::optional<Found> go_on(const Effort& effort) override {
     Workers workers(effort.threads);
+    // Shrinking leaves most of the time, since a finding that is not confirmed is lost.
+    const auto next_context = [&] {
+      return context_until(effort.of_finding.later_by(-effort.of_finding.left() * 2 / 3));
+    };
     try {
       if (!baseline_) begin(workers, effort);
+      if (found_.empty() && stuck_run_) {
+        look_at_recovery(*std::exchange(stuck_run_, {}), next_context());
+        is_in_doubt_ = false;
+      }
       while (found_.empty() && tally_.obstacle.empty() && tally_.runs < effort.runs_max &&
              effort.goes_on(tally_)) {
         // Code that has begun to flood its store may never finish the runs of its gate.
@@ -96,9 +104,7 @@ class ProgramSimulator final : public Simulator {
         const RunRecord record = std::move(records_.front());
         records_.pop_front();
         count(record);
-        // Shrinking leaves most of the time, since a finding that is not confirmed is lost.
-        const Context context =
-            context_until(effort.of_finding.later_by(-effort.of_finding.left() * 2 / 3));
+        const Context context = next_context();
         look_at(record, context);
         if (is_in_doubt_ && found_.empty()) look_with_new_processes(context);
         is_in_doubt_ = false;
@@ -432,7 +438,10 @@ class ProgramSimulator final : public Simulator {
 
   void look_at(const RunRecord& record, const Context& context) {
     look_at_violations(record, context);
-    if (record.recovery) look_at_recovery(record, context);
+    if (!record.recovery) return;
+    // A stuck run takes long to confirm, and the user can read its violation meanwhile.
+    if (!found_.empty() && record.recovery->has_failed()) return (void)(stuck_run_ = record);
+    look_at_recovery(record, context);
   }
 
   // The blamed line of the whole run is cheap, and mostly spares the shrinking.
@@ -510,7 +519,8 @@ class ProgramSimulator final : public Simulator {
   std::optional<Baseline> baseline_;
   Knowledge known_, shared_;  // The runs read the second, which lags behind.
   std::uint64_t next_update_ = 0;
-  std::deque<RunRecord> records_;  // These runs have ended, and are not counted yet.
+  std::deque<RunRecord> records_;       // These runs have ended, and are not counted yet.
+  std::optional<RunRecord> stuck_run_;  // It is counted, but its recovery is not examined yet.
   std::map<std::uint64_t, std::uint64_t> sightings_;  // It counts signatures and stuck states.
   std::vector<Cause> causes_;
   std::deque<Found> found_;   // The caller has not got these yet.
