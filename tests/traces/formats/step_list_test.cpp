@@ -23,6 +23,16 @@ TEST_CASE("step list: a long run keeps its cited steps and its end, and names wh
   CHECK(text.find("event 170.") == std::string::npos);
 }
 
+TEST_CASE("step list: a long run that goes on after its violation keeps the steps before that") {
+  Story story = story_with_steps(200);
+  story.moments[60].properties = {Standing::violated};
+  story.moments[190].shown = {"a statement"};
+  const std::string text = step_list(story, {});
+  for (const char* part : {"event 7.", "show --from 8 --to 30)", "event 31.", "event 60.",
+                           "show --from 61 --to 199)", "event 200."})
+    CHECK(text.find(part) != std::string::npos);
+}
+
 TEST_CASE("step list: a short run and a chosen range have every step") {
   CHECK(step_list(story_with_steps(100), {}).find("left out") == std::string::npos);
   RenderOptions range;

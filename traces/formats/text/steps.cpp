@@ -41,14 +41,15 @@ std::string fitting_label(const std::string& label, std::size_t columns) {
   return cut_to(text, columns);
 }
 
-// A long list would push the reason off the screen. So it keeps only its end, and the steps that
-// the reason cites. A reader who has chosen a range gets all of that range.
-bool is_left_out(const Story& story, const RenderOptions& options, std::size_t k) {
+// A long list would push the reason off the screen. So it keeps only the last steps before the
+// violation at `end`, and those that the reason cites. A reader who has chosen a range gets all.
+bool is_left_out(const Story& story, const RenderOptions& options, std::size_t k, std::size_t end) {
   constexpr std::size_t length_max = 100, end_length = 30;
-  if (story.length() <= length_max || options.from > 0 || options.to) return false;
+  if (story.length() <= length_max || options.from > 0 || options.to || k == story.length())
+    return false;
   const auto cites = [&](const Sentence& one) { return std::ranges::count(one.steps, k) > 0; };
   const std::optional<Site>& blamed = story.explanation.site;
-  return k + end_length <= story.length() && story.moments[k].shown.empty() &&
+  return (k > end || (k + end_length <= end && story.moments[k].shown.empty())) &&
          !(blamed && blamed->step == k) && std::ranges::none_of(story.explanation.proof, cites);
 }
 
@@ -92,6 +93,7 @@ std::string step_list(const Story& story, const RenderOptions& options) {
   for (const Lane& lane : story.lanes)
     indent = std::max(indent, name_column + columns_of(lane.name) + 2);
   const std::size_t room = std::max(options.columns, indent + 20) - indent;
+  const std::size_t end = decisive_moment(story).value_or(story.length());
   std::string text;
   const auto add = [&](TextLine line, const std::string& words, Ink ink) {
     line.put(indent, words, ink);
@@ -100,9 +102,9 @@ std::string step_list(const Story& story, const RenderOptions& options) {
   for (std::size_t k = options.first(story); k <= options.last(story); ++k) {
     const Moment& moment = story.moments[k];
     const bool is_idle = k == 0 || (moment.is_folded && k < options.last(story));
-    if (k > 0 && is_left_out(story, options, k)) {
+    if (k > 0 && is_left_out(story, options, k, end)) {
       const std::size_t first = k;
-      while (is_left_out(story, options, k + 1)) ++k;
+      while (is_left_out(story, options, k + 1, end)) ++k;
       add({},
           fmt::format("({} left out; show --from {} --to {})", steps_text(k + 1 - first), first, k),
           Ink::faint);
