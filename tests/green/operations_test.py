@@ -37,6 +37,7 @@ class Lease(unittest.TestCase):
         for seed in range(1, 6):
             expect(sweep("--seed", seed, by="operation" if seed % 2 else "signal"), 0)
 
+    @only_with_all
     def test_a_release_may_leave_the_last_second_of_the_lease(self):
         expect(sweep(shortens="true"), 0)
 

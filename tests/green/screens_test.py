@@ -4,7 +4,7 @@ import shutil
 import unittest
 
 from projects import NODES, ProjectCase
-from running import HERE, expect, last_screen, run, sets
+from running import HERE, expect, last_screen, only_with_all, run, sets
 
 SCRIPT = "10 | if redis.call('exists', KEYS[1]) == 1 then"
 
@@ -62,6 +62,7 @@ class Renewal(ProjectCase):
         expect(self.scrutineer("check", *self.program, "--servers", 2, *sets(max_delay=0)), 1,
                "31 > self.until = until")
 
+    @only_with_all
     def test_a_campaign_that_fails_for_ever_is_blamed_and_not_a_poll(self):
         self.change(", ex=LEASE_SECONDS", "")
         self.change("redis.call('expire', KEYS[1], ARGV[2])", "1")

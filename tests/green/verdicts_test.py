@@ -128,6 +128,7 @@ class FurtherCauses(unittest.TestCase):
         self.assertEqual(causes_of(*words), [first, "recovers/Peer.run/two-nodes-lead-for-ever"])
         self.assertEqual(causes_of(*words, *sets(breaks_ties="true")), [first])
 
+    @only_with_all
     def test_a_race_is_another_cause_than_a_plain_bug_at_its_line(self):
         words, plain = ("--go", CASES / "race", "--servers", 3), "election_safety/Node.ask"
         race = plain + "/after-a-race-inside-a-node"
