@@ -36,6 +36,63 @@ list(APPEND only_with_all go/hashicorp nodes/etcd nodes/pysyncobj green/mutants
 list(APPEND only_with_all green/debug green/terminal traces/formats/browser_slow go/loops go/reuse
   green/docker scripts/contributing)
 
+# The entries below take minutes, so only `test --all` runs them whole. The long tier has the entry
+# NAME/small instead, which runs the named classes and cases, or a script's cases with these words
+# in their titles. All of the long tier must fit into 35 minutes on two slow cores.
+macro(small name)
+  set(small_${name} ${ARGN})
+endmacro()
+small(clients/etcd Example.test_the_suite WholeClient)
+small(clients/kubernetes Cases.test_mistakes_have_two_leaders
+  Cases.test_both_stores_answer_as_the_real_server_has)
+small(clients/kubernetes_whole Pods)
+small(clients/operator Operator.test_a_deadline_near_the_lease_is_red)
+small(clients/postgres Example.test_the_suite)
+small(clients/postgres_drivers Newest.test_scripts_give_the_same_rows_and_errors)
+small(clients/raft Example RealLibraries)
+small(clients/redis Example.test_the_suite Current.test_a_real_server_gives_the_same_results)
+small(green/clients Register.test_a_hasty_write_is_lost_for_good
+  Slips.test_reductions_and_the_cover_agree_with_the_plain_search)
+small(green/confinement Python Go)
+small(green/connections Connections.test_a_search_tells_the_twins_apart)
+small(green/drafts Drafts.test_each_shape_holds_as_drafted_and_fails_with_a_bug)
+small(green/estimates DirectedRuns)
+small(green/faults Disks)
+small(green/gates Gates.test_an_incomplete_sweep_writes_no_gate)
+small(green/go_choices Races.test_each_race_needs_so_many_preemptions AgainstPlainGo)
+small(green/halves Python)
+small(green/keeping Keeping.test_only_a_fix_earns_green)
+small(green/operations Peers.test_correct_code_has_no_finding
+  Peers.test_a_finding_replays_until_the_code_is_mended)
+small(green/page Page.test_only_a_sweep_that_holds_is_green)
+small(green/python_drafts Drafts.test_each_shape_elects_a_leader_as_drafted)
+small(green/python_option Project.test_a_service_runs_unchanged_and_each_bug_is_found)
+small(green/recovery Recovery.test_a_sweep_finds_it_and_the_gate_keeps_it_mended)
+small(green/redis WholeClients.test_a_cut_off_leader_gives_up_as_with_a_real_server)
+small(green/screens Renewal.test_a_search_has_a_timeline_too
+  Blame.test_a_long_job_is_blamed_where_it_waits)
+small(green/simulation Warnings Findings.test_threads_change_nothing
+  Gates.test_weak_runs_are_not_green)
+small(green/sockets Sockets.test_a_finding_replays_and_has_only_its_faults_as_a_script)
+small(green/source Source.test_the_incident_is_short_and_has_one_place_in_all_reports)
+small(green/spins Go.test_a_simulation_finds_each_endless_loop
+  Go.test_a_simulation_accuses_no_other_loop)
+small(green/stops Stops.test_a_node_must_end_after_its_signal)
+small(green/times Typed)
+small(green/trial Trial)
+small(green/verdicts Lease.test_correct_code_passes_and_gets_margins Job)
+small(green/words Words.test_a_lease_has_events_and_seconds_but_its_trace_keeps_the_typed_names)
+small(green/work Jobs)
+small(java/build PlainFolder Mistakes)
+small(java/examples Incident.test_its_suite_passes Http)
+small(java/grpc Grpc.test_the_script_says_the_same_as_on_real_grpc)
+small(java/stores Small.test_a_latch_is_red_only_with_its_mistake)
+small(java/votes BesideASilentNode.test_own_threads_and_a_timer_keep_the_leader)
+small(scripts/go_packages_slow "preemption")
+small(scripts/leases_slow "unreduced search")
+small(scripts/shapes_slow "Symmetry changes")
+small(scripts/sweep_slow "A finding")
+
 # The thread sanitizer runs the engine, and all else that has threads: node programs, the cover, the
 # sweep and suites.
 set(with_threads "^explorer/|^scripts/(threads|cover)$")
@@ -51,4 +108,5 @@ string(JOIN "|" long_with_addresses explorer/sleep_sets
   "traces/explain/(history|prose|slice)" "model/(relative_terms|sleeping_model)")
 
 # The longest begin first, so that no processor is idle at the end.
-set(longest clients/kubernetes clients/operator scripts/sweep_slow docs/commands released/documents)
+set(longest clients/kubernetes clients/kubernetes/small clients/operator clients/operator/small
+  scripts/sweep_slow docs/commands released/documents)

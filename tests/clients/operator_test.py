@@ -47,6 +47,12 @@ class Operator(unittest.TestCase):
         PROJECT.take(PROJECT.example)
         expect(run("init", "go", FOLDER), 0, "leads after", "on with --leader-elect")
 
+    def test_a_deadline_near_the_lease_is_red(self):
+        bounds = {"max_pause": 0, "max_drift": 0, "max_delay": 0}
+        expect(simulate(30, **bounds), 2, "met no violation")
+        add_flag("--renew-deadline=14500ms")
+        expect(simulate(200, **bounds), 1, "single_leader")
+
     def test_the_draft_passes_its_gate_until_the_deadline_grows(self):
         gate = FOLDER / "suite.toml"
         done = sweep("--write-suite", gate)

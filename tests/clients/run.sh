@@ -1,7 +1,7 @@
 #!/bin/sh
 # Runs one file of tests/clients. It fetches the modules that the cases or the example pin.
 #
-#   run.sh PROGRAM CACHE NAME
+#   run.sh PROGRAM CACHE NAME [CASE...]
 set -eu
 
 here=$(CDPATH='' cd -- "$(dirname -- "$0")" && pwd)
@@ -51,4 +51,6 @@ PATH=$(dirname "$go"):$PATH
 (cd "$pinned" && go mod download)
 export SCRUTINEER="$1" XDG_CACHE_HOME="$2"
 export PYTHONPATH="$here/../green:$here/../nodes/sim:$here/../../adapters/python"
-exec "${PYTHON:-/usr/bin/python3}" -B "$here/$3_test.py"
+file=$here/$3_test.py
+shift 3
+exec "${PYTHON:-/usr/bin/python3}" -B "$file" "$@"

@@ -1,7 +1,7 @@
 #!/bin/sh
 # Runs one file of tests/green. The inputs are ordinary Go and Python, with and without a bug.
 #
-#   run.sh PROGRAM CACHE NAME
+#   run.sh PROGRAM CACHE NAME [CASE...]
 set -eu
 
 here=$(CDPATH='' cd -- "$(dirname -- "$0")" && pwd)
@@ -35,4 +35,6 @@ case $3 in
   *) need_python ;;
 esac
 export SCRUTINEER="$1" XDG_CACHE_HOME="$2" PYTHONPATH="$here/../../adapters/python"
-exec "${PYTHON:-/usr/bin/python3}" -B "$here/$3_test.py"
+file=$here/$3_test.py
+shift 3
+exec "${PYTHON:-/usr/bin/python3}" -B "$file" "$@"

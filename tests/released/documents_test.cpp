@@ -102,7 +102,9 @@ std::vector<ConsoleCommand> edits_in(const std::string& document) {
 class ReleasedReader {
  public:
   // `start`: how the commands begin that it runs.
-  explicit ReleasedReader(std::string start) : start_(std::move(start)) {}
+  // `step`: except at full size, it follows only one in so many documents.
+  explicit ReleasedReader(std::string start, std::size_t step = 1)
+      : start_(std::move(start)), documents_(step) {}
 
   // The tests in `tests/docs` run these.
   void leave_out_todays_manual() {
@@ -117,6 +119,7 @@ class ReleasedReader {
     for (const std::string& document : documents_in(copy.path(""))) {
       const std::vector<ReaderCommand> commands = reader_commands(copy.path(""), document, start_);
       count += commands.size();
+      if (commands.empty() || documents_.skips()) continue;
       const auto is_wanted = [&](const ReaderCommand& one) {
         const auto is_long = [&](std::size_t k) { return is_put_off(commands[k].text); };
         return !is_put_off(one.text) && (runs_all() || !one.is_slow) &&
@@ -155,6 +158,7 @@ class ReleasedReader {
   }
 
   std::string start_;
+  Sample documents_;
   TemporaryFolder cache_;  // one for all, so that a run of a suite is searched once
   CommandsSeen seen_;
   std::set<const Correction*> met_;
@@ -222,11 +226,10 @@ void build_examples(const ReleasedCopy& copy, const std::string& installed,
 
 TEST_CASE("released: the commands of the documents end as documented" *
           doctest::test_suite("unsanitized")) {
-  ReleasedReader reader("scrutineer ");
+  ReleasedReader reader("scrutineer ", 9);
   reader.leave_out_todays_manual();
   CHECK(follow_all_commits(reader, program_folder()) > 600);
-  const auto put_off = std::ranges::count_if(corrections, is_put_off, &Correction::command);
-  CHECK(reader.corrections_met() + static_cast<std::size_t>(put_off) == corrections.size());
+  if (runs_all()) CHECK(reader.corrections_met() == corrections.size());
 }
 
 TEST_CASE("released: the commands for several ranks end as documented" *
