@@ -46,7 +46,7 @@ is_whole() {
   for file in "share/man/man1/$2" share/bash-completion/completions/scrutineer \
     share/zsh/vendor-completions/_scrutineer share/fish/vendor_completions.d/scrutineer.fish \
     include/scrutineer/scrutineer.h include/scrutineer/traces/check.h \
-    share/doc/scrutineer/docs/tutorial.md share/doc/scrutineer/examples/nodes/wire/wire.go \
+    share/doc/scrutineer/docs/votes.md share/doc/scrutineer/examples/nodes/wire/wire.go \
     share/doc/scrutineer/adapters/js/wire.mjs; do
     [ -s "$1/$file" ] || fail "no $file in $1"
   done

@@ -19,7 +19,7 @@ def line_of(text):
 
 class Http(unittest.TestCase):
     def test_the_lines_of_the_manual_connect_a_class_with_an_http_client(self):
-        page = (ROOT / "docs/ordinary-java.md").read_text()
+        page = (ROOT / "docs/adapters.md").read_text()
         lines = page.split("### A transport without")[1].split("```")[1].removeprefix("java\n")
         self.assertIn(textwrap.indent(lines, "    "),
                       (HERE / "http/ScrutineerAdapter.java").read_text())

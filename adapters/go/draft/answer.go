@@ -59,7 +59,7 @@ func (r *request) answer(a *attempt, p *load.Project) {
 		try.Fail("%s has no struct or function %s; accepted: %sany struct or function of the project",
 			r.typedDir, a.name, accepted)
 	} else if chosen == nil {
-		try.Fail("%s %s; name one with --from. docs/ordinary-go.md shows an adapter to write by hand",
+		try.Fail("%s %s; name one with --from. docs/adapters.md shows an adapter to write by hand",
 			p.TypedDir, noElection)
 	}
 	a.first, a.Drafts = o.variants(chosen)
@@ -121,7 +121,7 @@ func (o *outline) variants(s *subject) (*drafter, []Variant) {
 	first, text, err := o.compiling(s, noDoubt)
 	if err != nil {
 		cause, _, _ := strings.Cut(err.Error(), "\n")
-		try.Fail("no draft for %s compiles (%s); docs/ordinary-go.md shows an adapter to write by hand",
+		try.Fail("no draft for %s compiles (%s); docs/adapters.md shows an adapter to write by hand",
 			o.TypedDir, cause)
 	}
 	all, isKnown, doubts := []Variant{variantOf(text)}, map[string]bool{text: true}, first.doubts

@@ -60,7 +60,7 @@ func (d *drafter) startRaftService() string {
 
 const raftMembers = `View: sim.RaftView,
 // To find stale reads and lost writes, let these two call your handlers for one key. Each
-// returns an error unless the service has answered; docs/hashicorp-raft.md has an example.
+// returns an error unless the service has answered; see docs/adapters.md.
 // Put: func(value string) error { ... },
 // Get: func() (string, error) { ... },
 `

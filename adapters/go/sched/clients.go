@@ -1,4 +1,4 @@
-// A client's operation is a write or a read of the register; see docs/clients.md. It runs in a
+// A client's operation is a write or a read of the register; see docs/adapters.md. It runs in a
 // goroutine of its own, and other goroutines may work for it.
 
 package sched

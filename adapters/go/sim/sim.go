@@ -1,5 +1,5 @@
 // Package sim has the functions for an adapter, the file that connects your election to Scrutineer.
-// docs/ordinary-go.md shows how to use them.
+// docs/adapters.md shows how to use them.
 //
 // Scrutineer rewrites the adapter's package to run on a simulated scheduler, clock and network.
 // Main then turns calls into messages, and the passing of time into events that a search can order.
@@ -46,17 +46,17 @@ type Node struct {
 	Disk func() any
 	// Write is a client's request to a leader. It runs in a goroutine of its own, and may wait.
 	Write func(value string)
-	// Put writes the register of docs/clients.md, and returns nil to acknowledge that. Any node may
+	// Put writes the register of docs/adapters.md, and returns nil to acknowledge that. Any node may
 	// get the call. It runs in a goroutine of its own, and may wait. Put and Get come as a pair.
 	Put func(value string) error
 	// Get reads the register in the same way. The empty register reads as "".
 	Get func() (string, error)
 	// Work names the functions that only a leader may run, as in []any{work, (*Service).send}.
-	// docs/view.md says how they are judged.
+	// docs/adapters.md says how they are judged.
 	Work []any
 	// Operations has the functions that an operator may call at any time, such as "stop" and
 	// "resign". Each is a func() error; "add" and "remove" are a func(node int) error. The error is
-	// optional. docs/operations.md says how they are judged.
+	// optional. docs/adapters.md says how they are judged.
 	Operations map[string]any
 }
 

@@ -1,7 +1,7 @@
 """Runs ordinary Python as a node program: its threads, tasks and clocks, and its calls to a store.
 
 Import this package before the code under test, because the import replaces `time`, `threading` and
-more. docs/ordinary-python.md is the manual, and docs/internals.md lists the layers. Read
+more. docs/adapters.md is the manual, and docs/internals.md lists the layers. Read
 server/server.py first, then server/node_party.py and sched/scheduler.py.
 """
 import gc

@@ -14,7 +14,7 @@ final class Text {
   private static final String FRAME =
       """
       %s/**
-       * Connects the election to Scrutineer, whose docs/ordinary-java.md explains Sim. Scrutineer
+       * Connects the election to Scrutineer, whose docs/adapters.md explains Sim. Scrutineer
        * compiles this file itself, so leave it out of your build.
        */
       final class ScrutineerAdapter {

@@ -32,7 +32,7 @@ import scrutineer.standin.Machine;
 import scrutineer.statics.LibraryStatics;
 import scrutineer.step.Ending;
 
-/** Has all that an adapter calls. docs/ordinary-java.md explains it. */
+/** Has all that an adapter calls. docs/adapters.md explains it. */
 public final class Sim {
   /** A view returns what properties see of a node, such as its role and term. It must not wait. */
   public interface View extends Callable<Map<String, Object>> {}
@@ -169,7 +169,7 @@ public final class Sim {
     Reflection.replace(type, method, body::run);
   }
 
-  /** Only a leader may run the methods of this name. docs/view.md says how they are judged. */
+  /** Only a leader may run the methods of this name. docs/adapters.md says how they are judged. */
   public static void work(Class<?> type, String method) {
     requireDeclaring("work");
     Reflection.markWork(type, method);

@@ -22,7 +22,10 @@ from ..standin.chance.tokens import Tokens
 
 
 def this_host() -> Host:
-    """Returns the names and addresses for the node that imports the adapter, or at first n1's."""
+    """Returns the host of the node that imports the adapter, or n1's before the first start.
+
+    Call it at the adapter's top level. Each node then imports your modules anew.
+    """
     ImportDraws.by_user = True  # Each node then imports the adapter anew.
     name, nodes = ((Scheduler.host.name, Scheduler.host.nodes) if Tokens.node else
                    ("n1", ["n1", "n2", "n3"]))

@@ -26,7 +26,7 @@ class Node:
     view: Callable[[], Json] | None = None  # Properties read what this returns.
     on_message: Callable[[str, Json], Any] | None = None  # This handles a peer's message.
     app: Any = None  # This WSGI or ASGI application is served on the node's address.
-    # A client writes or reads the register of docs/clients.md. Both fail by raising an exception.
+    # A client writes or reads the register of docs/adapters.md. Both fail by raising an exception.
     put: Callable[[str], Any] | None = None
     get: Callable[[], Any] | None = None  # This returns None for the empty register.
     work: Sequence[Callable[..., Any]] = ()  # Only a leader may run these functions.

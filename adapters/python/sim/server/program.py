@@ -70,6 +70,9 @@ def main(name: str, start: Callable[[Host], Node], *, store: Store | None = None
          short_connections: bool = False, one_import: bool = False) -> NoReturn:
     """Serves an election through `store`, or among peers if there is none.
 
+    `tick`, such as "500ms", is the unit in which a search with a store lets time pass. `sentence`,
+    `usual`, `assumes` and `hides` go into the answer to `hello` of docs/wire.md.
+
     `start` makes a node, and runs again after each crash. `settings` has the default of each
     setting of your own, or its description as in wire.Program. `leave_out` names attributes and
     variables that the state omits. With `round_up`, a wait that ends between two ticks lasts until
