@@ -371,7 +371,7 @@ function(forward_header name header)
   endif()
 endfunction()
 forward_header(scrutineer.h cli/scrutineer.h)
-# docs/cpp-api.md offers these too.
+# Programs written for earlier releases include these.
 forward_header(cli/own_protocol.h cli/scrutineer.h)
 forward_header(model/transition_system.h model/transition_system.h)
 forward_header(properties/property.h properties/property.h)

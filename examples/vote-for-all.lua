@@ -1,4 +1,4 @@
--- A Raft whose servers forget whom they have voted for: docs/raft.md has the code.
+-- A Raft whose servers forget whom they have voted for, so a term gets two leaders.
 
 protocol("vote-for-all", "at most one server is elected in each term")
 

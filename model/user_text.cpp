@@ -43,10 +43,10 @@ std::pair<std::size_t, std::size_t> distance_to(std::string_view name, std::stri
 // Words of elections that are no setting, property or option, and where their subject is.
 std::string_view hint_at_subject(std::string_view given) {
   constexpr std::string_view of_progress =
-      ", but 'possible' and 'settle --fairness' ask about liveness (see docs/progress.md)";
+      ", but 'possible' and 'settle --fairness' ask about liveness (see docs/models.md)";
   constexpr std::string_view of_members =
-      ", but 'init raft-members' writes a Raft whose members change (see docs/case-studies.md)";
-  constexpr std::string_view absent = ", which is not modelled (see docs/raft.md)";
+      ", but 'init raft-members' writes a Raft whose members change (see docs/models.md)";
+  constexpr std::string_view absent = ", which is not modelled (see docs/models.md)";
   constexpr std::array<std::pair<std::string_view, std::string_view>, 9> hints = {
       {{"liveness", of_progress},
        {"fairness", of_progress},

@@ -207,10 +207,9 @@ example_exits 0 check
 example_said '^HOLDS: one_leader; witnessed: some_leader$'
 example_exits 1 check ring-without-pass-on-greater-only --servers 2
 sed -n '/^one_leader is violated/,/^There /p' "$output" >"$scratch/trace"
-sed -n '/^one_leader is violated/,/^There /p' "$source_dir/docs/cpp-api.md" \
-  >"$scratch/shown"
-cmp -s "$scratch/trace" "$scratch/shown" || fail "the document shows another counterexample"
-checked "ring: holds, and without its guard it does not, as the document shows"
+cmp -s "$scratch/trace" "$source_dir/examples/ring/counterexample.txt" ||
+  fail "counterexample.txt shows another counterexample"
+checked "ring: holds, and without its guard it does not, as counterexample.txt shows"
 
 try_services ring-without-pass-on-greater-only \
   '{ one_leader = "violated" }' servers

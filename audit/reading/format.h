@@ -1,6 +1,6 @@
 // How a product says what happens in its elections: a list of lines, each with a regular expression
 // and the fact that it tells. A list is a TOML file; `formats/` has those of the program, and
-// `docs/audit.md` says how to write one.
+// `formats/scrutineer.toml` says how to write one.
 //
 // The expressions are those of RE2, whose time is linear in the line: no file can hang the program.
 #pragma once

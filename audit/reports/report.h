@@ -34,7 +34,7 @@ struct AuditView {
 /// A lane for each node, a row for each moment; what changes nothing is folded.
 [[nodiscard]] std::string timeline_text(const Audit& audit, const AuditView& view);
 
-/// For programs: docs/audit.md names the members.
+/// For programs: docs/json.md describes the format.
 [[nodiscard]] std::string audit_json(const Audit& audit);
 
 /// The timeline as an HTML page.

@@ -5,7 +5,15 @@
 // step. So a set of states that covers the initial state, and every successor of its members,
 // covers every reachable state. If its cores keep a property, then all runs do.
 //
-// `search.h` finds a cover, and `judge.h` confirms it. `docs/soundness.md` has the argument.
+// A model in which no message is lost and each may arrive again has every real run. Each other
+// network only takes messages away, or restricts their order. So does a partition, unless a rule or
+// a property can detect it; then the model keeps the partitions, and delays the messages of a
+// failed link. A message to a service is still delivered only once. No property may read messages.
+//
+// `search.h` finds a cover, and `judge.h` confirms it without reductions. With symmetry a member
+// also stands for its renamings. The judge then tests that renamings compose, that each step has
+// the renamed outcome, and that each property holds under every renaming. It does not test the
+// claims about networks above, so the tests compare covers of random protocols with a plain search.
 #pragma once
 
 #include <array>

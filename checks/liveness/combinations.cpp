@@ -1,3 +1,20 @@
+// A proof that every reachable state has a path to the goal, without a search for those states.
+//
+// It needs relative terms, complete tables and no service. No node may detect a failed link, each
+// local state must have one term, and a node that is down must be able to restart in its term.
+//
+// 1. Take any reachable state. Links may heal, servers may restart, and no message has to arrive.
+//    With the terms lowered, what remains is one local state per running node: a *combination*.
+//    If every combination has a path to the goal, every reachable state has one.
+// 2. Take a path from one combination, and replace one node's local state. Suppose that the node
+//    can take the same steps, still sends each message that it first sent on the path, and ends the
+//    same in all that the goal reads. Handlers read only their node and a message, so the other
+//    nodes notice nothing, and the path still reaches the goal. This holds for all nodes at once.
+// 3. So one path decides a whole *case*: a set of local states for each node, in every combination.
+//    The other combinations split into at most one case per node, until none remain.
+//
+// The proof stores no states, so the limits on states and memory do not apply. The ordinary search
+// takes over if a combination has no near path, or if there are too many cases.
 #include "checks/liveness/futures.h"
 
 #include <algorithm>

@@ -226,7 +226,7 @@ kit::Reductions reductions_for(const Asked& asked, const Settings& settings,
   return found;
 }
 
-// `docs/soundness.md` has the reason for each line.
+// The top of `futures.h` has the reason for each line.
 ReductionPlan plan_liveness(const Settings& settings, const LivenessQuestion& question,
                             const ReductionNames& names) {
   ReductionPlan plan;

@@ -1,4 +1,16 @@
 // What the two questions about the future of a cluster share (`possible.cpp`, `settle.cpp`).
+//
+// Which reductions stay sound:
+//
+// - Dead parts and facts keep what can be reached and in how many steps, so they keep traps. A
+//   message does not count as dead if it is harmless only because of `max_term`.
+// - A fair loop need not deliver a message that has no effect. A message that facts has dropped can
+//   arrive whenever the kept one does. But fairness stops tracking a message once its term is old,
+//   so the kept one must be no younger. It must also have the same sender, because `quiet` asks who
+//   sent it. With `fast`, timers wait even for harmless messages, so none is dropped.
+// - Symmetry keeps steps, apart from names. But a loop of representatives can swap two servers, and
+//   fairness applies to each server. So it ends with the failures, except in `renamer.h`.
+// - Sleep sets find all states, but not all steps between them, so they are off.
 #pragma once
 
 #include <chrono>

@@ -4,6 +4,12 @@
 // marked row, its result is exact. Otherwise the results of the rows that it met become known, a
 // search by novelty goes on from the states in which it met them, and the next round begins.
 //
+// The reductions stay sound. Think of a protocol in which each marked row leads to an error state
+// of its own. The tables describe it exactly, and it has the real runs up to their first marked
+// row. A delivery with a marked row does something, so its message is not dead. No two marked rows
+// have the same effect, so facts drop neither. Symmetry maps marked rows to marked rows. So if the
+// reduced search meets no marked row within k steps, no run of k steps does.
+//
 // A round ends with a whole level, and every budget is a count. So the known values depend on the
 // protocol and the check alone, and not on threads, ranks or the clock.
 //

@@ -11,7 +11,7 @@
 // state s: a state and its representative are alike step by step (R7 of
 // `model/transition_system.h`), so the classes ahead of s are those ahead of its representative, as
 // far away; and these are among the representatives that a search from the initial state visits,
-// for which `docs/soundness.md` has the proofs.
+// for which `docs/soundness.md` lists the proofs.
 //
 // Rejected: one backward pass over the whole state space, which may be far larger than what lies
 // between a trace and its violation.

@@ -1,5 +1,5 @@
 // What can follow from every reachable state: the answers to questions about progress.
-// `docs/progress.md` explains them at length.
+// `docs/models.md#liveness` explains them.
 //
 // *Always possible* (CTL: AG EF goal). A *trap* is a state from which the goal can no longer be
 // reached by calm steps: messages are delivered, timers fire, servers restart, links heal, and

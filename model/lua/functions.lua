@@ -96,6 +96,7 @@ function by_node(kind) end
 
 ---Up to `most` elements of a kind; it begins empty. `#list` and `list[k]` ask a list, `list + element`
 ---makes a longer one, `list:first(k)` and `list:after(k)` make a part of it.
+---`list:with(k, element)` replaces an element, and `list:without(k)` removes one.
 ---@param kind any
 ---@param most integer at most 255
 function list_of(kind, most) end
@@ -203,7 +204,7 @@ function refuse(sentence) end
 
 ---What can follow from every state, asked of a reachable property: question("leader_possible",
 ---"a leader can always come about", "always possible: leader"). A check asks it by its name; what else
----`asks` can be is in docs/progress.md.
+---`asks` can be is in docs/models.md#other-goals.
 ---@param name string
 ---@param sentence string
 ---@param asks string

@@ -103,8 +103,7 @@ std::vector<Entry> make_variants() {
 }
 
 // -------------------------------------------------------------------------------------------------
-// Bugs of real programs that an election alone does not have. docs/case-studies.md tells each
-// story.
+// Bugs of real programs that an election alone does not have.
 
 Settings with(bool Settings::* part, bool Guards::* guard, int max_term = 2) {
   Settings settings;

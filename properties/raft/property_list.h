@@ -105,7 +105,7 @@ void require_available(const PropertyChoice& choice, const Settings& settings);
 
 // -------------------------------------------------------------------------------------------------
 // What engineers ask about the progress of Raft's elections, by the names that they have for it.
-// `docs/progress.md` has each as a formula.
+// `docs/models.md#liveness` explains them.
 
 /// Of links that fail one by one; elsewhere it would ask nothing new.
 inline constexpr std::string_view despite_partial_partition = "leader_despite_partial_partition";

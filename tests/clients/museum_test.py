@@ -1,6 +1,18 @@
 """Published releases before and after a fix. Each library has one adapter, in museum/.
 
 The release with the fix must pass a sweep, and the release before it must fail that sweep's gate.
+Each test is named after the commit of its fix. The earlier releases have these bugs:
+
+client-go 710705cfe: the store refuses the release, so the Lease stays.
+client-go d04c2ced1, 500bfe00c: a stop during a read, or a write, leaves the Lease behind.
+client-go f9eba8e8c: a stop hangs while the store is silent.
+controller-runtime d0c20b43: a follower that stops begins the leader's work.
+controller-runtime 5bf58741: one call without an answer deposes the leader.
+redsync a3a2370: it extends a lock that has run out, so two nodes lead for ever.
+redsync 33cc69e: a node that waits for the lock stops late.
+redsync 879d3ae: one failed renewal frees the lock while the node still leads.
+hashicorp/raft 656e6c0: a node without a vote stands for election.
+Python's kubernetes c0b60e080: an exception ends the leader's work, and it keeps the Lease.
 """
 import functools
 import pathlib

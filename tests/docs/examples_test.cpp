@@ -80,7 +80,7 @@ TEST_CASE("docs: the command of the workflow for GitHub Actions passes on a good
 }
 
 TEST_CASE("docs: the counterexample that a page explains is what the program prints") {
-  const std::string page = read_file((root / "docs" / "model-tutorial.md").string());
+  const std::string page = read_file((root / "docs" / "traces.md").string());
   const std::size_t fence = page.find("```text\n");
   REQUIRE(fence != std::string::npos);
   const std::size_t begin = fence + 8;

@@ -1,6 +1,13 @@
 """Published releases before and after a fix. Each library has one service and adapter, in museum/.
 
 The release with the fix must pass a sweep, and the release before it must fail that sweep's gate.
+Each test is named after the commit of its fix. The earlier releases have these bugs:
+
+Curator 1027c2cd (CURATOR-696): a LeaderLatch takes the znode of its lost session for its own.
+fabric8 094ff8c999: a node that finds its name in the Lease leads before a renewal has succeeded.
+Kubernetes' client 05765fc7b: close does not always free the Lease.
+Spring Integration 09aeaac4da (INT-4396): a node never stands again after a failed call.
+Spring Integration 15fc23c2fa (INT-4447): if a renewal and the unlock fail, the node leads for ever.
 """
 import functools
 import os

@@ -5,6 +5,9 @@
 // because that call need never return. So the server answers as if the reply had been lost. It does
 // the same for a call that fails or expires, and for a handler that waits for its first lock.
 //
+// A deadline or a cancelled context would force the open call to end. So with the clock `jump` only
+// a separate step ends it, and with the clock `exact` a call with such a context is never undone.
+//
 // This keeps every violation of safety, though one may now need the preemption by which a single
 // call fails. It does not preserve liveness, so a question about progress switches it off.
 

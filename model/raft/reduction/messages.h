@@ -48,8 +48,9 @@ namespace scrutineer::raft {
 // A probe is dead if its sender is in the last term, or if replies do nothing. If denials count as
 // votes, it is dead only when its sender will not run again.
 //
-// All rules need terms that never fall. `Premises` and "Assumptions" in `docs/soundness.md` define
-// the other conditions, such as "votes are firm".
+// All rules need terms that never fall. `Premises` defines the other conditions, such as "votes are
+// firm". The proofs also need one quorum for all servers, and no queues, in which even a message
+// without effect keeps later ones waiting.
 //
 // Rejected: finding dead messages by enumerating what a receiver may become (a table a message,
 // thousands of times slower to build, and it does not see that a candidacy is hopeless).

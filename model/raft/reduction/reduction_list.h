@@ -2,6 +2,8 @@
 //
 // A reduction is chosen by name; it may need another one; and it switches itself off, with a
 // reason, where the guards make it unsound or where a property reads what it hides.
+//
+// Rejected: partial-order reduction, which lengthens counterexamples.
 #pragma once
 
 #include <cstdint>
@@ -36,7 +38,7 @@ struct PropertyNeeds {
 //
 // Each premise is a sentence about every reachable behaviour of the configuration. A guard that is
 // switched off makes one of them false, and with it the rules that rest on it. No reduction looks
-// at a guard itself: the derivation is here, in one place (`docs/soundness.md` lists the guards).
+// at a guard itself: the derivation is here, in one place.
 
 struct Premises {
   explicit Premises(const Settings& settings);

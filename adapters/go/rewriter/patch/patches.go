@@ -1,5 +1,10 @@
 // Package patch changes the source text of a store's client library, so that the library talks to
 // the simulated store and compiles quickly. It runs before type checking, and works on syntax only.
+//
+// A patch is a file in clients/ that is added to a package of the library. Its entry in
+// client_NAME.go lists the functions that it replaces, and each original stays callable as
+// real_NAME. The build fails if a listed function is missing, or if an unlisted one collides. An
+// edit changes a few words inside a long function, and fails the build if it has no match.
 package patch
 
 import (
@@ -205,15 +210,13 @@ func (p Patch) isRequiredBy(library Package) bool {
 }
 
 func (p Patch) fail(library Package, cause string) {
-	page := "leases"
+	page := "docs/stores.md#clients"
 	if strings.HasPrefix(library.ImportPath, RaftPath) {
-		page = "hashicorp-raft"
-	} else if strings.HasPrefix(p.File, "postgres/") {
-		page = "postgres"
+		page = "docs/adapters.md#hashicorpraft"
 	} else if strings.HasPrefix(p.File, "grpc/") {
-		page = "go-support"
+		page = "docs/supported.md#go"
 	}
-	try.Fail("Scrutineer's %s does not fit %s: %s; docs/%s.md lists the tested versions",
+	try.Fail("Scrutineer's %s does not fit %s: %s; %s lists the tested versions",
 		strings.TrimSpace("patch "+p.File),
 		strings.TrimSpace(library.ImportPath+" "+library.Module.release()), cause, page)
 }

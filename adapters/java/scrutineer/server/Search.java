@@ -25,8 +25,8 @@ import scrutineer.step.Trail;
  * Answers the requests of a search, from one hello to the next. Threads cannot be copied, so the
  * node returns to an earlier state by a new start and a replay of its history.
  *
- * <p>A reply that only closes its call is undone, and counts as lost. docs/soundness.md says why
- * that hides no violation of safety.
+ * <p>A reply that only closes its call is undone, and counts as lost. That hides no violation of
+ * safety, as adapters/go/server/undo.go explains.
  */
 final class Search {
   /** The hash covers this request and all before it. */
