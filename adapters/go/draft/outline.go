@@ -79,15 +79,23 @@ func fieldsIn(t types.Type) (all []*types.Var) {
 	return all
 }
 
-func methodsIn(t types.Type) (all []*types.Func) {
+// A server's struct may have a thousand methods, and go/types would sort them at each call.
+var methodSets = map[types.Type][]*types.Func{}
+
+func methodsIn(t types.Type) []*types.Func {
+	receiver := t
 	if !types.IsInterface(t) {
-		t = types.NewPointer(query.Pointee(t))
+		receiver = types.NewPointer(query.Pointee(t))
 	}
-	methods := types.NewMethodSet(t)
-	for i := 0; i < methods.Len(); i++ {
-		all = append(all, methods.At(i).Obj().(*types.Func))
+	all, isKnown := methodSets[t]
+	if !isKnown {
+		methods := types.NewMethodSet(receiver)
+		for i := 0; i < methods.Len(); i++ {
+			all = append(all, methods.At(i).Obj().(*types.Func))
+		}
+		methodSets[t] = all
 	}
-	return all
+	return all[:len(all):len(all)] // A caller may append to it.
 }
 
 func hasMethod(t types.Type, pattern string) bool {
@@ -129,6 +137,7 @@ type outline struct {
 	behind  map[*types.Named]reach
 	makers  map[*types.Named][]*types.Func
 	hasLoop map[types.Object]bool
+	nodes   map[any]any // A nil *N maps to the []N of eachNode.
 }
 
 func newOutline(p *load.Project, project *survey.Project, store string) *outline {
@@ -138,7 +147,7 @@ func newOutline(p *load.Project, project *survey.Project, store string) *outline
 		leaseCalls: map[types.Object]*types.Named{}, reaches: map[*types.Func]reach{},
 		behind: map[*types.Named]reach{}, makers: map[*types.Named][]*types.Func{},
 		hasLoop: map[types.Object]bool{}, isSelected: map[types.Object]bool{},
-		mayBeNil: map[string]bool{}}
+		mayBeNil: map[string]bool{}, nodes: map[any]any{}}
 	o.ofOthers = firstOf(patch.Clients, func(c *patch.Client) bool {
 		return strings.EqualFold(c.Name, store)
 	})
@@ -189,13 +198,22 @@ func eachBelow[N ast.Node](top ast.Node, see func(N)) {
 	})
 }
 
+// eachNode walks the user's code only once for each kind of node.
 func eachNode[N ast.Node](o *outline, see func(N)) {
-	for _, one := range o.Packages {
-		for _, parsed := range one.Files {
-			if o.isSource[one.Types] {
-				eachBelow(parsed, see)
+	kind := (*N)(nil)
+	if o.nodes[kind] == nil {
+		var all []N
+		for _, one := range o.Packages {
+			for _, parsed := range one.Files {
+				if o.isSource[one.Types] {
+					eachBelow(parsed, func(n N) { all = append(all, n) })
+				}
 			}
 		}
+		o.nodes[kind] = all
+	}
+	for _, one := range o.nodes[kind].([]N) {
+		see(one)
 	}
 }
 

@@ -90,7 +90,7 @@ func (o *outline) integerOf(e ast.Expr) (number int64) {
 func (d *drafter) timesIn(code reach) (lengths, divisors []time.Duration) {
 	see := func(n ast.Node) bool {
 		e, _ := n.(ast.Expr)
-		if isDuration(d.Info.Types[e].Type) && d.Info.Types[e].Value != nil {
+		if typed := d.Info.Types[e]; typed.Value != nil && isDuration(typed.Type) {
 			lengths = append(lengths, time.Duration(d.integerOf(e)))
 			return false
 		} else if b, ok := e.(*ast.BinaryExpr); ok && isDuration(d.Info.TypeOf(b.X)) {

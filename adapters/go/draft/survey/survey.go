@@ -52,7 +52,8 @@ type Project struct {
 	top, module string // The folder top has the module with this path, if there is one.
 	folders     []*Folder
 	files       map[*token.File]*file
-	names       []string // These are the paths of all files.
+	names       []string         // These are the paths of all files.
+	fields      map[field]*Value // Each variant of a draft asks Field the same questions.
 	uses
 }
 
@@ -76,7 +77,7 @@ func moduleOf(dir string) string {
 // Read skips the files that it cannot read or parse. The build reports those that matter.
 func Read(dir string) *Project {
 	p := &Project{Fset: token.NewFileSet(), files: map[*token.File]*file{}, uses: newUses(),
-		Dir: try.Must(filepath.EvalSymlinks(try.Must(filepath.Abs(dir))))}
+		fields: map[field]*Value{}, Dir: try.Must(filepath.EvalSymlinks(try.Must(filepath.Abs(dir))))}
 	p.top = moduleOf(p.Dir)
 	goMod, _ := os.ReadFile(filepath.Join(p.top, "go.mod"))
 	if match := moduleLine.FindSubmatch(goMod); match != nil {

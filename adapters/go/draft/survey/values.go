@@ -47,6 +47,10 @@ func (p *Project) Argument(f types.Object, index int) *Value {
 
 // Field returns what the project puts into a field of a struct, or nil.
 func (p *Project) Field(owner types.Object, name string) *Value {
+	key := field{owner, name}
+	if known, isKnown := p.fields[key]; isKnown {
+		return known
+	}
 	var literals, others []ast.Expr
 	for _, a := range p.assignments[name] {
 		if f := p.fileOf(a.value); f.means(a.owner, owner.Pkg().Name(), owner.Name()) {
@@ -55,7 +59,13 @@ func (p *Project) Field(owner types.Object, name string) *Value {
 			others = append(others, a.value)
 		}
 	}
-	return p.tracer().likeliest(append(literals, others...), depthMax)
+	p.fields[key] = p.tracer().likeliest(append(literals, others...), depthMax)
+	return p.fields[key]
+}
+
+type field struct {
+	owner types.Object
+	name  string
 }
 
 // A tracer looks at each expression once.
