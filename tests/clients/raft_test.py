@@ -85,6 +85,39 @@ class Example(unittest.TestCase):
                 expect(simulate(100, "--property", "linearizable"), 1, "still read")
 
 
+class Library(unittest.TestCase):
+    DECOY = """package %s
+
+type Status struct {
+\tTerm     int
+\tVotedFor string
+\tIsLeader bool
+}
+
+func NewStatus() *Status { return &Status{} }
+
+func (s *Status) Run() {
+\tfor !s.IsLeader {
+\t\ts.Term++
+\t}
+}
+"""
+
+    def test_a_package_without_main_gets_a_draft(self):
+        PROJECT.take(PROJECT.example)
+        for package in "store", "status":
+            (PROJECT.folder / package).mkdir()
+            (PROJECT.folder / package / "status.go").write_text(self.DECOY % package)
+        for file in PROJECT.folder.glob("*.go"):
+            if file.name in ("service.go", "table.go"):
+                text = file.read_text().replace("package main", "package store")
+                (PROJECT.folder / "store" / file.name).write_text(text)
+            file.unlink()
+        expect(run("init", "go", PROJECT.folder), 0, "store.Service", "a service on hashicorp/raft",
+               "leads after")
+        self.assertIn("sim.RaftView", (PROJECT.folder / "store/scrutineer.go").read_text())
+
+
 class Mistakes(unittest.TestCase):
     @only_with_all
     def test_a_blocked_channel_of_notices_hangs_its_node(self):

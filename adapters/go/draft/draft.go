@@ -238,7 +238,7 @@ func (d *drafter) include(x types.Object) {
 
 // start drafts the start of a node, and returns the members of its sim.Node.
 func (d *drafter) start() string {
-	if d.usesRaft {
+	if d.usesRaft && d.isFunction() {
 		return d.startRaftService()
 	}
 	d.chooseFirstID()

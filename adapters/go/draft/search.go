@@ -132,8 +132,11 @@ func (r *request) plans(name string) (all []plan) {
 	if folder, rest := r.project.Find(name); name != "" && folder != nil {
 		return []plan{{dir: folder.Dir, name: rest}}
 	}
-	folders := append(r.project.ProgramsThatCall(patch.RaftPath, "NewRaft"), r.project.Elections()...)
-	if folders == nil || hasAdapter(r.typedDir) {
+	folders := r.project.ProgramsThatCall(patch.RaftPath, "NewRaft")
+	if folders == nil {
+		folders = r.project.PackagesThatCall(patch.RaftPath, "NewRaft")
+	}
+	if folders = append(folders, r.project.Elections()...); folders == nil || hasAdapter(r.typedDir) {
 		return []plan{{dir: r.project.Dir, name: name}}
 	}
 	for k, one := range folders {

@@ -28,7 +28,7 @@ type subject struct {
 	shares bool          // or through any store that they share.
 	score  int
 
-	usesRaft bool // The subject is a program on hashicorp/raft.
+	usesRaft bool // The subject is a program or a struct that makes a raft.Raft.
 }
 
 var noNode = types.NewNamed(types.NewTypeName(0, nil, "none", nil), types.NewStruct(nil, nil), nil)
@@ -78,10 +78,11 @@ func (o *outline) hasPeers(t *types.Named) bool {
 func (o *outline) structSubject(t *types.Named) *subject {
 	methods, makers := o.methodsNamed(t, ".*"), o.constructors(t)
 	s := &subject{object: t.Obj(), node: t, code: o.reachOf(append(methods, makers...)...)}
-	if !o.hasPeers(t) {
+	if s.usesRaft = s.code.calls(makingRaft); !s.usesRaft && !o.hasPeers(t) {
 		s.client, s.shares = o.storeOf(s.code)
 	}
-	signs := o.signsOfNode(t) + pointsIf(s.shares, 2) +
+	// With hashicorp/raft, the library has the term and the role.
+	signs := o.signsOfNode(t) + pointsIf(s.shares, 2) + pointsIf(s.usesRaft, 20) +
 		pointsIf(o.methodsNamed(t, electionNames) != nil || matches(electionNames, typeNameOf(t)), 1)
 	if !s.shares && signs == 3 && !s.code.has(func(x types.Object) bool {
 		return matches(electionNames+"|"+leadsNames+"|"+leaderNames+"|.*(vote|peer).*", x.Name())

@@ -138,7 +138,7 @@ func (p *Project) ProgramsThatCall(library, function string) (all []*Folder) {
 			p.addImports(program, imported)
 		}
 		for one := range imported {
-			calls = calls || one.imports[library] && one.calls[function]
+			calls = calls || one.callsInto(library, function)
 		}
 		if calls {
 			all = append(all, program)
@@ -152,6 +152,20 @@ func (p *Project) ProgramsThatCall(library, function string) (all []*Folder) {
 	}
 	sort.SliceStable(all, func(i, j int) bool { return rank(all[i]) < rank(all[j]) })
 	return all
+}
+
+// PackagesThatCall returns the packages of production that call this function of a library.
+func (p *Project) PackagesThatCall(library, function string) (all []*Folder) {
+	for _, one := range p.ranked() {
+		if one.purpose == Production && one.callsInto(library, function) {
+			all = append(all, one)
+		}
+	}
+	return all
+}
+
+func (f *Folder) callsInto(library, function string) bool {
+	return f.imports[library] && f.calls[function]
 }
 
 // SourceOf returns the text of a program, and of the project's packages that it needs.
