@@ -39,7 +39,7 @@ constexpr CommandHelp program_help = {
   {0} help check    the options of a command)",
     .ending = R"(
 The manual is the folder docs/, in Scrutineer's source or installed in PREFIX/share/doc/scrutineer.
-Begin with docs/tutorial.md. If a check is refused or does not end, see docs/troubleshooting.md.
+Begin with docs/votes.md. If a check is refused or does not end, see docs/verdicts.md.
 
 Exit status:
   0 holds   1 violated   2 incomplete (a limit)   3 expectation not met
