@@ -21,7 +21,7 @@ using SharedCoverage = std::shared_ptr<const Coverage>;
 /// columns. Empty for null. If the coverage is that of only some searches, `searches` names them.
 [[nodiscard]] std::string coverage_text(const SharedCoverage& coverage, std::size_t indent,
                                         std::size_t shown_max = 5, std::string_view searches = "");
-/// `docs/json.md` has the members.
+/// `docs/schemas/common.json` has the members.
 [[nodiscard]] nlohmann::ordered_json coverage_json(const Coverage& coverage);
 /// A profile for `go tool cover` if all the code is Go; else LCOV.
 [[nodiscard]] std::string coverage_file(const Coverage& coverage);

@@ -1,4 +1,4 @@
-// The outcome of a check as JSON; `docs/json.md` describes it.
+// The outcome of a check as JSON; `docs/schemas/result.json` describes it.
 #pragma once
 
 #include <string>

@@ -17,7 +17,7 @@ namespace scrutineer {
 [[nodiscard]] std::string assumptions_text(const simulation::Tally& tally);
 /// Returns "1,200 runs, 9,000 elections, 31,000 faults, 2.1 h of simulated time".
 [[nodiscard]] std::string effort_text(const simulation::Tally& tally);
-/// `docs/json.md` describes the members.
+/// `docs/schemas/common.json` describes the members.
 [[nodiscard]] nlohmann::ordered_json tally_json(const simulation::Tally& tally);
 
 /// Returns the last lines of the command `simulate`. With `is_answer`, a clean sample is enough.

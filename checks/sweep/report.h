@@ -42,7 +42,7 @@ struct Invocation {
 [[nodiscard]] std::string verdict_text(const SweepResult& result);
 /// Returns the code that has run in any proof or simulation; null if the target reports none.
 [[nodiscard]] SharedCoverage coverage_of(const SweepResult& result, bool counts_simulation = true);
-/// `docs/json.md` describes the members.
+/// `docs/schemas/sweep.json` describes the members.
 [[nodiscard]] std::string json_text(const SweepResult& result, const Invocation& invocation);
 
 }  // namespace scrutineer::sweep

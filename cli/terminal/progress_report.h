@@ -58,7 +58,7 @@ class ProgressLine {
 
 enum class ProgressForm { none, text, json };
 
-/// One JSON object on one line, without a newline; `docs/json.md` describes it.
+/// One JSON object on one line, without a newline; `docs/schemas/progress.json` describes it.
 [[nodiscard]] std::string progress_json(const Progress& progress, const Outlook& outlook);
 [[nodiscard]] std::string checkpoint_json(const CheckpointNote& note);
 

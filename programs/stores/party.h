@@ -1,5 +1,7 @@
 // Answers the wire's requests to the store, for a program that lets Scrutineer play it. So the
-// runtime of a language only needs the client's side (`docs/wire.md`).
+// runtime of a language only needs the client's side. Its answer to hello has `service`, `tick`,
+// `events`, and an object with the store's name. Each member of that object may be missing, and its
+// `epoch` is the Unix time at which a run begins.
 #pragma once
 
 #include <map>

@@ -1,4 +1,5 @@
 // Writes requests and validates answers in version 1 of the wire protocol (`docs/wire.md`).
+// The files `docs/schemas/wire-*.json` describe each member.
 //
 // Any JSON that the program chooses freely, such as a message body, a disk or a member of its view,
 // is interned as a kit::Datum. A *datum* in this layer is the number of the interned value. Two

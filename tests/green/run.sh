@@ -25,6 +25,7 @@ case $3 in
   python_verdicts) need_python kubernetes ;;
   network) need_python requests httpx aiohttp flask fastapi uvicorn ;;
   keeping) need_python pytest ;;
+  schemas) need_python jsonschema ;;
   confinement)
     need_tools cc setpriv && need_python sqlalchemy psycopg2
     "$here/../../adapters/java/run" jdk >/dev/null || need_tools "JDK 25"

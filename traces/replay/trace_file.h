@@ -1,5 +1,5 @@
 // A trace as a file: written by `check --trace` and `show --format json`, read back by `replay`.
-// `docs/json.md` describes it.
+// `docs/schemas/trace.json` describes it.
 //
 // The digest: most changes to a trace make a step illegal, but not all (a bound that is raised, a
 // description, a step that changes nothing and is left out). So the file carries a UUID of version

@@ -1,7 +1,7 @@
 // What a trace file says about a node of ordinary code after each step: which of the user's fields
 // have changed, and where its threads wait.
 //
-// These are the members `fields` and `waits` of an exchange (docs/json.md). The trace of a
+// These are the members `fields` and `waits` of an exchange in a trace file. The trace of a
 // simulated run has neither, nor does that of an older release.
 #pragma once
 

@@ -161,7 +161,7 @@ struct Story {
   std::vector<kit::LinkSet> failing_shapes;  // Each of these sets of links breaks the property.
   /// The nearest run that keeps the property (see Contrast), told the same way; at most one.
   std::vector<Story> passing;
-  /// Writes the trace file that `replay` reads back; see docs/json.md. Most forms need none.
+  /// Writes the trace file that `replay` reads back. Most forms need none.
   std::function<std::string()> document;
   /// Only real code has details. They cost a replay of each node, and only a page shows them.
   std::function<DetailsOfSteps()> details = [] { return DetailsOfSteps(); };

@@ -61,7 +61,7 @@ type Client struct {
 	LacksFencing bool
 	// LacksClient, if set, may report that the code links no client that could run whole.
 	LacksClient func() bool
-	// Describe, if set, returns the options of the store that Scrutineer plays; see docs/wire.md.
+	// Describe, if set, returns the options of the store that Scrutineer plays, for hello.
 	Describe func(Options) jsonbuf.Object
 
 	// CallLetters gives the background calls of some types a letter in their names. Otherwise states

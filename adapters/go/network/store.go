@@ -1,5 +1,5 @@
-// A whole client reaches its store through sockets. Scrutineer carries their bytes, and decides
-// how each connection fails; docs/wire.md has the events. Nothing here knows a store's protocol.
+// A whole client reaches its store through sockets, and nothing here knows the store's protocol.
+// Scrutineer carries the bytes, and causes faults; see programs/simulation/cluster/connections.h.
 
 package network
 

@@ -1,4 +1,4 @@
-// Package server answers Scrutineer's requests, which docs/wire.md describes.
+// Package server answers Scrutineer's requests, which docs/wire.md introduces.
 //
 // Go cannot copy a running program. So the server keeps the history of requests since the node's
 // start, and returns to an earlier state by replaying it.

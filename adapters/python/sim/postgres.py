@@ -1,6 +1,6 @@
 """Connects psycopg, psycopg2 and asyncpg to a private PostgreSQL. Import this module before them.
 
-Scrutineer itself plays the server (docs/wire.md), so this store only says what the database has at
+Scrutineer itself plays the server, so this store only says what the database has at
 the start. A simulation runs any driver whole. For a search, stores/postgres patches psycopg.
 """
 import os

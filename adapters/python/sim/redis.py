@@ -1,6 +1,6 @@
 """Connects the clients of Redis to a private redis-server.
 
-Scrutineer itself plays the server (docs/wire.md), so this store only says what properties see.
+Scrutineer itself plays the server, so this store only says what properties see.
 For a search, stores/redis patches redis-py.
 """
 import contextlib

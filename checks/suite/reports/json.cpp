@@ -1,4 +1,4 @@
-// The results of a suite for programs; `docs/json.md` describes the members.
+// The results of a suite for programs; `docs/schemas/suite.json` describes the members.
 #include <nlohmann/json.hpp>
 
 #include "checks/report/json.h"

@@ -80,7 +80,7 @@ class GrowingSearch {
 /// "0.25 s", "12 min".
 [[nodiscard]] std::string time_text(double seconds);
 
-/// What is expected, as `docs/json.md` describes it.
+/// What is expected, as `docs/schemas/common.json` describes it.
 [[nodiscard]] nlohmann::ordered_json expected_json(const ExpectedCost& cost);
 
 }  // namespace scrutineer::cli

@@ -6,6 +6,27 @@
 //
 // `max_delay` limits the time from a request to its reply or its failure. A dial, the greetings
 // after it and the first real request share that time, and so do dials that fail in a row.
+//
+// On the wire, a program whose store we play offers this with `"sockets":true` in its answer to
+// hello. Its processes then have SCRUTINEER_SOCKETS=1, real timers (`reply.h`) and no ticks. `now`
+// is the same at all nodes unless a clock is slow. After `start`, a node may offer the input
+// `begin`. Its view may depend on the time, so we send `wait` to read it anew.
+//
+// The node numbers its connections anew after each start. `sockets` in an answer lists what it has
+// done with them, in order, as in {"socket":3,"event":"data","data":"2a31"}. Bytes are in hex.
+//
+//   dial        it connects to `address`. `keepalive` may say after how many microseconds of
+//               silence its own TCP gives up an idle connection
+//   keepalive   it changes that time after the dial; 0 means never
+//   data        it writes these bytes. Writes never block
+//   end         it closes the socket, also during the dial
+//
+// The request {"type":"socket","socket":3,"event":...} has one of these events:
+//
+//   open, refused    the dial has succeeded, or fails with ECONNREFUSED
+//   data             these bytes arrive
+//   end              the store has closed the connection, so a read meets its end
+//   reset, timeout   the connection or the dial fails with ECONNRESET or ETIMEDOUT
 #pragma once
 
 #include <array>

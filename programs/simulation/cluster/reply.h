@@ -2,6 +2,53 @@
 //
 // A search interns every view and body, because it meets them again. A simulation meets new ones
 // for as long as it runs, so it keeps nothing, and scans each line without building a JSON tree.
+//
+// This part of the wire extends `docs/wire.md`. A program offers it with `"simulation":true` and
+// `"events":true` in its answer to hello. A `start` with a `seed` begins a node that never returns
+// to an earlier state. Its answers need no `state`, `disk`, `choices`, `tokens` or `ran`, and may
+// leave out an unchanged `view`. The same requests must get the same answers in every process.
+// Numbers and keys lie between 1 and 2^31. The input `write`, signals and `waits` work as in a
+// search. A run is discarded if an answer has `bound` or `unsupported`.
+//
+// Any request may have these members:
+//
+//   seed               decides all that is random in the step: timeouts, ids, the order of threads
+//   may_crash          the answer must have `disk` and `crash_points`; an `exit` always has `disk`
+//   fail, at           that write or dial fails, if the step has it. The answer then has `faults`,
+//                      and for `write` in any case, so that we can list the writes
+//   preempt, one_in    a seed that picks about one in `one_in` places of the code. At most one
+//                      thread stops at such a place, and the answer numbers it in `preempted`
+//   others_first       beside `preempt`: a thread stops only once it has woken another one.
+//                      Several may stop under one number, and go on together
+//
+// There are these further requests:
+//
+//   wait               nothing happens. Before a crash, it fetches the disk
+//   resume             the thread with the number `thread` goes on
+//   ran                gets `ran`: the process's blocks since the last such request. Not a step
+//   timer              the earliest timer with the key `timer` fires. If it is not due, the clock
+//                      moves on first, and the answer has the new `now`. If there is no such
+//                      timer, the answer is {"skipped":true}
+//   long_timers        the timers of over an hour fire, and the answer names them in `fired`. They
+//                      count for neither `next` nor `longest`
+//
+// A program with a store keeps its ticks and calls, and the store starts with a `seed` too. Each
+// `start` and `input` has `ticks`, the cluster's ticks so far, so that a late node can set its
+// clock. Any other program has real timers. Each request then has `now`, the node's clock in
+// microseconds, which runs on across restarts. No timer fires without a request, unless nothing
+// waits for it. Answers have these further members:
+//
+//   next, timer        when the earliest timer is due, and its key, which says what code waits
+//   longest            the length of the longest timer
+//   gave_up            the ids of the calls that the node no longer waits for, as after a deadline
+//   running            the operations that have not returned
+//   spins              each loop in which a thread neither waits nor reads the clock: its `file`
+//                      and `line`, and `blocks` if another thread waits for its lock (`spins.h`)
+//
+// A `send` with an `id` is a call, and no two calls of one start have the same. `thread` may add a
+// key of the calling thread. The receiver's `deliver` has our own `id`, which its reply repeats as
+// `reply_to`. The caller's `deliver` has `reply_to` with the caller's id, and a null `body` if the
+// call fails.
 #pragma once
 
 #include <optional>

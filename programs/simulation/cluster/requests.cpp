@@ -1,4 +1,4 @@
-// Which steps a cluster allows, and the request of each (`docs/wire.md`).
+// Which steps a cluster allows, and the request of each (`reply.h`).
 
 #include <algorithm>
 #include <iterator>

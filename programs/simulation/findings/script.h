@@ -30,7 +30,7 @@ struct Script {
   void note(const Setup& setup);
   void fit(Setup& setup) const;
 
-  /// `docs/json.md` describes the members. `of_json` throws NotATrace.
+  /// `docs/schemas/trace.json` describes the members. `of_json` throws NotATrace.
   [[nodiscard]] std::string json() const;
   [[nodiscard]] static Script of_json(const std::string& text, int servers, bool is_lease);
 };

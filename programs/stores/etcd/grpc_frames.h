@@ -1,4 +1,14 @@
-// Our own framing of gRPC, which spares each runtime HTTP/2. `docs/wire.md` lists the kinds.
+// Our own framing of gRPC, which spares each runtime HTTP/2.
+//
+// The client numbers its streams from 1, and a unary call is a stream of one message. Messages are
+// in protobuf. These are the kinds of frame:
+//
+//   hello, ping     the store echoes it. The stream is 0, and `hello` begins a connection
+//   open, message   the client's first message of a stream, and a further one. TEXT is the method,
+//                   as in "/etcdserverpb.KV/Range", and then " hasleader" if the call needs one
+//   close, cancel   the client sends no more messages, or abandons the stream
+//   message         from the store: a response
+//   status          the store ends the stream. TEXT is gRPC's code, a space and the error
 #pragma once
 
 #include <fmt/format.h>

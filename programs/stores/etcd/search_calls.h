@@ -1,5 +1,10 @@
-// Translates the calls of a patched client in a search (`docs/wire.md`). They have short names, and
-// a reply leaves out what would only multiply the states of its node.
+// Translates the calls of a patched client in a search. They have short names, and a reply leaves
+// out what would only multiply the states of its node.
+//
+// The answer to hello has "etcd":{"lease":KEY,"protects":PREFIX,"sessions":true,"epoch":SECONDS}.
+// `protects` switches on fencing. With `sessions` the view has the keys and each node's ttl, and
+// otherwise only `holder` and `ttl`. A call looks like {"type":"Put","key":"/a","value":"1"};
+// `adapters/go/clients/etcd/calls.go` lists them all with their replies.
 #pragma once
 
 #include "model/function_ref.h"

@@ -1,4 +1,4 @@
-// Answers the calls of the patched clients of a search (`docs/wire.md`), in states that repeat.
+// Answers the calls of the patched clients of a search, in states that repeat.
 //
 // A resourceVersion counts up for ever, and a counter modulo n would accept a stale write. So we
 // keep one bit for each node: that node's name for the current version. A change clears all bits. A
@@ -9,6 +9,20 @@
 // may succeed where Kubernetes would refuse it. That adds runs and removes none.
 //
 // The state has only what the clients have written. For each call, we give `Objects` that object.
+//
+// The answer to hello has "kubernetes":{"objects":{PATH:OBJECT},"files":[PATH],"epoch":SECONDS}.
+// Only whole clients see these objects and those of the files. A call has these members:
+//
+//   type     Get or Read, Create, Update or Replace, or Patch
+//   name     "Lease NAMESPACE/NAME" or "ConfigMap NAMESPACE/NAME"
+//   record   the object without its name, or a patch with its media type in `format`. A
+//            resourceVersion is "last seen" or "stale". A Lease's time is a timestamp, or the start
+//            of 1970 if the client omits it
+//   bit      what the last reply has called the version. `new_bit` may name this call's version
+//   dates    if the record has dates: `seen` if they are those of that version, and otherwise `new`
+//
+// A reply has the reason of an error as its `type`, or `OK` with `record`, `holder` and `bit`. It
+// has `idle` if a write has changed nothing.
 #pragma once
 
 #include "programs/stores/kubernetes/resources.h"

@@ -1,4 +1,22 @@
-// A node's statement and the server's reply, as `docs/wire.md` has them.
+// A node's statement and the server's reply, as the wire has them in a search.
+//
+// The answer to hello has "postgres":{"schema":SQL,"migrations":PATH,"view":SQL,"epoch":SECONDS}.
+// The default epoch is 1800000000. The name of a call is also the name of its connection.
+//
+// {"type":"Query","connection":"c1","sql":"..."} runs the SQL, which may have several commands
+// unless the body has `args`. `types` has the OIDs of the arguments, `options` the connection's
+// settings, and `session` is copied from the last reply. The same with the type `Prepare` asks for
+// the `columns`, and for the OIDs of the `parameters`. `Close` ends the connection, and `Cancel`
+// its wait for a lock; these two get no reply. A reply has these members:
+//
+//   type                 Done, Error, Lost if the connection has ended, or Refused. The node copies
+//                        a refusal's `unsupported`, `search_only` and `asks` into its answer
+//   columns, rows, tag   the last command's result. A column is a name and an OID
+//   earlier              the results before it
+//   error                `code`, `message` and the server's other fields. The node adds
+//                        "failed_sql":{SQL:"file:line"} to its answer, for the report
+//   session              `transaction`, `failed`, or `idle` if the connection has locks or
+//                        settings. Without it, any connection may reuse the call's name
 #pragma once
 
 #include <compare>

@@ -50,7 +50,10 @@ struct Value {
 };
 using Row = std::vector<Value>;
 
-/// The JSON is that of `docs/wire.md`. Reading throws nlohmann's exceptions.
+/// On the wire, a value is null, or a text as PostgreSQL prints it. A timestamp within two years of
+/// the present is {"now":SECONDS,"form":"aware"}, or "naive" without a zone. SECONDS counts from
+/// the moment of sending, so the receiver subtracts the `age` of the `deliver`. An argument
+/// {"bytes":TEXT} is meant literally in a `bytea`. Reading throws nlohmann's exceptions.
 void to_json(nlohmann::json& json, const Value& value);
 void from_json(const nlohmann::json& json, Value& value);
 

@@ -1,7 +1,24 @@
-// Answers the calls of the patched clients in a search. `docs/wire.md` has their form.
+// Answers the calls of the patched clients in a search.
 //
 // The state is our copy of the keys, and the watches. To run a call, we restore the keys on a
 // server, and read back those that it has written.
+//
+// The answer to hello has "redis":{"lease":KEY,"protects":KEY,"epoch":SECONDS}. With `lease` the
+// view has `holder` and `ttl`, and otherwise each key. A call looks like
+// {"type":"SET","args":["lock","n1","NX"]}. Bytes that are not UTF-8, or that begin with "hex:",
+// are written as "hex:" and their digits. A call may have these further members:
+//
+//   server, db, protocol   the address, the database, and the version of RESP; by default 0 and 2
+//   script                 the text for EVAL or SCRIPT LOAD, which `args` leaves out
+//   commands               with the type EXEC: the calls of a whole transaction
+//   watch                  "OWNER TOKEN": the watch that a WATCH begins, or an EXEC or UNWATCH
+//                          ends. It replaces the owner's last watch, unless the call has `extends`
+//   rounds                 -1, 0 or 1: TTL rounds down, is exact, or rounds up. TTL needs it
+//   grant                  for fencing: the greatest `grant` that a reply has given the node
+//
+// A reply of the type `Reply` has the server's bytes in `resp`, and their `value` for traces. One
+// of the type `Refused` has `what` and `advice`, or a `key` whose `ttl` in milliseconds does not
+// fit the ticks. The node turns it into `unsupported`.
 #pragma once
 
 #include "programs/stores/redis/server.h"

@@ -1,4 +1,4 @@
-"""Tests the section "Simulation" of docs/wire.md, among peers and with a sim.Store."""
+"""Tests the wire of programs/simulation/cluster/reply.h, among peers and with a sim.Store."""
 import json
 import os
 import subprocess

@@ -6,7 +6,7 @@ import scrutineer.json.Json;
 import scrutineer.json.JsonReader;
 import scrutineer.network.Calls;
 
-/** A request is one line from Scrutineer. docs/wire.md has its members. */
+/** A request is one line from Scrutineer. docs/schemas/wire-request.json has its members. */
 final class Request {
   final String type;
   final String line;

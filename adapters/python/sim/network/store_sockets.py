@@ -1,4 +1,4 @@
-"""Carries the bytes of connections to the store. The section "Sockets" of docs/wire.md has them."""
+"""Carries the bytes of connections to the store; see programs/simulation/cluster/connections.h."""
 import errno
 from typing import Any
 

@@ -1,5 +1,5 @@
 // Package link has what all clients of PostgreSQL share: a connection, and the values that travel
-// on it. Scrutineer itself plays the server; docs/wire.md describes the calls.
+// on it. Scrutineer itself plays the server; see programs/stores/postgres/statements.h.
 package link
 
 import (

@@ -1,6 +1,6 @@
 """Carries the calls of a blocking channel to etcd, on one socket to the store.
 
-It dials and pings as the core of gRPC does. The frames are our own; docs/wire.md describes them.
+It dials and pings as the core of gRPC does. programs/stores/etcd/grpc_frames.h has the frames.
 """
 import contextlib
 import math

@@ -1,6 +1,6 @@
 """Runs an incarnation of a simulation: it only goes forward, and dumps no state.
 
-The section "Simulation" of docs/wire.md is the contract. Read incarnation.py first.
+The first comment of programs/simulation/cluster/reply.h is the contract. Read incarnation.py first.
 """
 from ...base.patching import RUNS_WHOLE_CLIENTS
 from ...stores.calls import Calls
