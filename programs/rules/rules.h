@@ -5,8 +5,8 @@
 // message consists of its envelope and its body.
 //
 // A service (`service.h`), calls to it (`calls.h`) and time add five kinds of input: Serve, Return,
-// Fail, Drop and Tick. `docs/leases.md` explains them. Connections add Close and Break
-// (`docs/postgres.md`), and clients (`client_rules.h`) add Put, Get and Reply.
+// Fail, Drop and Tick. `docs/stores.md` has their faults. Connections add Close and Break
+// (`docs/stores.md#broken-connections`), and clients (`client_rules.h`) add Put, Get and Reply.
 #pragma once
 
 #include <deque>

@@ -209,9 +209,11 @@ class Manual(unittest.TestCase):
         source = (ROOT / "adapters/java/scrutineer/choice/Choice.java").read_text()
         table = [(name, "preemption" if is_offered == "true" else "fixed") for name, is_offered
                  in re.findall(r'[A-Z]\(\s*"([^"]+)",\s*(true|false),', source)]
-        page = (ROOT / "docs/java-support.md").read_text()
+        page = (ROOT / "docs/supported.md").read_text().split("### Choices in Java")[1]
+        rows = re.findall(r"(?m)^\| (preemption|fixed) \| ([^|]+) \|", page)
         self.assertGreater(len(table), 10)
-        self.assertEqual(re.findall(r"(?m)^\| ([^|]+) \| (preemption|fixed) \|", page), table)
+        self.assertEqual([(name, kind) for kind, names in rows for name in names.split("; ")],
+                         table)
 
 
 if __name__ == "__main__":

@@ -5,6 +5,7 @@ import (
 	"os"
 	"reflect"
 	"regexp"
+	"strings"
 	"testing"
 )
 
@@ -16,16 +17,21 @@ func expect[T any](t *testing.T, got, want T) {
 }
 
 func TestTheManualHasTheTable(t *testing.T) {
-	page, err := os.ReadFile("../../../docs/go-support.md")
+	page, err := os.ReadFile("../../../docs/supported.md")
 	if err != nil {
 		t.Fatal(err)
 	}
-	var rows []string
+	_, section, _ := strings.Cut(string(page), "### Choices in Go")
+	section, _, _ = strings.Cut(section, "\n#")
+	got, want := map[Treatment][]string{}, map[Treatment][]string{}
 	for _, entry := range Table {
-		rows = append(rows, fmt.Sprintf("| %s | %s |", entry.Name, entry.Treatment))
+		want[entry.Treatment] = append(want[entry.Treatment], entry.Name)
 	}
-	row := regexp.MustCompile(`(?m)^\| [^|]+ \| (explored|preemption|fixed) \|`)
-	expect(t, row.FindAllString(string(page), -1), rows)
+	row := regexp.MustCompile(`(?m)^\| (explored|preemption|fixed) \| ([^|]+) \|`)
+	for _, cells := range row.FindAllStringSubmatch(section, -1) {
+		got[Treatment(cells[1])] = strings.Split(cells[2], "; ")
+	}
+	expect(t, got, want)
 }
 
 func TestEachFixedKindHasAnAssumption(t *testing.T) {

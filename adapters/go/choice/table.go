@@ -61,7 +61,22 @@ type Entry struct {
 	isLimit bool // A step reports only the first place, which mostly causes the others.
 }
 
-// Table describes each kind. A test compares it with docs/go-support.md.
+// Table describes each kind. A test compares it with docs/supported.md.
+//
+// "Late" means that other work of the node comes first. Some names need more words:
+//
+//   - A late function of a timer runs although Stop has been called meanwhile.
+//   - A goroutine stops before its first lock only if it has touched shared data.
+//   - Another operation is a receive, close, len, an atomic, TryLock, a cancel, or a method of
+//     Cond, WaitGroup, sync.Map, a timer or a context.
+//   - A late timer is one of a step's first four. A new timer is one that this step has started.
+//   - A detail of a store's answer is, for example, how it rounds a TTL.
+//   - A loop over a map skips the entries that it adds.
+//   - A race inside a statement is one in a.Store(a.Load()), or in a dependency's callback.
+//   - A step is long after 32 choices, or after 8 visits of a line.
+//
+// A loop that sleeps is preempted only in its first two iterations of a step. Beside the client of
+// a store, library code is preempted only at locks and channels.
 //
 // The waiter that Cond.Signal wakes is not a choice. The code can know the order of these waiters,
 // since they hold the lock when they join the queue, and Go always wakes the first.

@@ -1,5 +1,14 @@
 // Finds a project's files of migrations, and puts them into the order in which their tool runs
-// them.
+// them. Each file runs in one transaction, unless its tool would run it without one.
+//
+// - golang-migrate, Diesel, Prisma: `1_a.down.sql` and `down.sql` are left out. Each migration may
+//   have its own folder.
+// - goose, dbmate, sql-migrate, tern: the part below `-- +goose Down` or the like is left out.
+// - Flyway: the versions run in their order, and then the `R__` files. `U` files are left out, and
+//   a `B` file replaces the versions up to its own. `beforeMigrate` and `afterMigrate` run.
+//   Placeholders are not replaced.
+// - yoyo: `.rollback.sql` is left out. `-- depends:` and `-- transactional: false` count.
+// - pg_dump, as plain text: the rows of `COPY` are loaded.
 #pragma once
 
 #include <filesystem>

@@ -7,7 +7,7 @@ import scrutineer.step.Step;
 
 /**
  * Lists every decision that Java leaves open, and says how a search treats it. A test compares this
- * table with docs/java-support.md.
+ * table with docs/supported.md.
  */
 public enum Choice {
   NEXT_THREAD("the next thread", true, "a thread runs until it waits"),
