@@ -57,8 +57,9 @@ their bounds.)",
   {0} simulate --walks 2000 --seed 1 --trace found.json)",
     .ending = R"(
 Exit status:
+  0 sampled: you have asked only for recovers, and enough runs got a leader again
   1 violated; the trace is shortened, but not known to be a shortest one
-  2 incomplete: no walk met a violation, which proves nothing; never 0
+  2 incomplete: no walk met a violation, which proves nothing
   64 usage   65 bad configuration   70 internal error   74 output not written
   130, 143 after SIGINT, SIGTERM; the report is written first)"};
 
