@@ -123,12 +123,13 @@ class Models(Case):
 class Programs(Case):
     def test_a_sweep_and_a_simulation_of_python(self):
         shutil.copy(ROOT / "examples/nodes/heartbeats/election.py", self.folder)
-        expect(run("init", "python", "election.py", "--dry-run", cwd=self.folder), 0)
+        where = {"cwd": self.folder, "PYTHON": sys.executable}
+        expect(run("init", "python", "election.py", "--dry-run", **where), 0)
         words = ["--python", "scrutineer_adapter.py", "--trace", self.trace]
-        sweep = result_of("sweep", *words, "--seed", 1, cwd=self.folder, calls="5k")
+        sweep = result_of("sweep", *words, "--seed", 1, calls="5k", **where)
         self.assertTrue(self.conforms("sweep", sweep)["simulations"])
         self.assertIn("sources", self.trace_conforms()["node"])
-        expect(run("simulate", *words, "--seed", 1, cwd=self.folder), 1)
+        expect(run("simulate", *words, "--seed", 1, **where), 1)
         self.assertIn("simulation", self.trace_conforms()["node"])
 
     def dialogue(self, program, *words):

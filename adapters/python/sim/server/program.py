@@ -71,7 +71,7 @@ def main(name: str, start: Callable[[Host], Node], *, store: Store | None = None
     """Serves an election through `store`, or among peers if there is none.
 
     `tick`, such as "500ms", is the unit in which a search with a store lets time pass. `sentence`,
-    `usual`, `assumes` and `hides` go into the answer to `hello` of docs/wire.md.
+    `usual`, `assumes` and `hides` go into the answer to `hello` (docs/schemas/wire-hello.json).
 
     `start` makes a node, and runs again after each crash. `settings` has the default of each
     setting of your own, or its description as in wire.Program. `leave_out` names attributes and
