@@ -11,7 +11,7 @@ import unittest
 
 from jsonschema import Draft202012Validator
 
-from running import HERE, ROOT, expect, folder_of, result_of, run, sets
+from running import HERE, ROOT, expect, folder_of, only_with_all, quirky, result_of, run, sets
 
 SCHEMAS = {path.stem: json.loads(path.read_text()) for path in ROOT.glob("docs/schemas/*.json")}
 
@@ -121,6 +121,12 @@ class Models(Case):
 
 
 class Programs(Case):
+    def test_a_sweep_and_its_trace(self):
+        words = [*quirky("votes_twice"), *sets(servers=2, max_term=1), "--trace", self.trace]
+        self.assertTrue(self.conforms("sweep", result_of("sweep", *words, calls="2k"))["findings"])
+        self.assertTrue(self.trace_conforms()["node"]["exchanges"])
+
+    @only_with_all
     def test_a_sweep_and_a_simulation_of_python(self):
         shutil.copy(ROOT / "examples/nodes/heartbeats/election.py", self.folder)
         where = {"cwd": self.folder, "PYTHON": sys.executable}
