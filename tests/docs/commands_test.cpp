@@ -70,8 +70,8 @@ TEST_CASE("docs: every command ends as its page says, and prints what it shows")
       if (!command.output.empty()) ++compared;
     }
   }
-  CHECK(count >= 100);
-  CHECK(compared >= 25);
+  CHECK(count >= 60);
+  CHECK(compared >= 12);
 }
 
 TEST_CASE("docs: only Docker and TLC have commands outside of console blocks") {

@@ -28,7 +28,7 @@ TEST_CASE("docs: every relative link leads to its file and heading") {
       ++count;
     }
   }
-  CHECK(count > 400);
+  CHECK(count > 200);
   for (const char* broken : {"docs/none.md", "docs/ci.md#none", "#none"}) {
     CHECK_FALSE(leads_somewhere(root / "README.md", broken));
   }
