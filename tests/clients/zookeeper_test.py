@@ -10,14 +10,7 @@ HERE = pathlib.Path(__file__).resolve().parent
 PASSED = 0, "PASSED (sampled)"
 LEADS_ON = 1, "a node leads long after its lease has ended"
 
-# These libraries leave the client and the path to their callers.
-PYTHON_LIBRARY = """from kazoo.client import KazooClient
-class Elector:
-    def __init__(self, client: KazooClient, path):
-        self.client, self.path, self.is_leader = client, path, False
-    def run(self):
-        self.is_leader = self.client.Lock(self.path).acquire()
-"""
+# This library leaves the client and the path to its callers.
 GO_LIBRARY = """package elect
 import "github.com/go-zookeeper/zk"
 type Elector struct { conn *zk.Conn; path string; leader bool }
@@ -72,12 +65,6 @@ class Kazoo(Case):
         (self.folder / "locker.py").unlink()
         self.draft("adapter.py")
         expect(self.sweep("scrutineer_adapter.py"), *PASSED)
-
-    @only_with_all
-    def test_a_draft_starts_the_client_of_a_library(self) -> None:
-        (self.folder / "locker.py").unlink()
-        (self.folder / self.elector).write_text(PYTHON_LIBRARY)
-        self.draft("adapter.py")
 
 
 @only_with_all

@@ -15,38 +15,30 @@ FILES = re.findall(r"(?ms)^=== (\S+)\n(.*?)(?=^===|\Z)", (HERE / "python_drafts.
 
 # Each project has these parts in its adapter.
 SHAPES = {
-    "settings": ['["LOCK_BACKEND"] = "redis"', "seconds=config.settings.ttl", "await node.stop()",
-                 'lease="shop:billing"', 'tick="2s"', "lambda: node._on"],
+    "settings": ["seconds=config.settings.ttl", "await node.stop()", 'lease="shop:billing"',
+                 'tick="2s"', "lambda: node._on"],
     "library": ['name="leader"', "owner=host.name", "leading.put(node.renew())", "node.release()"],
-    "tasks": ["await monitor.connect()", "sim.is_running(monitor.Monitor.keep)", 'tick="5s"'],
+    "tasks": ["await monitor.connect()", 'tick="5s"'],
     "script": ['"--worker-id", host.name', "sim.variables_of(cron.main)", 'tick="500ms"'],
     "operator": ["sim.this_host()", 'cleared_by(controller, "leave")', "sim.run_main(controller)"],
     "interface": ["store.compare_and_set(key, holder, holder, ttl)", "on_lost=leading.clear"],
     "functions": ['store.acquire_or_renew("leader", holder, ttl)', "sim.until_signal("],
-    "core": ["host.store(sim.to_body(ready.hard_state))", "node.advance()", '"voted_for"'],
-    "calls": ['sim.acall_peer(peer, "handle_ping"', '__name__ == "Leader"'],
-    "datagrams": ["sim.instances_of(bully.Process)", "127.0.0.1:{5001 + number}"],
+    "datagrams": ["sim.instances_of(bully.Process)", "127.0.0.1:{7000 + number}"],
     "web": ["app=peer.application", "is_leader.is_set()", "http://{"],
     "unguarded": ['importlib.import_module("job")', 'lease="job"'],
-    "threads": ['"id": host.name', "sim.serve_peers(node)", "if saved else (0, None)"],
-    "parsed": ['"serve",', "json.dumps([(", '"--addr", f"127.', '"--algorithm", "raft"',
-               "range(5):", "main.input = ", '"commit": made[-1].commit_index + 1'],
-    "broken": ["node.open_udp(", 'node.propose("x")', "sim.node_name(node.voted_for"],
-    "configured": ['"cluster.json"', "[4, 5, 6][host.number]", "[8101, 8102, 8103][number]"],
-    "documented": ['["7", "9001", "9002/9003"]', "[7, 8, 9]"],
+    "parsed": ['"--peers", ",".join(', '.propose("x")', "sim.node_name(made[-1].voted_for",
+               '"commit": made[-1].commit_index + 1'],
     "composed": ['["KIN"] = ["box2 box3", ', "['box1', 'box2', 'box3'][number]"],
-    "servicer": ["add_RankServicer_to_server(node, listener)", "node.add_peer("],
-    "restarted": ["run=owner.start", 'queues=["default"]', ".held_locks", '("options")'],
+    "restarted": ["run=owner.start", ".held_locks"],
     "watching": ["client=etcd.Client()", "sim.etcd.Store()"],
     "deleting": ["sim.apiserver.Store()"],
     "once": ["owner = mailer.Mailer(", "ttl=2", "nothing calls start again"],
-    "states": ["state=roles.Follower()", '__name__ == "Candidate"', "in node.log.rows]",
-               "json.dumps(sim.from_body(body)).encode()", "host.peers if message["],
+    "states": ["state=roles.Follower()", '__name__ == "Candidate"', "log is not checked",
+               "host.peers if message["],
 }
 TRIED_ONLY_WITH_ALL = (
-    "core", "interface", "watching",  # Other cases run these.
-    "configured", "documented",  # These start like "broken" and "composed".
-    "operator", "servicer", "deleting")  # Their imports take seconds.
+    "interface", "watching",  # Other cases run these.
+    "operator", "deleting")  # Their imports take seconds.
 
 
 class Drafts(unittest.TestCase):
@@ -93,7 +85,7 @@ class Drafts(unittest.TestCase):
         self.change("once/lock.py", "    def keep",
                     "    def __enter__(self): self.acquire()\n    def keep")
         for code, part in (("def start(client):\n with {}: pass", "nothing calls start again"),
-                           ("@app.task\ndef mail(client): {}.acquire()", "framework calls mail")):
+                           ("def mail(client): {}.acquire()", "nothing calls mail again")):
             (self.folder / "once/mailer.py").write_text(
                 "import lock\n" + code.format("lock.LeaderLock(client, 'a', 'b1', 2)"))
             for text in self.texts("once"):
@@ -102,17 +94,6 @@ class Drafts(unittest.TestCase):
         self.assertIn("nothing calls start again", self.texts("library")[0])
         (self.folder / "once/mailer.py").unlink()
         self.assertIn("its own loop is not checked", self.texts("once")[0])
-
-    def test_an_argument_that_only_the_running_service_has_is_not_copied(self):
-        (self.folder / "once/app.py").write_text("""
-import mailer
-context, table = LocalProxy(), {}
-def topic_in(url):
-    if "/" not in url: raise ValueError
-    return url.split("/")[1]
-def serve(client, owner): mailer.Mailer(client, topic_in(input()), owner, table["ttl"],
-                                        context.batch)""")
-        self.assertNotRegex("".join(self.texts("once")), r'topic_in|context|}\)?\[')
 
     def test_a_draft_that_meets_an_obstacle_beats_one_that_never_starts(self):
         self.change("once/mailer.py", 'print("working")', 'self.lock.client.spop("mail")')
@@ -150,24 +131,6 @@ def serve(client, owner): mailer.Mailer(client, topic_in(input()), owner, table[
         (self.folder / "hidden/api.py").write_text("class Api: pass")
         self.assertRegex(self.texts("hidden")[0], r"(?s)sim\.keys\.Store.*def put_lease")
 
-    def test_a_long_lease_gets_a_coarse_tick_and_a_guess(self):
-        for ttl, wait, part in ((600, 1, 'exact waits need 1s\n    tick="10s"'),
-                                (1800, 1, 'exact waits need 1s\n    tick="30s"'),
-                                (600, 25, 'its lease\n    tick="25s"'),
-                                (601, 1, ""), (180, 1, "")):
-            with self.subTest(ttl=ttl, wait=wait):
-                (self.folder / "unguarded/job.py").write_text(f"""import time, redis
-TTL = {ttl}
-while True:
-    is_leader = redis.Redis().set("job", "me", nx=True, ex=TTL)
-    time.sleep({wait})""")
-                text = self.texts("unguarded")[0]
-                self.assertIn(part, text)
-                self.assertEqual("tick=" in text, bool(part))
-                self.assertEqual("round_up=True" in text, "exact waits" in part)
-        self.change("operator/controller.py", "4, 2, 1", "600, 400, 2")
-        self.assertIn('tick="8s"', self.texts("operator")[0])
-
     def test_a_draft_catches_only_errors_that_the_client_has(self):
         (self.folder / "deleting/elector.py").write_text("""
 class Elector:
@@ -175,7 +138,7 @@ class Elector:
         self.assertIn("except (kubernetes.client.rest.ApiException,", self.texts("deleting")[0])
         self.change("deleting/elector.py", 'create_namespaced_lease("default"',
                     'put("/apis/coordination.k8s.io/v1/namespaces/default/leases"')
-        self.assertNotIn("import kubernetes", self.texts("deleting")[0])
+        self.assertNotIn("import kubernetes", self.texts("deleting", "Elector")[0])
 
     def test_a_trial_does_not_confirm_that_every_node_starts_the_election(self):
         self.change("watching/elector.py", "import etcd", "import etcd\ndef work(one): one.run()")
@@ -188,32 +151,20 @@ class Elector:
             self.assertEqual("every node calls run, although app.py:3" in text, is_guess, text)
 
     def test_a_service_with_several_backends_gets_no_confident_nonsense(self):
-        answer = json.loads(self.draft("backends").stdout)
-        shapes = [(one["name"], one["shape"]) for one in answer["candidates"]]
-        self.assertEqual(shapes[0][0], "warden.Warden")
-        self.assertIn(("cloud.Cloud", "a client of Kubernetes"), shapes[:6])
-        self.assertIn(("tree.Tree", "a client of etcd"), shapes[:6])
-        text = answer["drafts"][0]["confirmed"]
-        for part in ("owner = service.Service()", "run=owner.run,", "guess (view)",
-                     "lets self.backend.acquire_leader (warden.py:"):
+        text = json.loads(self.draft("backends", "Warden").stdout)["drafts"][0]["confirmed"]
+        for part in "owner = service.Service()", "run=owner.run,", "guess (view)", "sim.fill_in":
             self.assertIn(part, text)
-        text = self.texts("backends", "Warden.run_round")[0]
-        for part in "although base.py:20 calls it in a loop", "count_rows plays no part":
-            self.assertIn(part, text)
-        for name, part in ("Cloud", "sim.apiserver.Store()"), ("Tree", "sim.etcd.Store()"):
-            self.assertIn(part, text := self.texts("backends", name)[0])
-            self.assertNotRegex(text, "LEADER|SERVICE_HOST")
+        self.assertIn("although base.py:20 calls it in a loop",
+                      self.texts("backends", "Warden.run_round")[0])
+        self.assertIn("sim.etcd.Store()", text := self.texts("backends", "Tree")[0])
+        self.assertNotIn("LEADER", text)
 
     def test_init_counts_the_candidates_that_it_does_not_list(self):
         tree = (self.folder / "backends/tree.py").read_text()
-        for k in range(5):
+        for k in range(6):
             (self.folder / f"backends/tree{k}.py").write_text(tree)
         self.init("backends", "--dry-run")
         expect(self.done, 0, "and 3 more")
-
-    def test_a_log_that_is_left_out_is_named(self):
-        self.change("states/server.py", "= [], 0", "= [], 0\n        self.snapshot = None")
-        self.assertRegex(self.texts("states")[0], r'log is not checked(?![\s\S]*"log":)')
 
     def test_an_early_release_shows_after_a_signal(self):
         # The same proof shows that the state has the total of a sum that waits.
@@ -248,20 +199,13 @@ class Elector:
         adapter.unlink()
         return done
 
-    def test_a_drafted_store_raises_the_projects_own_errors(self):
-        for old, new in [
-                ("class Backend", "class StoreError(Exception): pass\n"
-                                  "class LeaseLost(StoreError): pass\nclass Backend"),
-                ("bool: ...\n    def release", "None: ...\n    def release"),
-                ("and self.backend.renew", "and not self.backend.renew"),
-                ("    def run(self, stop_event):\n", """    def run(self, stop_event):
+    def test_a_slip_in_a_drafted_store_is_refused_although_the_code_catches_it(self):
+        self.change("interface/elector.py", "    def run(self, stop_event):\n", """\
+    def run(self, stop_event):
         while True:
             try: return self.turn(stop_event)
-            except StoreError: self.on_lost()
-    def turn(self, stop_event):\n""")]:
-            self.change("interface/elector.py", old, new)
-        expect(self.check_interface(("raise elector.LeaseLost",) * 2), 0)
-        self.change("interface/elector.py", "except StoreError", "except Exception")
+            except Exception: self.on_lost()
+    def turn(self, stop_event):\n""")
         for typo in sample(2, [("compare_and_set", "compare_and_sett"),
                                ("def renew", "def renwe")]):
             expect(self.check_interface(typo), 65, "the adapter fails at", "your code catches")
@@ -282,11 +226,6 @@ class Elector:
         expect(done := run(*words), 1)
         self.assertRegex(done.stdout, r"VIOLATED: single_leader|two nodes lead")
 
-    def test_a_core_that_votes_twice_is_not_green(self):
-        self.change("core/raft.py", "self.vote is None", "self.role is Role.FOLLOWER")
-        expect(run("check", "--python", self.init("core", "--dry-run"), "--threads", 1,
-                   "--max-term", 1, "--property", "vote_once"), 1, "VIOLATED: vote_once")
-
     @only_with_all
     def test_the_view_shows_a_commit_that_no_peer_has(self):
         expect(run("simulate", "--python", self.init("parsed", "--dry-run"), "--threads", 1,
@@ -294,32 +233,12 @@ class Elector:
                    "--property", "leader_completeness"),
                1, "VIOLATED: leader_completeness")
 
-    def test_a_command_of_django_gets_a_shared_cache(self):
-        # That backend needs Django 4, which Debian lacks, so there is no trial.
-        self.assertRegex(text := self.draft("cached").stdout,
-                         r"backends\.redis\.RedisCache.*call_command\(node\).*sim\.redis\.Store")
-        self.assertRegex(text, "CACHE_URL = 'redis:.*may_exit=True")
-
-    def test_the_nodes_are_read_from_each_format_of_a_configuration(self):
-        sys.path.append(str(ROOT / "adapters/python/sim"))
-        self.addCleanup(sys.path.pop)
-        from draft.deployment import table_in
-        for row in ("N hN 800N", "N = hN:800N", '"N": ["hN", 800N],', '"N": "http://hN:800N",',
-                    "- id: N\n  host: hN\n  port: 800N", "[N]\nip = hN\nport = 800N", "N,hN,800N"):
-            table = table_in(self.folder, "\n".join(row.replace("N", one) for one in "123"))
-            self.assertEqual((table.ids[2], table.hosts[2], table.ports[2]), ("3", "h3", "8003"))
-        self.assertIsNone(table_in(self.folder, "timeout 1500\nretry 2000\nlimit 4096"))
-
     def test_a_draft_follows_the_code_that_reads_its_inputs(self):
         for name, old, new, part in (
-                ("parsed/main.py", "json.loads(args.peers)", 'args.peers.split(";")', '";".join('),
-                ("parsed/main.py", '"--peers"', '"--join"', "] if host.number else [])"),
-                ("parsed/main.py", '"--join"', '"--node-address", action="append", x="--node-port"',
-                 '*(f"--node-address={one}"'),
-                ("restarted/elector.py", "import redis", "import redis, pottery, prometheus_client",
-                 "one_import=True"),
-                ("restarted/elector.py", 'redis.Redis().set(name, "me", nx=True, ex=3)',
-                 "pottery.Redlock(key=name).acquire()", "sim.redis.Store()")):
+                ("parsed/main.py", 'peers.split(",")', 'peers.split(";")', '";".join('),
+                ("parsed/main.py", '"--peers"', '"--peer", action="append"', '*(f"--peer={one}"'),
+                ("restarted/elector.py", "import redis", "import redis, prometheus_client",
+                 "one_import=True")):
             self.change(name, old, new)
             self.assertIn(part, "".join(self.texts(name.partition("/")[0])))
 
@@ -337,19 +256,32 @@ from pydantic_settings import BaseSettings
 class Settings(BaseSettings):
     model_config = {"env_prefix": "SHOP_"}
     password: str
-    backend: str = "file"
     prefix: str = "store"
     ttl: int = Field(default=30)
 settings = Settings()""")
         text = json.loads(self.draft("settings").stdout)["drafts"][0]["text"]
-        for part in '["SHOP_BACKEND"] = "redis"', '["SHOP_PASSWORD"] = "unused"', 'tick="10s"':
+        for part in '["SHOP_PASSWORD"] = "unused"', 'tick="10s"':
             self.assertIn(part, text)
+
+    def test_a_core_that_its_caller_drives_is_left_to_the_user(self):
+        (self.folder / "core.py").write_text("""
+class Peer: pass
+class Raft:
+    def __init__(self, members: list[Peer], storage):
+        self.members, self.term, self.is_leader = members, storage.load_term(), False
+    def tick(self): self.term += 1
+    def step(self, message): self.is_leader = message.term == self.term""")
+        for part in ("the call that runs the election", "the list[Peer] for members",
+                     "a value for storage", "code that lets the node send"):
+            self.assertIn(f'sim.fill_in("{part}', self.texts("core.py")[0])
 
     def test_what_cannot_be_drafted_is_named(self):
         (self.folder / "empty").mkdir()
         self.assertIn("no election was found in empty", self.draft("empty").stderr)
-        self.change("core/raft.py", "class Core:", "class Core")
-        self.assertIn("core/raft.py is not valid Python", self.draft("core").stderr)
+        self.change("library/lock.py", "class Lease:", "class Lease")
+        self.assertIn("library/lock.py is not valid Python", self.draft("library").stderr)
+        self.change("interface/elector.py", "bool: ...\n    def rel", "None: ...\n    def rel")
+        self.assertIn('fill_in("the error of renew', self.texts("interface")[0])
         self.change("interface/elector.py", "renew", "frobnicate")
         self.assertRegex(self.draft("interface").stdout, r"sim\.fill_in\S+what frobnicate does")
 

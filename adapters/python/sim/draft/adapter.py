@@ -4,14 +4,14 @@ import dataclasses
 import re
 from collections.abc import Callable, Sequence
 
-from . import beside, clients, command_line, inputs, names, programs, standins, stores, work
+from . import clients, command_line, inputs, names, programs, standins, stores, work
 from .arguments import Arguments
 from .candidates import Candidate
 from .cluster import Cluster
 from .deployment import Launch, launches_of
 from .flow import calls_of, class_of, parameters_of, trail
 from .project import place_of
-from .reach import SPAWNS, Reach, constructors, holder_of, is_set_at_import
+from .reach import SPAWNS, Reach, constructors, holder_of, is_example, is_set_at_import
 from .running import Runner, needs_loop
 from .scopes import Scope, Variable, is_required, scope_of
 from .sheet import Sheet, fill_in, quoted
@@ -73,21 +73,14 @@ class Draft:
             + ", with defaults or plain values" * self.arguments.has_simplified
             if site and not text.endswith("()") else
             "their names and defaults"), text.endswith("()"))
-        reach = Reach(constructors(scope), scope, is_direct=True)
-        if reach.loops():
-            sheet.run += [comment, text]
-            return self.locate()
-        if "await " not in text and not needs_loop(self.construction()):
+        if "await " not in text and not needs_loop(
+                Reach(self.arguments.called, self.candidate.scope, is_direct=True)):
             sheet.start += [comment, f"{name} = {text}"]
             return name, ""
         sheet.is_async = True
         sheet.start.append(f"{name} = None")
         sheet.run += [f"nonlocal {name}", comment, f"{name} = {text}"]
         return name, f"{name} is not None"
-
-    def construction(self) -> Reach:
-        """Returns what has run once the node and its arguments are made."""
-        return Reach(self.arguments.called, self.candidate.scope, is_direct=True)
 
     def locate(self) -> tuple[str, str]:
         """Finds the node that the project's own code makes."""
@@ -117,8 +110,6 @@ class Draft:
                 Reach([runs.module], is_direct=True).calls(SPAWNS)):
             self.arguments.called.append(starter)
             sheet.run.append(sheet.guess("start", "the import has started the election", True))
-        elif starter and is_driven and programs.is_scheduled(starter) and not runs.blocks(starter):
-            runner.repeat(starter, stores.errors_of(sheet, candidate))
         elif starter:
             runner.start(starter)
             if (is_driven or starter is acquire) and not (
@@ -126,47 +117,29 @@ class Draft:
                 sheet.run.insert(0, sheet.guess("start", f"nothing calls {starter.name} again"))
         elif acquire:
             leads = runner.loop_around(acquire, "".join(map(view.test, view.readings[:1])))
-        elif candidate.tick and candidate.receiver:
-            runner.drive(candidate.tick, candidate.receiver)
-        elif self.construction().calls(SPAWNS):
-            sheet.run.append(sheet.guess("start", "the constructors start the election", True))
-            runner.finish("", False, None)
         else:
             sheet.run.append(fill_in("the call that runs the election"))
-        if any("call_peer(" in one for one in sheet.start):
-            runner.serve_peers()
-        elif self.cluster.has_network and not clients.listens(self.reach()):
-            self.serve(runner)
-        elif not (candidate.store or self.cluster.has_network
-                  or "on_message=receive" in sheet.node):
+        if self.cluster.has_network and not clients.listens(self.reach()):
+            self.serve(runner.subject)
+        elif not (candidate.store or self.cluster.has_network):
             runner.receive()
-        if not candidate.store:
-            beside.add_peers(runner, self.reach())
-        if starter and not candidate.store:
-            beside.send_ticks(sheet, candidate.scope, view.subject, self.reach())
         if starter and is_driven:
             leads = View(self.arguments, *made).by_driver(runs, starter)
             view = View(self.arguments, *made) if leads else view
             leads = leads and view.or_heard(leads, view.by_arguments())
         leads, is_own = (leads, False) if leads else self.leads(view)
-        if not leads and candidate.store and (ask := names.best(candidate.functions, names.ASKS)):
-            leads = runner.poll(ask) if runs is candidate else ""
         view.write(leads, is_own, self.has_full_view)
         return self.finish(runner.may_exit, runner.waits_ms)
-
-    def serve(self, runner: Runner) -> None:
-        # The node may also start its server in a way that we cannot follow.
-        if programs.application_of(self.candidate) or not (
-                beside.start_server(runner) or clients.listens(self.cluster.reach)):
-            self.serve_beside(runner.subject)
 
     def leads(self, view: View) -> tuple[str, bool]:
         return view.leads(self.reach(), 0 if self.cluster.has_network else self.rank // 2)
 
-    def serve_beside(self, subject: str) -> None:
+    def serve(self, subject: str) -> None:
         """Serves the application whose handlers find the node in a global."""
         sheet, scope = self.sheet, self.candidate.scope
         application = programs.application_of(self.candidate)
+        if not application and clients.listens(self.cluster.reach):
+            return  # The node starts its server in a way that we cannot follow.
         held = self.global_of(scope) if scope.is_class else None
         if not application or scope.is_class and not held:
             return sheet.node.append("app=" + fill_in("the application that answers the peers"))
@@ -192,8 +165,6 @@ class Draft:
                            f"run={sheet.name_of(program)}" if program.is_function else
                            f"run=lambda: sim.run_main({sheet.name_of(module)})"]
         view = View(self.arguments, *self.locate())
-        if not self.candidate.store:
-            beside.send_ticks(sheet, self.candidate.scope, view.subject, self.reach())
         view.write(*self.leads(view), self.has_full_view)
         return self.finish(True, [])
 
@@ -211,14 +182,8 @@ class Draft:
         view.write(leads, False, self.has_full_view)
         return self.finish(True, [])
 
-    def prepare_imports(self, reach: Reach) -> None:
+    def import_once(self) -> None:
         sheet = self.sheet
-        near = Reach(self.arguments.called, depth=0) if self.candidate.store else reach
-        if near.library_calls(r"multiprocessing\.Process"):
-            sheet.early.insert(0, "sim.processes_as_threads()")
-        if not sheet.imports_late:
-            sheet.early += [f"importlib.import_module({quoted(one.dotted)})  # Your main does this."
-                            for one in programs.preparing_imports(self.candidate.module)]
         if self.has_one_import and "this_host" not in str(sheet.early) and any(
                 re.search(REGISTERS, one.loaded_text()) for one in sheet.modules()):
             sheet.main += [sheet.guess("peers", "the election uses no id that an import has drawn"),
@@ -255,8 +220,7 @@ class Draft:
         sheet.imports_late = candidate.store != "sql" and bool(
             clients.listens(at_import) or at_import.calls("ping|script_load"))
         inputs.Environment(sheet, self.cluster, nodes).write(self.launches)
-        beside.leave_console(sheet, reach)
-        self.prepare_imports(reach)
+        self.import_once()
         if self.cluster.has_network and (addresses := self.cluster.addresses()):
             sheet.main += [sheet.guess("network", "the nodes listen here", True), addresses]
         if self.cluster.size:
@@ -289,9 +253,6 @@ def plans(candidate: Candidate, factory: Scope | None) -> list[Plan]:
     if acquire and not candidate.entry:  # A lock's `with` would take it only once.
         starters = [one for one in starters if not one.name.endswith("enter__") or acquire not in
                     Reach([one], candidate.scope, depth=1, is_direct=True).scopes]
-    # Without a known call of the store, any loop or thread passes for a starter.
-    if acquire and names.is_acquisition(acquire.name) and not (candidate.entry or candidate.claims):
-        starters = [one for one in starters if acquire in candidate.runs(one).scopes]
     # Such a function starts the renewals after a win, and leaves further attempts to its caller.
     if acquire and starters[:1] == [acquire] and not candidate.entry and (
             names.fits(acquire.name, *names.ACQUIRE) if acquire.results() else
@@ -315,8 +276,7 @@ def plans(candidate: Candidate, factory: Scope | None) -> list[Plan]:
     if factory or candidate.entry and candidate.entry.name != "main":
         return found
     services = programs.services_of(candidate)
-    is_example = candidate.module.project.is_example
-    first = [one for one in services if not is_example(programs.home_of(one).path) and (
+    first = [one for one in services if not is_example(programs.home_of(one)) and (
         not candidate.store or not starters or programs.home_of(one) is candidate.scope)
         and not (candidate.store and (len(found) > 1 or isinstance(one, Variable)))]
     # A draft that leaves out the leader's work, or the only way to stop, cannot see their bugs.
@@ -335,10 +295,9 @@ def plans(candidate: Candidate, factory: Scope | None) -> list[Plan]:
 
 def has_only_stop(candidate: Candidate, program: Scope | Variable, starters: list[Scope]) -> bool:
     """Says whether a main program handles signals for an election that has no method to stop."""
-    handles = "signal|add_signal_handler"
     return bool(candidate.store and isinstance(program, Scope)
-                and candidate.runs(program).calls(handles)
-                and not candidate.runs(*starters).calls(handles)
+                and candidate.runs(program).handles_signals()
+                and not candidate.runs(*starters).handles_signals()
                 and not names.ranked(candidate.functions, names.STOP))
 
 

@@ -14,8 +14,8 @@ from .cluster import Cluster
 from .flow import (annotated, base_names, calls_of, class_of, constant, functions_of, lineage,
                    meaning, origins, outside_name, parameters_of, passed, trail, type_of)
 from .project import module_of
-from .reach import (Reach, aliases, constructors, is_awaited, is_interface, is_result_used,
-                    is_set_at_import, is_spawned, lookup_in)
+from .reach import (Reach, aliases, constructors, is_awaited, is_example, is_interface,
+                    is_result_used, is_set_at_import, is_spawned, lookup_in)
 from .scopes import Scope, Variable, is_required, last_name, parent_of, scope_of
 from .sheet import Sheet, call_text, fill_in, quoted
 
@@ -40,11 +40,6 @@ class Unknown(Exception):
 
 
 def seconds_for(name: str) -> int:
-    if names.fits(name, r"\w*(heartbeat_timeout|sleep)\w*"):
-        return 1
-    for bound, seconds in ("min|lo|low|lower", 3), ("max|hi|high|upper", 6):
-        if names.fits(name, rf"(?=.*timeout)(\w+_)?({bound})(_\w+)?"):
-            return seconds
     return (1 if names.fits(name, names.INTERVAL) else 2 if "deadline" in name.lower() else
             3 if names.fits(name, names.LIFETIME) else 0)
 
@@ -58,16 +53,12 @@ class Arguments:
                  has_plain_values: bool = False) -> None:
         self.sheet, self.candidate, self.cluster = sheet, candidate, cluster
         self.has_plain_values, self.has_simplified = has_plain_values, False
-        self.made_up_count = 0
-        self.texts: dict[Variable, str] = {}  # A copy has these in the place of variables.
         self.is_async = any(one.is_async for one in candidate.own)
         self.copied: list[ast.AST] = []  # The adapter repeats these expressions of the project.
         self.called: list[Scope] = []
         self.open: list[Any] = []
-        self.is_polling = False  # The adapter's own loop repeats an attempt that has failed.
         self.callbacks: set[str] = set()
         self.replaced: set[Scope] = set()
-        self.objects: dict[Scope, str] = {}  # The adapter has made these, and passes them on.
 
     def call(self, target: Scope, head: str = "", site: ast.Call | None = None) -> str:
         site = site or next(iter(calls_of(target)), None)
@@ -85,35 +76,11 @@ class Arguments:
     def value(self, parameter: Variable, given: ast.expr | None) -> str:
         """Returns "" for a parameter that keeps its default."""
         is_needed = is_required(parameter) or given is not None
-        kind = given and class_of(given) or class_of(parameter)
-        if kind and kind in self.objects:
-            return self.objects[kind]
-        if self.objects and names.fits(parameter.name, "(raft_)?node|raft"):
-            return next(iter(self.objects.values()))
-        # A factory would also make the leader's work, which the election does not need.
-        if kind is self.candidate.scope and kind not in self.open and is_needed:
-            return self.made_up(parameter)
         if text := self.of_node(parameter, given) or self.of_world(parameter, given, is_needed):
             return text
-        if names.fits(parameter.name, r"(\w*(election|ha)_)?enabled?") and (
-                constant(given or parameter.default) is not True
-                and names.is_on_topic(f"{parameter.scope.owner.name}_{parameter.name}")):
-            return "True"
         if is_needed and not self.candidate.store and (
                 lookups := self.candidate.reach.lookups(parameter)):
             return self.table(lookups, given)
-        if names.fits(parameter.name, "blocking|block|wait") and self.is_polling:
-            return "False"
-        # A lock that never expires cannot serve for an election.
-        if names.fits(parameter.name, "ttl|expire|expiry|lease_time") and (
-                parameter.scope in constructors(self.candidate.scope) and all(
-                    isinstance(one, ast.Name) or ast.unparse(one) == "None"
-                    for one in trail(given or parameter.default or ast.Pass()))):
-            return self.made_up(parameter)
-        # A lock that the project uses in many places has no key of its own.
-        if is_required(parameter) and parameter.scope in constructors(self.candidate.scope) and (
-                len(calls_of(self.candidate.scope)) > 2 and self.is_key(parameter)):
-            return self.made_up(parameter)
         if given is None:
             return self.made_up(parameter) if is_needed else ""
         if self.has_plain_values and (simple := self.simplified(parameter, given)) is not None:
@@ -190,17 +157,10 @@ class Arguments:
                      or name == "node" and kind not in ("int", "str"))
         example = constant(given or parameter.default)
         if self.cluster.is_list(name) and not is_object:
-            inner = [one for part in ast.walk(parameter.annotation or ast.Pass())
-                     if isinstance(part, ast.Name) and isinstance(one := annotated(part), Scope)]
-            inner = inner or self.record_of_peer()
-            item = inner and call_text(self.sheet.name_of(inner[-1]), [
-                f"{one.name}=" + (self.cluster.own(one.name, one.kind, None, "number")
-                                  or self.made_up(one))
-                for one in parameters_of(inner[-1]) if is_required(one)])
-            return self.cluster.peers(name, kind, example, item or "")
-        if self.cluster.has_network and names.fits(name, names.CONTACT) and not (
-                is_object or self.cluster.has_listed or isinstance(example, int) or name == "seed"):
-            return f"{self.cluster.contact(name, kind)} if host.number else None"
+            has_objects = any(isinstance(one, ast.Name) and isinstance(annotated(one), Scope)
+                              for one in ast.walk(parameter.annotation or ast.Pass()))
+            return fill_in(f"the {kind} for {name}") if has_objects else (
+                self.cluster.peers(name, kind, example))
         # The code's own way to make an id stays, since it may be the bug.
         makes_own = not (is_required(parameter) or given or example)
         if is_object or self.candidate.store and (makes_own or self.is_key(parameter)):
@@ -208,29 +168,9 @@ class Arguments:
         # All replicas share a literal id, which is a bug. One with a digit is only a sample.
         if self.candidate.store and isinstance(given, ast.Constant) and re.fullmatch(
                 r"\D+", given.value if isinstance(given.value, str) else "") and (
-                    self.is_in_only_call(given)):
+                    len(calls_of(self.candidate.scope)) == 1 and not is_example(scope_of(given))):
             return ""
         return self.cluster.own(name, kind, example)
-
-    def is_in_only_call(self, given: ast.expr) -> bool:
-        home = module_of(scope_of(given))
-        return len(calls_of(self.candidate.scope)) == 1 and not home.project.is_example(home.path)
-
-    def record_of_peer(self) -> list[Scope]:
-        """Returns the project's class for an address, if the code reads a peer as an object."""
-        if not re.search(r"\b(peer|node|member|neighbou?r)\.(get_)?port\b", self.cluster.text):
-            return []
-        return [one for module in self.candidate.module.loaded("port")
-                for one in module.children.values() if one.is_class
-                and "port" in (wanted := [each.name for each in parameters_of(one)])
-                and all(names.fits(each, names.OWN_ID, names.OWN_HOST, "port") for each in wanted)]
-
-    def is_collection(self, parameter: Variable) -> bool:
-        if re.match(r"(?i)(\w+\.|optional\[)*(list|set|sequence|iterable)", parameter.kind):
-            return True
-        return any(isinstance(one, (ast.For, ast.comprehension)) and parameter in aliases(one.iter)
-                   for one in self.candidate.reach.nodes()) or not parameter.kind and (
-                       names.fits(parameter.name, r"\w*[^su]s"))
 
     def of_world(self, parameter: Variable, given: ast.expr | None, is_needed: bool) -> str:
         """Returns a client, a transport, a callback or an event."""
@@ -239,9 +179,6 @@ class Arguments:
                 "Event" in parameter.kind and names.fits(name, r"(stop|shutdown)\w*")):
             return self.sheet.declare(
                 f"stopping = {'asyncio' if self.is_async else 'threading'}.Event()")
-        if self.candidate.is_driven() and names.fits(name, names.SAVED):
-            first = self.made_up(parameter) if is_required(parameter) else "None"
-            return f"sim.from_body(host.load()) if host.load() else {first}"
         uses = self.candidate.reach.uses(parameter)
         if text := standins.for_parameter(
                 self.sheet, self.candidate, self.cluster, parameter, uses):
@@ -287,7 +224,7 @@ class Arguments:
                 return self.remade(made[0])
         if store == "postgres" and not given and names.fits(parameter.name, ADDRESS_OF_DATABASE):
             return quoted(URLS[store])
-        if not is_client or self.candidate.has_unknown_client:
+        if not is_client or self.candidate.has_unknown_client or store not in ("redis", "postgres"):
             return ""
         return self.plain_client("Pool" in kind or parameter.name.endswith("pool"), is_async)
 
@@ -351,16 +288,6 @@ class Arguments:
         if store == "redis":
             libraries.add(package := "redis.asyncio" if is_async else "redis")
             return f"{package}.Redis({'decode_responses=True' * self.decodes()})"
-        if store == "etcd":
-            found = re.search(f"(?:import|from) {clients.ETCD}",
-                              self.candidate.module.loaded_text())
-            libraries.add(package := found[1] if found else "etcd")
-            return f"{package}.{'client' if '3' in package else 'Client'}()"
-        if store == "zookeeper":
-            libraries.add("kazoo.client")
-            client = self.sheet.declare(f"zk = kazoo.client.KazooClient({quoted(URLS[store])})")
-            self.sheet.add_before_start(f"{client}.start()")
-            return client
         libraries.add("psycopg_pool" if is_pool else "psycopg")
         dsn = quoted(URLS[store])
         if is_pool:
@@ -411,7 +338,6 @@ class Arguments:
         if kind and kind not in self.open and len(self.open) < DEPTH_MAX and (
                 "Enum" not in base_names(kind)):
             return self.call(kind)
-        self.made_up_count += 1
         if lookups := self.candidate.reach.lookups(parameter):
             return self.table(lookups, None)
         if seconds := seconds_for(name):
@@ -420,23 +346,12 @@ class Arguments:
             self.sheet.settings[setting], parameter.given = seconds, seconds * factor
             text = f'host.settings["{setting}"]' + " * 1000" * (factor > 1)
             return f"datetime.timedelta(seconds={text})" if "timedelta" in parameter.kind else text
-        if self.candidate.store and self.is_collection(parameter) and (
-                self.is_key(parameter) or names.fits(name, r"\w*(queue|key|name|resource)s")):
-            self.sheet.start.append(self.sheet.guess(
-                "start", f"`{name}` has one entry, which is the same for all nodes"))
-            return '["default"]'
         parameter.given = "leader" if self.is_key(parameter) else usual_value(name)
-        if self.candidate.store == "zookeeper" and names.fits(name, names.KEY, r"\w*(path|znode)"):
-            parameter.given = "/leader"
         if parameter.given is not None:
             return quoted(parameter.given)
-        if re.search(r"^Optional|\| None$", parameter.kind) and names.fits(
-                name, r"\w*(password|metrics)"):
-            return "None"
         usual = {"save|persist": "host.store", "saved": "host.load()", "clock": "time.monotonic",
                  names.NOW: "time.monotonic()", "now_ms": "time.monotonic() * 1000",
-                 "logger": "logging.getLogger()", "loop": "asyncio.get_event_loop()",
-                 r"election_ticks?": "10", r"heartbeat_ticks?": "1"}
+                 "logger": "logging.getLogger()", "loop": "asyncio.get_event_loop()"}
         return next((value for pattern, value in usual.items() if names.fits(name, pattern)),
                     fill_in(f"a value for {name}"))
 
@@ -462,8 +377,6 @@ class Arguments:
                 "self", "open", "input"):
             raise Unknown
         match node:
-            case ast.Subscript(table) if self.copy(table) in ("{}", "({})"):
-                raise Unknown  # The running service fills this table.
             case ast.Constant(value):
                 return quoted(value)
             case ast.Attribute(value, name) if last_name(value) != "self":
@@ -475,13 +388,7 @@ class Arguments:
             case ast.Name() | ast.Attribute():
                 return self.reference(node, found)
             case ast.Call(function) if isinstance(target := meaning(function), Scope):
-                count = self.made_up_count
-                text = self.call(target, self.copy(function), node)
-                # A parser would reject the value that we have made up for it.
-                if self.made_up_count > count and target.is_function and not class_of(node) and (
-                        any(isinstance(one, ast.Raise) for one in target.nodes)):
-                    raise Unknown
-                return text
+                return self.call(target, self.copy(function), node)
             case _ if isinstance(node, ast.Lambda) or hasattr(node, "generators"):
                 raise Unknown
             case ast.JoinedStr(parts):
@@ -511,11 +418,6 @@ class Arguments:
             if isinstance(node, ast.Name) and hasattr(builtins, node.id) and node.id[0] != "_":
                 return node.id
             raise Unknown
-        if found in self.texts:
-            return self.texts[found]
-        # Only the running service puts something behind such a global.
-        if any(re.search("Proxy$|^ContextVar$", last_name(one)) for one in found.values):
-            raise Unknown
         home = module_of(found.scope)
         # The module of the call is often the whole service, which the election does not need.
         if is_set_at_import(found) and (self.candidate.module.loads(home)
@@ -525,6 +427,4 @@ class Arguments:
             text = self.copy(value)
             is_plain = isinstance(value, (ast.Name, ast.Attribute, ast.Call, ast.Constant))
             return text if is_plain else f"({text})"
-        if (kind := class_of(found)) and scope_of(node).owner not in lineage(kind):
-            return self.made_up(found)
         raise Unknown

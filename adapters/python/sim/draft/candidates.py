@@ -6,7 +6,7 @@ from pathlib import Path
 from . import clients, leadership, names
 from .flow import base_names, class_of, fields_of, functions_of, lineage
 from .project import Project, module_of
-from .reach import SPAWNS, Reach, constructors, has_loop, is_interface, text_of
+from .reach import SPAWNS, Reach, constructors, has_loop, is_example, is_interface, text_of
 from .scopes import Scope, is_required, last_name
 
 FILES_MAX = 16
@@ -35,7 +35,6 @@ class Candidate:
         self.is_named = self.is_probe = False
         self.has_unknown_client = False  # Only its bytes have shown which store it calls.
         self.functions = functions_of(scope)
-        self.command = self.functions.get("handle") if "BaseCommand" in base_names(scope) else None
         self.name = ".".join([self.module.dotted, *[scope.name] * scope.is_class,
                               *([entry.name] if entry and entry.name else [])])
         self.own = list(filter(None, [*self.functions.values(), scope.main_block]))
@@ -52,13 +51,11 @@ class Candidate:
         self.claims = clients.claims(self.reach)
         self.store = self.kind_of_store()
         self.term = None if self.store else leadership.member(scope, names.TERM)
-        self.tick = None if self.store else names.best(self.functions, names.TICK)
         self.receiver = names.best({name: one for name, one in self.functions.items()
                                     if any(map(is_required, one.parameters))}, names.RECEIVE)
 
     def kind_of_store(self) -> str:
-        kinds = [clients.claimed_store(one) or clients.requested_store(one) or "keys"
-                 for one in self.claims]
+        kinds = [clients.claimed_store(one) or "keys" for one in self.claims]
         kinds += [kind for kind, path in clients.PATHS.items() if re.search(path, self.reach.text)]
         if self.has_peers and not {"redis", "kubernetes", "etcd", "zookeeper"} & set(kinds):
             return ""
@@ -67,21 +64,13 @@ class Candidate:
                  "keys": clients.FOREIGN}
         if not kinds and not self.reach.library_calls(clients.NETWORK):
             kinds = [kind for kind, one in usual.items() if self.reach.library_calls(one)]
-        # Peers may ask Kubernetes for their addresses, but then they also listen.
-        if not kinds and clients.has_own_kubernetes(Reach(self.own, depth=0)) and (
-                not self.module.loaded(rf"\b({clients.LISTENS})\(|Flask\(|FastAPI\(")):
-            return "kubernetes"
         return min(kinds, key=lambda one: one == "keys", default="")
 
     def use_store(self, store: str) -> None:
-        self.store, self.has_unknown_client, self.term, self.tick = store, True, None, None
-
-    def is_driven(self) -> bool:
-        return bool(self.tick and self.receiver and not self.starters)
+        self.store, self.has_unknown_client, self.term = store, True, None
 
     def shape(self) -> str:
         return SHAPES.get(self.store) or (
-            "a core that its caller drives" if self.is_driven() else
             "peers with terms" if self.term else "peers without terms")
 
     def runs(self, *functions: Scope) -> Reach:
@@ -93,8 +82,8 @@ class Candidate:
     @functools.cached_property
     def starters(self) -> list[Scope]:
         """Returns the functions that keep the election going, the likeliest first."""
-        if entry := self.entry or self.command:
-            return [entry]
+        if self.entry:
+            return [self.entry]
         reaches = {one: self.runs(one) for one in self.own if one.is_function and not names.fits(
             one.name, *names.STOP, *names.RELEASE, *names.RECEIVE, "a?exit|del")
             and not re.search(r"\.(route|get|post|put|delete)\(", one.decorators)}
@@ -126,14 +115,14 @@ class Candidate:
             scope in lineage(one) for one in leadership.state_classes(scope).values())
         return (min(topical, 6) / 2 + 2 * bool(readings) + 2 * holds_role
                 + 2 * bool(self.store) * (bool(self.claims) + bool(clients.claims(own)))
-                + 2 * bool(self.term) + self.has_peers + 2 * bool(self.starters or self.is_driven())
+                + 2 * bool(self.term) + self.has_peers + 2 * bool(self.starters)
                 + 3 * names.is_on_topic(scope.name) * bool(scope.is_class or not any(
                     one.is_class and names.is_on_topic(one.name) for one in scope.walk()))
                 + names.is_on_topic(self.module.name) + scope.is_class
                 - 4 * is_part - 4 * is_state - 5 * is_interface(scope)
                 - 1.5 * (self.store == "keys")
                 - 2.5 * bool(own.library_calls(clients.FOREIGN_NETWORK))
-                - 4 * self.module.project.is_example(self.module.path)
+                - 4 * is_example(scope)
                 - 6 * names.fits(scope.name, r"\w*(fake|mock|dummy|no_?op|null|memory|config)\w*"))
 
 
@@ -158,9 +147,7 @@ def find(project: Project, typed: Path) -> list[Candidate]:
                    and one.parent is one.top and leadership.readings(one)]
     found = [one for one in map(Candidate, filter(may_be_node, scopes)) if one.score > 0]
     found.sort(key=lambda one: (-one.score, -len(lineage(one.scope))))
-    # A backend scores little, since its loop and its flag lie in the code that all backends share.
-    return [one for one in found if 2 * one.score >= found[0].score
-            or any(map(names.is_acquisition, one.functions)) and not is_interface(one.scope)]
+    return [one for one in found if 2 * one.score >= found[0].score]
 
 
 def named(project: Project, typed: Path, name: str) -> Candidate | None:

@@ -10,12 +10,6 @@ from .reach import Reach, is_interface
 from .scopes import Scope, Variable, argument, arguments, last_name, scope_of
 
 REDIS = r"redis\b"
-# These libraries talk to Redis through redis-py, so they run unchanged.
-DJANGO_CACHE = r"django\.core\.cache"
-ON_REDIS = (rf"(tooz|redlock\w*|pottery|redis_lock|sherlock|walrus|django_redis|{DJANGO_CACHE}|"
-            r"flask_redis|portalocker\.RedisLock|cachelib\.RedisCache)\b")
-LIBRARY_ERRORS = {"tooz": "tooz.ToozError", "pottery": "pottery.exceptions.PrimitiveError",
-                  "redis_lock": "redis_lock.NotAcquired", "sherlock": "sherlock.LockException"}
 ETCD = r"(etcd|etcd3|etcd3gw|aio_?etcd)\b"
 ZOOKEEPER = r"kazoo\b"
 # sim.kubernetes lacks these clients and calls, so they need sim.apiserver.
@@ -23,8 +17,6 @@ OTHER_KUBERNETES = r"(kubernetes_asyncio|kubernetes\.(aio|watch)|lightkube|pykub
 OTHER_CALLS = r"(list|delete)_namespaced_\w+|\w+_namespaced_(endpoints|event|custom_object)"
 PATHS = {"etcd": r"/v2/keys|/(kv/txn|lease/grant)",
          "kubernetes": r"/apis/coordination\.k8s\.io|/namespaces/\S*/leases"}
-# Code with one of these speaks to the API server by itself, but perhaps only to find its peers.
-IN_CLUSTER = r"/api/v1/namespaces/|KUBERNETES_SERVICE_HOST"
 POSTGRES = r"psycopg(_pool)?\b"
 MAY_USE_POSTGRES = r"(import|from) (psycopg|asyncpg|aiopg|pg8000|sqlalchemy|django\.db)"
 # Unless a trial shows that such a client calls a store that Scrutineer plays, a draft puts sim.keys
@@ -63,17 +55,12 @@ def claimed_store(call: ast.Call) -> str:
         return ""
     library = outside_name(call.func)
     is_foreign = re.match(FOREIGN, library)
-    if re.match(ON_REDIS, library) and re.fullmatch(
-            r"(?i)(?!un)\w*lock|acquire|add|watch_elected_as_leader|run_elect\w*", name):
-        return "redis"
     if argument(call, None, "prev(Exist|Value|Index)") or re.match(ETCD, library) and re.fullmatch(
             r"(?i)lock|lease|acquire|put\w*|create|transaction|write|test_and_set", name):
         return "etcd"
     if re.match(ZOOKEEPER, library) and (
             name in ("Election", "Lock") or argument(call, None, "ephemeral")):
         return "zookeeper"
-    if re.match(OTHER_KUBERNETES, library) and name in ("create", "replace", "update", "patch"):
-        return "kubernetes"
     if name == "setnx" or argument(call, None, "nx") or (
             name in ("lock", "Lock", "acquire", "watch") and re.match(REDIS, library)
             or name == "lock" and not library and argument(call, None, "(blocking_)?timeout")):
@@ -100,38 +87,15 @@ def claimed_store(call: ast.Call) -> str:
 
 
 @functools.cache
-def requested_store(call: ast.Call) -> str:
-    """Returns the store to whose URL a call writes, whatever its client is, or else ""."""
-    verbs = [last_name(call), *(str(getattr(one, "value", "")) for one in arguments(call))]
-    if not {"post", "put", "patch"} & set(map(str.lower, verbs)):
-        return ""
-    urls = " ".join(ast.unparse(one) for one in trail(*arguments(call), with_parts=True)
-                    if isinstance(one, (ast.Constant, ast.JoinedStr)))
-    return next((kind for kind, path in PATHS.items() if re.search(path, urls)), "")
-
-
-@functools.cache
 def asks_interface(call: ast.Call) -> bool:
     """Says whether a call takes a lease from an object that the project leaves to its caller."""
-    if not (isinstance(call.func, ast.Attribute) and names.fits(
-            name := call.func.attr, *names.ACQUIRE,
-            r"\w+_if_(absent|not_exists)|compare_and_\w+|cas")):
+    if not (isinstance(call.func, ast.Attribute) and arguments(call) and names.fits(
+            call.func.attr, *names.ACQUIRE, r"\w+_if_(absent|not_exists)|compare_and_\w+|cas")):
         return False
     receiver = call.func.value
-    # The service may choose among several backends when it starts.
-    if names.is_acquisition(name) and not type_of(receiver) and (
-            len(module_of(scope_of(call)).project.mentioning(f"def {name}(")) > 1):
-        return True
-    if not arguments(call):
-        return False
     if (kind := class_of(receiver)) and is_interface(kind):
         return True
-    # The object may also wrap a store that we do not know.
-    method = type_of(call.func)
-    is_opaque = isinstance(method, Scope) and names.is_on_topic(method.name) and not any(
-        map(claimed_store, Reach([method]).calls())) and any(
-            names.fits(one.name, names.LIFETIME) for one in method.parameters)
-    return (is_opaque or not type_of(receiver)) and any(
+    return not type_of(receiver) and any(
         isinstance(one, Variable) and one in one.scope.parameters
         for one in map(meaning, trail(receiver)))
 
@@ -144,19 +108,12 @@ def claims(reach: Reach) -> list[ast.Call]:
     made = [one for one in trail(*(one for one in locks if "lock" in last_name(one).lower()))
             if isinstance(one, ast.Call)]
     return [call for call in dict.fromkeys([*reach.calls(), *made])
-            if claimed_store(call) or requested_store(call) or asks_interface(call)]
-
-
-def has_own_kubernetes(reach: Reach) -> bool:
-    """Says whether the code lies in a module that has its own client of the API server."""
-    return any(re.search(IN_CLUSTER, one.text) and not re.search(
-        r"(import|from) kubernetes\b", one.text) for one in set(map(module_of, reach.scopes)))
+            if claimed_store(call) or asks_interface(call)]
 
 
 def has_other_kubernetes(reach: Reach) -> bool:
     """Says whether the code reaches Kubernetes without the official client."""
-    return bool(reach.library_calls(OTHER_KUBERNETES) or re.search(PATHS["kubernetes"], reach.text)
-                or has_own_kubernetes(reach))
+    return bool(reach.library_calls(OTHER_KUBERNETES) or re.search(PATHS["kubernetes"], reach.text))
 
 
 def needs_api_server(reach: Reach) -> bool:
@@ -171,7 +128,7 @@ def listens(reach: Reach) -> bool:
 
 def may_wait(function: Scope) -> bool:
     reach = Reach([function], is_direct=True)
-    libraries = "|".join([REDIS, ON_REDIS, ETCD, OTHER_KUBERNETES, "kubernetes|sqlite3", POSTGRES,
+    libraries = "|".join([REDIS, ETCD, OTHER_KUBERNETES, "kubernetes|sqlite3", POSTGRES,
                           ZOOKEEPER, FOREIGN, NETWORK])
     return bool(reach.library_calls(libraries)) or any(
         isinstance(call.func, ast.Attribute) and re.search(

@@ -3,21 +3,17 @@
 A form is a template such as "http://HOST:PORT". A template becomes an f-string, in which `#` is
 replaced by the number of a node.
 """
-import ast
-import contextlib
 import json
-import os
 import re
 from collections.abc import Sequence
 from typing import Any
 
-from . import clients, deployment, names, scopes
+from . import clients, deployment, names
 from .candidates import Candidate
-from .flow import calls_of, constant, parameters_of, trail
-from .project import module_of
+from .flow import parameters_of
 from .reach import Reach
-from .scopes import Scope, arguments, is_required, last_name
-from .sheet import call_text, path_text, quoted
+from .scopes import Scope, is_required
+from .sheet import call_text, quoted
 
 ME = "host.number"
 PAIR = "(HOST, PORT)"
@@ -36,31 +32,11 @@ USES = [(rf"({LOCAL})(:\{{|:' \+|:%|', (int\()?\w*(port|peer))", "PORT"),
         (r"secure_channel\([\w.\[\]]+[,)]", "HOST:PORT"),
         (r"(requests|httpx|client|session)\.(get|post)|ServerProxy|urlopen", "http://HOST:PORT"),
         (r"(split|partition)\(':'", "HOST:PORT"), (r"sendto|connect", PAIR)]
-PARTS = {"url": "http://HOST:PORT", "addr|endpoint|host_?port|rest": "HOST:PORT",
-         "port|^p$": "PORT", "host|ip|^h$": "HOST", "id|name": "ID"}
 
 
 def has_network(reach: Reach) -> bool:
     return bool(reach.library_calls(clients.NETWORK) or clients.listens(reach)) and (
         not reach.library_calls(clients.FOREIGN_NETWORK))
-
-
-def is_assigned(node: ast.AST) -> bool:
-    return isinstance(node, ast.Name) and isinstance(node.ctx, ast.Store)
-
-
-def choices_of(node: Scope) -> dict[str, str]:
-    """Returns the inputs that choose this class, as in `if algorithm == "raft"`."""
-    found = {}
-    for call in calls_of(node) if node.is_class else ():
-        outer = list(scopes.around(call))
-        for one in outer:
-            match one:
-                case ast.If(ast.Compare(left, [ast.Eq()], [ast.Constant(str(value))]), body):
-                    name = names.plain(last_name(left))
-                    if set(outer) & set(body) and names.fits(name, names.CHOICE):
-                        found[name] = value
-    return found
 
 
 class Cluster:
@@ -72,7 +48,7 @@ class Cluster:
             reach = Reach([*reach.scopes, *Reach(around, depth=5).scopes], depth=0)
         takes_transport = any(is_required(one) and names.fits(one.name, names.SEND, names.TRANSPORT)
                               for one in parameters_of(candidate.scope))
-        if not (has_store or takes_transport or candidate.is_driven() or has_network(reach)):
+        if not (has_store or takes_transport or has_network(reach)):
             # The node may reach its transport in a way that we cannot follow.
             modules = candidate.module.loaded("socket|http|requests|asyncio|rpc")
             reach = Reach([*reach.scopes, *(one for home in modules for one in home.walk())],
@@ -80,16 +56,16 @@ class Cluster:
         self.reach, self.text, self.rank, self.has_store = reach, reach.text, rank, has_store
         self.has_network = not has_store and has_network(reach)
         self.host, self.port, self.id = "n{# + 1}", "7000", ""
-        self.size = 0  # The code may have a fixed table of this many nodes.
+        self.size = 0  # The project's compose file has this many nodes.
         self.forms = ["ID"]
-        self.choices = choices_of(candidate.scope)
-        self.file = ""  # This is the expression for the path of the node's configuration.
         self.has_listed = False  # Some input has got the peers.
         if self.has_network:
             self.forms = [*(form for sign, form in USES if re.search(sign, self.text)),
                           "HOST:PORT", "http://HOST:PORT", PAIR]
-            self.read_addresses(reach, bool(around))
-            self.read_file(candidate, around)
+            if re.search("recvfrom|datagram_received|data_received|peername", self.text):
+                self.host = "127.0.1.{# + 1}"  # The code may compare a sender with its peers.
+            if self.forms[0] == "PORT":
+                self.host, self.port = "127.0.0.1", "{7000 + #}"
         if not has_store and re.search(
                 r"\bint\(.*(?i:_id|\bid)\b|_id [-+*%] \d|[*%] (self\.)?\w*_id\b", self.text):
             self.number_ids()
@@ -97,66 +73,16 @@ class Cluster:
     def number_ids(self, first: int = 1) -> None:
         self.id = self.id or ("{# + 1}" if first else "{#}")
 
-    def read_addresses(self, reach: Reach, reads_locals: bool) -> None:
-        """Follows the code wherever it has fixed the hosts or the ports."""
-        if re.search("recvfrom|datagram_received|data_received|peername", self.text):
-            self.host = "127.0.1.{# + 1}"  # The code may compare a sender with its list of peers.
-        if found := re.search(r"://([a-z][\w-]*)\{\w+\}([\w.-]*)", self.text):
-            self.host = f"{found[1]}{{# + 1}}{found[2]}"
-            self.number_ids()
-        if found := re.search(r"\}[\w.-]*:(\d{2,5})\b", self.text):
-            self.port = found[1]
-        if self.forms[0] == "PORT":
-            self.host, self.port = "127.0.0.1", "{7000 + #}"
-        for node in reach.nodes():
-            name = last_name(node)
-            if isinstance(node, ast.BinOp) and isinstance(node.op, ast.Add) and re.search(
-                    r"(?i)id\b|peer|node", ast.unparse(node.right)):
-                if isinstance(base := constant(node.left), int) and base > 1023:
-                    self.host, self.port, self.id = "127.0.0.1", f"{{{base + 1} + #}}", "{# + 1}"
-                    self.forms.insert(0, "ID")
-            elif (name.isupper() or reads_locals and is_assigned(node)) and not any(
-                    isinstance(one, ast.Call) for one in trail(node)):
-                if name == "PORT" and isinstance(port := constant(node), int):
-                    self.port = str(port)
-                elif names.fits(name, names.OTHERS, names.EVERYONE):
-                    self.read_table(constant(node))
-
-    def read_table(self, table: Any) -> None:
-        rows = list(table.values()) if isinstance(table, dict) else table
-        found = [re.search(r"(?:([\w.-]+)(?::|', |', 'port': ))?\b(\d{4,5})\b", str(one))
-                 for one in (rows if isinstance(rows, list) else ())]
-        if len(found) > 1 and all(found):
-            self.place([one[1] or "127.0.0.1" for one in found if one],
-                       [one[2] for one in found if one])
-            self.id = column(list(table)) if isinstance(table, dict) else "{#}"
-
-    def read_file(self, candidate: Candidate, around: Sequence[Scope]) -> None:
-        """Takes the nodes from the project's own configuration, if the code reads that."""
-        source = "".join(module_of(one).loaded_text() for one in (candidate.scope, *around))
-        takes_path = any(names.fits(last_name(one), names.CONFIG_FILE)
-                         for call in self.reach.calls(r"open|Path|_?(read|load|from|parse)\w*")
-                         for one in arguments(call))
-        if table := deployment.table_of(candidate.module.project, source, takes_path):
-            self.place(table.hosts, table.ports)
-            self.id = id_column(table.ids)
-            self.file = path_text(by_node([os.path.relpath(one, candidate.module.root)
-                                           for one in table.paths]))
-
     def follow(self, launches: Sequence[deployment.Launch]) -> None:
         """Takes the nodes from the project's own commands. An id is a word that differs in each."""
-        if not self.size or all(one.port for one in launches):
-            self.place([one.host for one in launches], [one.port for one in launches])
+        self.size, self.host = len(launches), column([one.host for one in launches])
+        if all(one.port for one in launches):
+            self.port = column([int(one.port) for one in launches])
         for words in zip(*(re.split("[ =]", one.text) for one in launches)):
             if deployment.are_distinct(words) and all(
                     re.fullmatch(r"\d{1,3}|[A-Za-z][\w-]*", one) for one in words):
-                self.id = id_column(words)
+                self.id = column([*map(int, words)] if all(map(str.isdigit, words)) else [*words])
                 break
-
-    def place(self, hosts: list[str], ports: list[str]) -> None:
-        self.size, self.host = len(hosts), column(hosts)
-        if all(ports):
-            self.port = column([*map(int, ports)])
 
     def render(self, form: str, number: str, as_text: bool = False) -> str:
         if form == PAIR and not as_text:
@@ -187,8 +113,6 @@ class Cluster:
                  "url": "http://HOST:PORT"}
         first += [form for sign, form in hints.items()
                   if re.search(sign, f"{name} {kind} {sample}".lower())]
-        if first[:1] == ["ID"] or first and name.endswith("_ports"):  # These leave no doubt.
-            return first[0]
         forms = list(dict.fromkeys([*first, *self.forms]))
         return forms[min(self.rank, len(forms) - 1)]
 
@@ -212,16 +136,15 @@ class Cluster:
         return (f"{brackets[0]}{item}\n    for number in range(len(host.nodes))"
                 + f" if number != {ME}" * (not has_self) + brackets[1])
 
-    def peers(self, name: str, kind: str, example: Any, item: str = "") -> str:
-        """`item` is the expression for one peer, if the project has a class for that."""
+    def peers(self, name: str, kind: str, example: Any) -> str:
         self.has_listed = True
         if kind in ("str", "words"):
             return self.peers_as_text(name, kind, example)
         keys = dict.fromkeys(re.findall(r"\b(?:peer|node|member|info)\w*\['(\w+)'\]", self.text))
         entries = [f"{quoted(key)}: {value}" for key in keys
                    if (value := self.own(key, "", None, "number"))]
-        item = item or (call_text("", entries, "{}") if entries else
-                        self.render(self.form(name, kind, example), "number"))
+        item = (call_text("", entries, "{}") if entries else
+                self.render(self.form(name, kind, example), "number"))
         if (isinstance(example, dict) or re.match(r"(?i)(optional\[)?(dict|mapping)", kind)
                 or re.search(rf"{name}\.(items|keys|values)\(", self.text)):
             return self.each(f"{self.render('ID', 'number')}: {item}", name, "{}")
@@ -229,28 +152,14 @@ class Cluster:
 
     def peers_as_text(self, name: str, kind: str, example: Any) -> str:
         """Writes the list as the code parses it."""
-        if re.search(rf"(?i)(loads|eval)\([\w.(\[']*{name}", self.text):
-            with contextlib.suppress(ValueError, SyntaxError):
-                example = ast.literal_eval(example)
-            return f"json.dumps({self.peers(name, '', example)})"
-        form = self.form(name, "", example)
-        if not (self.rank or example) and (parsed := parsed_form(self.text)) and form != "ID":
-            form = parsed
-        words = self.each(self.render(form, "number", True), name)
+        words = self.each(self.render(self.form(name, "", example), "number", True), name)
         split = re.search(rf"(?i){name}\b[^\n:=]*?\.split\((?:'([,;| ]+)')?\)", self.text)
         separator = split[1] or " " if split else ","
         return words if kind == "words" else f"{quoted(separator)}.join({words})"
 
-    def contact(self, name: str, kind: str) -> str:
-        """Returns the first node, which the others join."""
-        part = name.lower().rpartition("_")[2]
-        return self.own(part if names.fits(part, "host|ip|port|url") else "addr", kind, None, "0")
-
     def own(self, name: str, kind: str, example: Any, number: str = ME) -> str:
         """Returns the value of an input that describes one node, or else ""."""
         as_text = kind in ("str", "words")
-        if choice := self.choices.get(names.plain(name)):
-            return quoted(choice)
         if names.fits(name, names.OWN_ID):
             if re.search(r"\bint\b", kind) or isinstance(example, int) or (
                     as_text and str(example).isdigit() and not self.has_store) or (
@@ -262,13 +171,7 @@ class Cluster:
         if names.fits(name, names.COUNT):
             self.number_ids(1 if "range(1, " in self.text else 0)
             return "str(len(host.nodes))" if as_text else "len(host.nodes)"
-        if self.file and names.fits(name, names.CONFIG_FILE) and (
-                as_text or "_" in name or isinstance(example, str)):
-            return self.file
         if names.fits(name, names.OWN_ADDRESS, "url"):
-            if re.fullmatch(rf"{LOCAL}|0\.0\.0\.0", str(example)) or re.search(
-                    rf"(?i)(\(\(|\{{)[\w.]*\b_?{name}(, |\}}:\{{)[\w.]*port\b", self.text):
-                return self.render("HOST", number, as_text)
             return self.render(self.form(name, kind, example), number, as_text)
         forms = {names.OWN_HOST: "HOST", names.OWN_PORT: "PORT"}
         return next((self.render(form, number, as_text) for pattern, form in forms.items()
@@ -280,7 +183,9 @@ class Cluster:
                            names.OWN_ADDRESS, rf"({names.OTHER_SERVICES})\w*"))
 
     def value(self, name: str, kind: str, example: Any) -> str:
-        return (self.peers if self.is_list(name) else self.own)(name, kind, example)
+        if self.is_list(name):
+            return self.peers(name, kind, example)
+        return self.own(name, kind, example)
 
     def name_for(self, identity: str) -> str:
         """Returns the expression that turns the project's id of a node into ours."""
@@ -299,25 +204,10 @@ class Cluster:
         return "" if text == "n{number + 1}:7000" else f'addresses=lambda number: f"{text}"'
 
 
-def parsed_form(text: str) -> str:
-    """Reads the form from a line such as `pid, host, port = peer.split(":")`."""
-    lines = re.findall(r"(\w+(?:, \w+)+)\)? = .*\.r?(?:split|partition)\('(.)'", text)
-    for targets, sign in lines:
-        parts = [next((part for pattern, part in PARTS.items() if re.search(pattern, one)), "")
-                 for one in targets.split(", ") if one != "_"]
-        if "ID" in parts and all(parts) and len(set(parts)) == len(parts):
-            return str(sign).join(parts).replace("HOST:PORT:PORT", "HOST:PORT")
-    return ""
-
-
 def by_node(values: Sequence[Any]) -> str:
     """Returns the expression for this node's value."""
     texts = [json.dumps(one) for one in values]
     return texts[0] if len(set(texts)) == 1 else call_text("", texts, "[]") + f"[{ME}]"
-
-
-def id_column(ids: Sequence[str]) -> str:
-    return column([*map(int, ids)] if all(map(str.isdigit, ids)) else list(ids))
 
 
 def column(values: list[Any]) -> str:

@@ -1,17 +1,16 @@
 """Writes the environment that a node needs."""
 import ast
-import contextlib
 import dataclasses
 import re
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Iterable, Sequence
 from typing import Any
 
-from . import clients, names
+from . import names
 from .arguments import seconds_for, usual_value
 from .cluster import Cluster, by_node
 from .deployment import SECRET, Launch
 from .flow import base_names, constant, lineage, meaning, parameters_of, trail, type_of
-from .project import Project, module_of
+from .project import module_of
 from .reach import Reach, holder_of, text_of
 from .scopes import (Scope, Variable, argument, around, is_required, last_name, parent_of, scope_of)
 from .sheet import Sheet, fill_in, quoted
@@ -63,10 +62,8 @@ def input_at(node: ast.AST) -> Input | None:
         return None
     user = parent_of(node)
     needs_text = isinstance(user, ast.Attribute) or last_name(user) in ("int", "float")
-    role, scope = role_of(node), scope_of(node)
-    is_demanded = re.search(rf"if not {role}:\s+raise", text_of(scope)) and not constant(default)
-    return Input(name, role, scope, constant(default),
-                 isinstance(node, ast.Subscript) or needs_text and not default or bool(is_demanded),
+    return Input(name, role_of(node), scope_of(node), constant(default),
+                 isinstance(node, ast.Subscript) or needs_text and not default,
                  bool(default) or isinstance(user, ast.BoolOp), last_name(user))
 
 
@@ -100,15 +97,6 @@ class Environment:
         self.at_import = Reach([one for module in modules for one in module.walk()
                                 if one is module or one.is_class], depth=3, is_direct=True)
 
-    def switches(self) -> Iterator[tuple[str, str]]:
-        """Yields the variables that choose the store, such as a backend that may be "redis"."""
-        for node in self.nodes:
-            if isinstance(node, ast.Compare) and self.sheet.store and (
-                    getattr(node.comparators[0], "value", None) == self.sheet.store):
-                found = next(filter(None, map(input_at, trail(node.left, with_parts=True))), None)
-                if found and found.default != self.sheet.store:
-                    yield found.name, quoted(self.sheet.store)
-
     def value(self, one: Input, is_used: bool) -> str:
         if self.sheet.package == "sim.apiserver" and one.name.startswith("KUBERNETES_SERVICE_"):
             return ""  # The store sets these, as for a pod.
@@ -121,10 +109,8 @@ class Environment:
             for name in one.name, one.field * (one.field != "name"):
                 if one.kind == "int" and names.fits(name, names.OWN_ID):
                     self.cluster.number_ids()
-                is_json = re.match("(?i)list|dict|loads", one.kind) and self.cluster.is_list(name)
-                if text := self.cluster.value(name, one.kind if is_json else "str",
-                                              one.default or example):
-                    return f"json.dumps({text})" if is_json else text
+                if text := self.cluster.value(name, "str", one.default or example):
+                    return text
         is_on = str(one.default).lower() in ("true", "1")
         if is_used and names.fits(one.name, SWITCH) and not is_on:
             return '"1"' if one.default == "0" else '"true"'
@@ -150,7 +136,6 @@ class Environment:
         order = sorted((imported | used).values(),
                        key=lambda one: (not names.fits(one.name, names.OWN_ID), one.name))
         values = {one.name: self.value(one, one.name in used) for one in order}
-        values.update(self.switches())
         values.update({name: by_node([one.variables.get(name, "") for one in launches])
                        for name in values if any(name in one.variables for one in launches)})
         own = {name: one for name, one in values.items() if "host." in one}
@@ -161,35 +146,10 @@ class Environment:
         if own:
             add_own(self.sheet, assignments(own), bool(own.keys() & imported.keys()))
         for module in self.sheet.modules()[:1]:
-            if module.loaded("from django" if module.project.django() else "(?m)^from django"):
-                self.set_up_django(module.project)
-
-    def documented_settings(self, project: Project) -> Iterator[str]:
-        """A reusable application has no settings, but its README shows those for its store."""
-        text = "\n".join(one.read_text(errors="replace") for one in project.others("README.*"))
-        for name, value in dict(reversed(re.findall(
-                r"(?m)^ *([A-Z_]+) = (\{[^{}]*\}|.*)", text))).items():
-            if "redis://" in value and project.has(name) and not re.search("@|(?i:pass)", value):
-                with contextlib.suppress(ValueError, SyntaxError):
-                    yield from (self.sheet.guess("store", "your settings follow the README"),
-                                f"django.conf.settings.{name} = {ast.literal_eval(value)!r}")
-
-    def set_up_django(self, project: Project) -> None:
-        sheet, name = self.sheet, project.django()
-        sheet.libraries |= {"django", "django.conf"}
-        if not name and project.has("settings.configure("):
-            return
-        sheet.early += (assignments({"DJANGO_SETTINGS_MODULE": quoted(name)}) if name else
-                        ["django.conf.settings.configure()", *self.documented_settings(project)])
-        calls = self.cluster.reach.library_calls(clients.DJANGO_CACHE)
-        if calls and sheet.store == "redis" and not (name and project.has("CACHES", "RedisCache")):
-            has_plugin = "lock" in map(last_name, calls) or project.has("django_redis")
-            backend = "django_redis.cache" if has_plugin else "django.core.cache.backends.redis"
-            sheet.early += [sheet.guess("store", "in production, the nodes share a cache"),
-                            'django.conf.settings.CACHES = {"default": {',
-                            f'    "BACKEND": "{backend}.RedisCache",',
-                            '    "LOCATION": "redis://store"}}']
-        sheet.early.append("django.setup()")
+            if (name := module.project.django()) and module.loaded("from django"):
+                self.sheet.libraries.add("django")
+                self.sheet.early += [*assignments({"DJANGO_SETTINGS_MODULE": quoted(name)}),
+                                     "django.setup()"]
 
 
 def assignments(values: dict[str, str]) -> list[str]:

@@ -129,8 +129,7 @@ def role_value(values: list[ast.expr], pattern: str) -> ast.expr | None:
 def roles(scope: Scope) -> Iterator[Reading]:
     for one in members(scope, names.ROLE):
         values = partners(scope, one)
-        leader = role_value(values, f"{names.CHIEF}|l") or role_value(
-            values, "standby|passive") and role_value(values, "active")
+        leader = role_value(values, f"{names.CHIEF}|l")
         if leader and not isinstance(leader, ast.Call) and not isinstance(meaning(leader), Scope):
             yield dataclasses.replace(one, leader=leader, candidate=role_value(values, "candidate"))
         elif names.fits(one.source.name, *names.ROLE[:2]) and all(

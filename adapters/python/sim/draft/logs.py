@@ -1,19 +1,17 @@
 """Shows a node's log in its view, and lets a client write to it.
 
-A log that is read wrongly gives false findings, so a draft shows only a plain list. That list may
-lie in a class of the project.
+A log that is read wrongly gives false findings, so a draft shows only a plain list.
 """
 import ast
-import dataclasses
 import re
 from collections.abc import Callable
 
 from . import leadership, names
 from .candidates import Candidate
-from .flow import class_of, constant, fields_of, functions_of, meaning
+from .flow import constant
 from .leadership import Reading
 from .reach import Reach
-from .scopes import Scope, Variable, is_required, last_name
+from .scopes import Variable, is_required, last_name
 from .sheet import Sheet, function_text, indented
 
 
@@ -28,39 +26,20 @@ def has_log(candidate: Candidate) -> bool:
         "(?i)commit_?index|last_?log_?(index|term)", candidate.reach.text))
 
 
-def list_in(log: Reading, part: Scope) -> Reading | None:
-    """Returns the only list to which the project's class for a log appends."""
-    lists = {meaning(call.func.value) for one in functions_of(part).values() for call in one.calls
-             if isinstance(call.func, ast.Attribute) and call.func.attr in ("append", "extend")}
-    found = [one for one in fields_of(part).values() if one in lists]
-    return dataclasses.replace(log, path=f"{log.path}.{leadership.attribute(found[0])}",
-                               source=found[0]) if len(found) == 1 else None
-
-
 def members(candidate: Candidate, read: Callable[[Reading], str]) -> dict[str, str]:
     """Returns `log` and `commit`, both counted from the first real entry, or else nothing."""
     log, commit = (leadership.member(candidate.scope, one) for one in (names.LOG, names.COMMIT))
     text = candidate.reach.text
-    part = class_of(log.source) if log and isinstance(log.source, Variable) else None
-    name = log.source.name if log else ""
-    if log and part:
-        text += "\n" + Reach(functions_of(part).values(), depth=0).text
-        log = list_in(log, part)
     entries, start = first_value(log), first_value(commit)
     if not (log and commit and entries and start) or re.search("(?i)snapshot|compact", text):
         return {}
-    term = re.search(
-        rf"\b({name}|{log.source.name})\[[^\n\]]*\](\.term\b(?!\()|\['term'\])", text)
-    # A list that is read from the disk has no dummy if the entry with index 1 is its first.
-    dummies = (len(entries.elts) if isinstance(entries, ast.List) else
-               0 if "default_factory=list" in ast.unparse(entries) or part and re.search(
-                   rf"self\.{log.source.name}\[(index|idx|i) - 1\]", text)
-               and constant(start) == 0 else None)
+    term = re.search(rf"\b{log.source.name}\[[^\n\]]*\](\.term\b(?!\()|\['term'\])", text)
+    dummies = len(entries.elts) if isinstance(entries, ast.List) else None
     first = -1 if ast.unparse(start) == "-1" else constant(start)
     adds_dummy = re.search(rf"{log.source.name}\.append\(.*(\(|term=|'term': )(0|-1)\b", text)
     if not term or adds_dummy or (dummies, first) not in ((0, 0), (0, -1), (1, 0)):
         return {}
-    return {"log": f'[{{"term": one{term[2]}}} for one in {read(log)}{"[1:]" * bool(dummies)}]',
+    return {"log": f'[{{"term": one{term[1]}}} for one in {read(log)}{"[1:]" * bool(dummies)}]',
             "commit": read(commit) + " + 1" * (first == -1)}
 
 

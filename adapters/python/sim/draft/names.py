@@ -28,7 +28,6 @@ WRITE = [r"(propose|submit)(_command|_entry)?|(append|add)_(log_)?(entry|command
 RUN = ["start", "run|run_forever|serve|serve_forever|main", "aenter|enter",
        r"(run|start)_\w*|campaign|elect|begin|launch|initiali[sz]e|init|setup|startup",
        r"\w*(loop|worker|forever)"]
-PREPARE = r"connect|initiali[sz]e|init|setup|open"
 STOP = [r"a?(stop|shutdown)", r"(stop|shutdown)_\w*", "a?close|cleanup|destroy|cancel"]
 ACQUIRE = [r"\w*(acquire|claim)_or_\w+|\w+_or_acquire\w*",
            r"(try_|attempt_)?(to_)?a?(acquire|claim|take|obtain|become|elect|campaign|lock)(_\w+)?",
@@ -43,19 +42,12 @@ LOST = (r"\w*(lost|lose|loss|stop|demot|revok|resign|releas|follow|step_?down|st
 GAINED = r"\w*(elect|start|gain|acquir|promot|bec[oa]me|won|win|lead|master)\w*"
 CALLBACK = r"on_\w+|onst\w+|\w*(callback|_cb|_hook|_handler)"
 
-TICK = [r"(on_|do_|handle_)?tick|periodic"]
 RECEIVE = [r"(on|handle|receive|process|recv)_(message|msg|rpc)(_received)?|step",
            "receive|deliver|handle|on_receive|dispatch"]
-OUTBOX = [r"(get_|take_)?ready|(drain|take|pop|read|get|flush)_(messages|msgs|outbox|outgoing)",
-          r"drain|outbox|outgoing(_messages)?|msgs|(pending_|out_)?messages"]
-SAVED = r"(hard|saved|persistent|durable)_state"
 TRANSPORT = r"\w*(transport|network|net|bus|rpc|sender|client)"
 SEND = r"(send|broadcast|post|emit|transmit)\w*"
-ENCODE = r"dumps|encode|packb?|seriali[sz]e\w*|to_(bytes|json|msgpack)"
-DECODE = r"loads|decode|unpackb?|deseriali[sz]e\w*|from_(bytes|json|msgpack)"
 ADDRESSEE = r"(to|dest|dst|destination|target|receiver|recipient)(_node|_peer)?(_id)?"
 DESTINATION = rf"{ADDRESSEE}|(peer|node|addr|address)(_id)?"
-CHOICE = r"(\w+_)?(algorithm|algo|protocol|strategy|mode|backend|type|kind|role|command)"
 NOW = "now|current_time"
 OTHER_SERVICES = ("redis|db_|database|postgres|sql|mongo|cassandra|smtp|mail|metrics|kafka|secret|"
                   "password")
@@ -73,9 +65,6 @@ OTHERS = (r"(\w+_)?(peers|others|neighbou?rs|partners|fellows?|"
 EVERYONE = (r"(\w+_)?(nodes|members|servers|voters|replicas|hosts|addresses|ports|processes)|"
             r"cluster|validators|(node|server|member|all|cluster)s?_"
             r"(ids|list|urls|addrs|map|table|dict|info)")
-CONTACT = r"(join|contact|seed|bootstrap|introducer)(_node)?(_addr|_address|_url|_host|_ip|_port)?"
-CONFIG_FILE = (r"(\w+_)?(config|conf|cfg|json|yaml|cluster|nodes|peers|hosts|servers)_?"
-               r"(path|file\w*)|config|conf|cfg")
 COUNT = r"(n|num|total|number_of)_(nodes|servers|processes|replicas)|cluster_size|node_count"
 KEY = (r"(\w+_)?key(_name)?|(\w+_)?(lock|lease|election|resource|service|group|app)_(name|id)|"
        r"resource|config_?map(_name)?")

@@ -12,16 +12,13 @@ from .cluster import Cluster
 from .flow import (calls_of, class_of, functions_of, lineage, meaning, outside_name, parameters_of,
                    trail, type_of)
 from .project import LARGE, Module, module_of
-from .reach import SPAWNS, Reach, has_loop, is_spawned
-from .scopes import Scope, Variable, argument, arguments, around, is_required, last_name, scope_of
+from .reach import SPAWNS, Reach, has_loop, is_example, is_spawned
+from .scopes import Scope, Variable, argument, around, is_required, last_name, scope_of
 
 Way = list[tuple[ast.AST, Scope]]
 REPEATS = (ast.For, ast.ListComp, ast.DictComp)
 HOOKS = "lifespan|startup|before_serving"
-SCHEDULED = r"task\b|schedul|periodic|repeat|cron|every|\.(route|get|post)\("
-SCHEDULERS = r"add_job|add_periodic_task|\w*LoopingCall|PeriodicCallback|do"
 CALLERS_DEPTH = 3
-LAUNCHER_BYTES_MAX = 5000
 MODULES_MAX = 80  # A larger service would take too long to start, and has other stores.
 
 
@@ -32,8 +29,7 @@ def users_of(candidate: Candidate, *signs: str) -> list[Module]:
         return [home]
     found = dict.fromkeys(one for sign in signs for one in home.project.mentioning(sign))
     return sorted((one for one in found if one.loads(home)), key=lambda one: (
-        home.project.is_example(one.path), one is not home,
-        not names.fits(one.name, "main|server|app|node|run")))
+        is_example(one), one is not home, not names.fits(one.name, "main|server|app|node|run")))
 
 
 def main_of(candidate: Candidate) -> Scope | None:
@@ -164,9 +160,9 @@ def ways_to(*inner: Scope) -> Iterator[Way]:
 @functools.cache
 def starts_of(starter: Scope) -> list[Way]:
     """Returns the ways in which the service starts a function. Its own calls do not count."""
-    project, own = module_of(starter).project, Reach([starter]).scopes
+    own = Reach([starter]).scopes
     return [way for way in ways_to(starter) if scope_of(way[-1][0]) not in own
-            and not any(project.is_example(module_of(scope_of(one)).path) for one, _ in way)]
+            and not any(is_example(scope_of(one)) for one, _ in way)]
 
 
 def loop_over(starter: Scope) -> tuple[ast.While, Scope] | None:
@@ -200,20 +196,6 @@ def restarter_of(candidate: Candidate, starter: Scope) -> Candidate | None:
                      functions_of(owner)[caller.name])
 
 
-def preparing_imports(home: Module) -> list[Module]:
-    """Returns the settings that the main program imports only for what their import does."""
-    texts = home.project.texts
-    for main in home.project.parsed(one for one in texts if len(texts[one]) < LAUNCHER_BYTES_MAX
-                                    and len(texts) < 5 * LARGE and "__main__" in texts[one]):
-        used = {last_name(one) for scope in main.walk() for one in scope.nodes}
-        found = [module for name, dotted in main.imports.items()
-                 if names.fits(last := name.rpartition(".")[2], r"conf\w*|settings|opt\w*s|flags")
-                 and last not in used and (module := main.find(dotted))]
-        if found and main.loads(home):
-            return found
-    return []
-
-
 def callers_of(function: Scope) -> list[Scope]:
     """Returns the scopes that call a function, enter it by `with`, or hand it to a thread."""
     is_entered = function.name.endswith("enter__")
@@ -234,15 +216,6 @@ def callers_of(function: Scope) -> list[Scope]:
         scope for module in modules for scope in module.walk() if any(map(is_use, scope.nodes)))]))
 
 
-def is_scheduled(function: Scope) -> bool:
-    """Says whether a framework calls a function again and again."""
-    modules = module_of(function).project.mentioning(function.name)
-    return bool(re.search(SCHEDULED, function.decorators)) or any(
-        meaning(one) is function for call in Reach(
-            (scope for module in modules for scope in module.walk()), depth=0).calls(SCHEDULERS)
-        for one in arguments(call))
-
-
 def outermost(scope: Scope) -> Scope:
     """An adapter cannot name a function that another one defines, so the outer one has to run."""
     return outermost(scope.parent) if scope.parent and scope.parent.is_function else scope
@@ -250,7 +223,7 @@ def outermost(scope: Scope) -> Scope:
 
 def only_wraps(function: Scope) -> bool:
     """Says whether a function leaves the outcome of an attempt, and the next one, to its caller."""
-    if names.fits(function.name, *names.RUN, HOOKS) or is_scheduled(function):
+    if names.fits(function.name, *names.RUN, HOOKS):
         return False
     return "contextmanager" in function.decorators or function.name.startswith("__") or any(
         names.fits(name, *names.ACQUIRE, *names.ASKS) for result in function.results()
@@ -265,10 +238,6 @@ def driver_of(candidate: Candidate, acquire: Scope) -> Candidate | None:
         callers += last
     callers = [one for one in callers
                if outermost(one).is_function and one.owner not in lineage(candidate.scope)]
-
-    def is_example(scope: Scope) -> bool:
-        return candidate.module.project.is_example(module_of(scope).path)
-
     found = [one for one in callers
              if has_loop(one) or not (is_example(one) or only_wraps(outermost(one)))]
     if not found:

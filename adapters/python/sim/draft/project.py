@@ -16,7 +16,6 @@ MARKERS = ("pyproject.toml", "setup.py", "setup.cfg", "requirements.txt", ".git"
 SKIPPED = re.compile(r"\..*|__pycache__|node_modules|(site|dist)-packages|build|dist|docs?|"
                      r"tests?|test_.*|.*_tests?|conftest|setup|benchmarks?|scrutineer_adapter")
 EXAMPLES = r"\.?env\.(example|sample|template)|(docker-)?compose.*\.ya?ml"
-CONFIGURATION = r"[^.].*\.(json|ya?ml|toml|ini|conf|config|cfg|txt|csv|properties)"
 IMPORT = re.compile(r"\n[ \t]*(?:from|import) (\w[\w.]*)(?: import (\w+))?")
 STATEMENT = re.compile(r"^(?:try:\s+)?(?:from ([\w.]+) )?import (\([^)]*\)|[\w., *]+)", re.M)
 LARGE = 200  # A large project has more files than this.

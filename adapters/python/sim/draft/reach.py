@@ -19,6 +19,10 @@ PLAYED = (r"(import|from) (redis|\w*etcd|kazoo|kubernetes|kr8s|lightkube|pykube)
           r"coordination\.k8s\.io")
 
 
+def is_example(scope: Scope) -> bool:
+    return module_of(scope).project.is_example(module_of(scope).path)
+
+
 def is_spawned(node: ast.AST) -> bool:
     return any(isinstance(one, ast.Call) and re.fullmatch(SPAWNS, last_name(one))
                for one in around(node))
@@ -95,6 +99,9 @@ class Reach:
     @functools.cached_property
     def text(self) -> str:
         return "\n".join(map(text_of, self.scopes))
+
+    def handles_signals(self) -> bool:
+        return bool(self.calls("signal|add_signal_handler"))
 
     def loops(self) -> bool:
         return any(map(has_loop, self.scopes))

@@ -1,17 +1,16 @@
-"""Writes small classes for a store that the runtime lacks, and for a transport or a storage."""
+"""Writes what takes the place of a store that the runtime lacks, or of a function that sends."""
 import ast
 import dataclasses
 import re
 
 from . import clients, names
 from .candidates import Candidate
-from .cluster import ME, Cluster
-from .flow import (base_names, class_of, defined_in, functions_of, lineage, meaning, outside_name,
-                   trail, type_of)
+from .cluster import Cluster
+from .flow import class_of, functions_of, lineage, meaning, outside_name, trail, type_of
 from .project import module_of
 from .reach import Reach, has_loop, is_abstract, is_awaited, is_interface, is_result_used
-from .scopes import Scope, Variable, around, is_required, last_name, scope_of
-from .sheet import Sheet, call_text, fill_in, function_text, indented, is_name
+from .scopes import Scope, Variable, is_required, last_name, scope_of
+from .sheet import Sheet, fill_in, function_text, indented, is_name
 
 # A method of the user's store becomes the first of these calls for which it has the arguments.
 KEY_CALLS = [
@@ -25,12 +24,6 @@ KEY_CALLS = [
     ("delete|remove", "delete KEY"), ("expire|touch", "expire KEY TTL"),
     ("set|put", "set KEY VALUE TTL?"),
     (r"get|read|(get_|read_)?(current_)?(leader|holder|owner)(_id)?", "get KEY")]
-# These patterns name the project's errors for a call that has no effect, and for one that fails.
-TAKEN = r"\w*((?<!not_)held|taken|exists|not_acquired|conflict)\w*"
-REFUSALS = {"compare_and_set": r"\w*(lost|expired|not_(held|owner|leader))\w*",
-            "set_if_absent": TAKEN, "acquire_or_renew": TAKEN}
-FAILURES = [r"\w*(unavailable|unreachable|connection|transient)\w*",
-            r"\w*(store|storage|backend)_(error|exception)"]
 PARTS = {"OLD": [r"(old|expected|prev|initial)\w*"],
          "VALUE": [r"value|new\w*|token|leader_id", rf"(?!name$)({names.OWN_ID})"],
          "KEY": [names.KEY, "name|path"], "TTL": [names.LIFETIME, "seconds|ex"]}
@@ -44,9 +37,7 @@ class Method:
     signature: list[str]
     is_async: bool
     is_used: bool  # Some caller reads the result.
-    is_guarded: bool  # Some caller expects an exception.
     returns: str = ""
-    errors: dict[str, Scope] = dataclasses.field(default_factory=dict)  # Its module defines these.
 
     def find(self, patterns: list[str]) -> str:
         return names.best({one: one for one in self.parameters}, patterns) or ""
@@ -56,17 +47,9 @@ class Method:
                              body, self.is_async)
 
 
-def errors_in(scope: Scope) -> dict[str, Scope]:
-    found = (defined_in(scope.top, name) for name in (*scope.top.children, *scope.top.imports)
-             if name[0].isupper())
-    return {one.name: one for one in found if isinstance(one, Scope)
-            and re.search("Error|Exception", base_names(one))}
-
-
 def method_of(name: str, calls: list[ast.Call], definition: Scope | None) -> Method:
     """Takes the signature from the definition, or else from the calls."""
     is_used = any(map(is_result_used, calls))
-    is_guarded = any(isinstance(one, ast.Try) for call in calls for one in around(call))
     if definition:
         signature: list[str] = []
         for one in definition.parameters:
@@ -76,8 +59,7 @@ def method_of(name: str, calls: list[ast.Call], definition: Scope | None) -> Met
                              else one.name + "=None" * has_default)
         returns = definition.tree.returns
         return Method(name, {one.name: one.kind for one in definition.parameters}, signature,
-                      definition.is_async, is_used, is_guarded,
-                      ast.unparse(returns) if returns else "", errors_in(definition))
+                      definition.is_async, is_used, ast.unparse(returns) if returns else "")
     words: list[str] = []
     for value in max(calls, key=lambda call: len(call.args)).args:
         word = names.plain(last_name(value))
@@ -87,8 +69,7 @@ def method_of(name: str, calls: list[ast.Call], definition: Scope | None) -> Met
     known = dict.fromkeys([*words, *(one.arg for call in calls for one in call.keywords
                                      if one.arg)], "")
     return Method(name, known, [one + "=None" * (at >= fewest) for at, one in enumerate(known)],
-                  any(map(is_awaited, calls)), is_used, is_guarded, "",
-                  errors_in(scope_of(calls[0])))
+                  any(map(is_awaited, calls)), is_used)
 
 
 def methods_of(uses: list[ast.Call], kind: Scope | None) -> list[Method]:
@@ -97,28 +78,14 @@ def methods_of(uses: list[ast.Call], kind: Scope | None) -> list[Method]:
             for name in dict.fromkeys(map(last_name, uses))]
 
 
-def class_text(name: str, methods: list[str]) -> str:
-    return "\n".join([f"class {name}:", *indented(["\n\n".join(methods)])])
-
-
-def reply_lines(sheet: Sheet, method: Method, call: str, text: str) -> list[str]:
+def reply_lines(method: Method, call: str, text: str) -> list[str]:
     """A method without a result can only raise an error if the store says no."""
-    if method.returns == "None" and call in REFUSALS:
-        error = names.best(method.errors, [REFUSALS[call], *REFUSALS.values()])
-        return [f"if not {text}:", "    raise " + (
-            f'{sheet.name_of(error)}("another node has the lease")' if error else
-            fill_in(f"the error of {method.name} if another node has the lease"))]
+    if method.returns == "None" and call.startswith(("compare", "set_if", "acquire")):
+        return [f"if not {text}:",
+                "    raise " + fill_in(f"the error of {method.name} if another node has the lease")]
     if re.fullmatch(r"(bool|str|None|Any|Optional|[][| ])*", method.returns):
         return [f"return {text}"]
     return [f"reply = {text}", "return " + fill_in(f"the {method.returns} for this reply")]
-
-
-def with_own_error(sheet: Sheet, method: Method, lines: list[str]) -> list[str]:
-    """The code may catch only the error that its real store raises."""
-    if not (error := names.best(method.errors, FAILURES)):
-        return lines
-    return ["try:", *indented(lines), "except sim.CallFailed as error:",
-            f'    raise {sheet.name_of(error)}("the call has failed") from error']
 
 
 def may_matter(name: str) -> bool:
@@ -142,7 +109,7 @@ def key_lines(sheet: Sheet, method: Method, renews: bool, fields: dict[str, str]
                 name = "acquire_or_renew"
             text = ("await store.aio." if method.is_async else "store.") + (
                 f"{name}({', '.join(parts[one] for one in wanted)})")
-            return with_own_error(sheet, method, reply_lines(sheet, method, name, text))
+            return reply_lines(method, name, text)
     if method.is_used or may_matter(method.name):
         return ["return " + fill_in(f"what {method.name} does, such as store.get(key)")]
     return [sheet.guess("store", "the election does not depend on this"), "pass"]
@@ -150,9 +117,9 @@ def key_lines(sheet: Sheet, method: Method, renews: bool, fields: dict[str, str]
 
 def store_class(sheet: Sheet, name: str, methods: list[Method]) -> str:
     renews = any(names.fits(one.name, *names.RENEW) for one in methods)
-    text = class_text(name, [
+    text = "\n".join([f"class {name}:", *indented(["\n\n".join([
         sheet.guess("store", "each method acts and fails like your store's, which is not checked"),
-        *(one.text(key_lines(sheet, one, renews, {})) for one in methods)])
+        *(one.text(key_lines(sheet, one, renews, {})) for one in methods)])])])
     sheet.start += [text] * (text not in sheet.start)
     return f"{name}()"
 
@@ -182,11 +149,6 @@ def replace_foreign(sheet: Sheet, reach: Reach, replaced: set[Scope]) -> None:
                        if isinstance(found, Variable) and not found.scope.parent})
         lines = key_lines(sheet, method, renews, fields)
         guess = f"this does what {scope.name} does in your store"
-        # The service may also use a database for its own work.
-        if "fill_in(\"what " in lines[0] and not (
-                any(map(clients.claimed_store, calls)) or may_matter(scope.name)):
-            lines = ["return " + fill_in(f"a usual result of {scope.name}")]
-            guess = f"{scope.name} plays no part in the election"
         sheet.start += [method.text(lines, scope.is_method and "static" not in scope.decorators),
                         sheet.guess("store", guess), sheet.replacement(scope, scope.name)]
     replace_client(sheet, rest)
@@ -211,8 +173,6 @@ def send_lines(method: Method, cluster: Cluster, candidate: Candidate) -> list[s
         return ["return " + fill_in(f"the result of {method.name}, by sim.call_peer")]
     dest = method.find([names.DESTINATION]) or words[0] * (len(words) == 2)
     body = f"sim.to_body({[one for one in words if one != dest or len(words) == 1][-1]})"
-    if "broadcast" in method.name:
-        return ["for peer in host.peers:", f"    host.send(peer, {body})"]
     is_optional = not dest or f"{dest}=None" in method.signature
     dest = dest or destination(candidate, words[-1])
     lines = [f"host.send({cluster.name_for(dest)}, {body})"]
@@ -236,57 +196,6 @@ def destination(candidate: Candidate, message: str) -> str:
         f"the id of the receiver of {message}")
 
 
-def remote_lines(sheet: Sheet, method: Method, cluster: Cluster, handler: Scope) -> list[str]:
-    dest, *rest = [one for one in method.parameters if one != "timeout"]
-    wanted = list(filter(is_required, handler.parameters))
-    words = [cluster.name_for(dest), f'"{handler.name}"',
-             *[cluster.render("ID", ME)] * (len(wanted) > len(rest)), *rest]
-    text = call_text("return await sim.acall_peer" if method.is_async else "return sim.call_peer",
-                     words)
-    if method.is_guarded:
-        return [sheet.guess("network", "a failed call raises an OSError within 1 s"), text]
-    return [sheet.guess("network", "a failed call returns None within 1 s"),
-            "try:", *indented([text]), "except OSError:", "    return None"]
-
-
-def transport_lines(sheet: Sheet, method: Method, cluster: Cluster,
-                    candidate: Candidate) -> list[str]:
-    if names.fits(method.name, IDLE, r"(register|set_\w*handler|on_message|subscribe|listen)\w*"):
-        return [sheet.guess("network", "the adapter hands messages to the node", True), "pass"]
-    subject = re.sub("^(send|call)_|_(request|rpc)$", "", names.plain(method.name))
-    subject = subject.replace("request_vote", "(request_vote|vote)")
-    handler = names.best(candidate.functions, [
-        f"(handle|on|receive|process)_{subject}(_request|_rpc)?", f"(?!send|broadcast){subject}"])
-    waits = method.is_used and method.returns not in ("None", "bool")
-    handler = handler or candidate.receiver if waits or not candidate.receiver else None
-    if handler and method.parameters.keys() - {"timeout"}:
-        return remote_lines(sheet, method, cluster, handler)
-    if names.fits(method.name, names.SEND):
-        return send_lines(method, cluster, candidate)
-    return ["return " + fill_in(f"what {method.name} does")]
-
-
-def storage_lines(method: Method, methods: list[Method]) -> list[str]:
-    verb, _, subject = method.name.partition("_")
-    words = list(method.parameters)
-    key = "key" if words[:1] == ["key"] else f'"{subject or "state"}"'
-    if names.fits(verb, "save|store|set|write|persist|put") and words:
-        value = ", ".join(one for one in words if one != key)
-        value = f"({value})" if "," in value else value
-        return [f"host.store({{**(host.load() or {{}}), {key}: sim.to_body({value})}})"]
-    if not names.fits(verb, "load|get|read|restore"):
-        return ["return " + fill_in(f"what {method.name} does, with host.store and host.load")]
-    saved = [word for one in methods if one is not method and one.name.partition("_")[2] == subject
-             for word in one.parameters]
-    firsts = ["0" if names.fits(one, *names.TERM) else "None" if names.fits(one, *names.VOTE)
-              else "" for one in saved]
-    first = ("None" if re.search(r"^Optional|None$", method.returns) else
-             f"({', '.join(firsts)})" if firsts and all(firsts) else
-             fill_in(f"what {method.name} returns for an empty disk"))
-    return [f"saved = (host.load() or {{}}).get({key})",
-            f"return sim.from_body(saved) if saved else {first}"]
-
-
 def implementation(interface: Scope, *stores: str) -> Scope | None:
     """Returns the project's class for an interface, unless that keeps its data only in memory."""
     wanted = {name for name, one in functions_of(interface).items() if is_abstract(one)}
@@ -303,27 +212,15 @@ def for_parameter(sheet: Sheet, candidate: Candidate, cluster: Cluster, paramete
     if not uses or isinstance(type_of(parameter), str) and not re.match(
             clients.FOREIGN, outside_name(parameter)):
         return ""
-    methods = methods_of(uses, kind)
     if candidate.store:
         inner = Reach(one for call in uses if isinstance(one := type_of(call.func), Scope))
         is_store = candidate.store == "keys" and kind is not candidate.scope and (
             set(uses) & set(candidate.claims) or clients.claims(inner)
             or not candidate.claims and names.fits(name, r"\w*(store|storage|backend|client|lock)"))
-        return store_class(sheet, "Store", methods) if is_store else ""
+        return store_class(sheet, "Store", methods_of(uses, kind)) if is_store else ""
     is_function = any(meaning(one) is parameter for one in trail(uses[0].func))
     if not cluster.has_network and is_function and names.fits(name, names.SEND, "transport"):
         method = dataclasses.replace(method_of(name, uses, None), name=names.plain(name))
         sheet.start.append(method.text(send_lines(method, cluster, candidate), False))
         return method.name
-    if not cluster.has_network and names.fits(name, names.TRANSPORT):
-        count = sum(one.startswith("class Transport") for one in sheet.start)
-        sheet.start.append(class_text(f"Transport{count or ''}", [
-            one.text(transport_lines(sheet, one, cluster, candidate)) for one in methods]))
-        return f"Transport{count or ''}()"
-    if not is_function and names.fits(name, r"\w*(storage|store|persist\w*|disk)") and (
-            not kind or is_interface(kind) and not implementation(kind, "")):
-        sheet.start.append(class_text("Storage", [
-            sheet.guess("disk", "each write is atomic, and survives a crash"),
-            *(one.text(storage_lines(one, methods)) for one in methods)]))
-        return "Storage()"
     return ""

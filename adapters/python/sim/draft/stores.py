@@ -16,7 +16,6 @@ from .sheet import Sheet, call_text, fill_in, quoted
 WAITS = {"sleep": 0, "wait": 0, "wait_for": 1, "join": 0, "Timer": 0, "call_later": 0, "timeout": 0}
 EXPIRIES = {"expire": 1, "pexpire": 1, "setex": 1, "psetex": 1, "lock": 1, "add": 2}
 TICKS_MAX = 60  # A lease of more ticks is too slow to search, so its short waits are rounded up.
-SIMULATED_MAX = 200  # A lease of more ticks gets few runs, so its tick may exceed a second.
 CREATE_TABLE = r'(?is)create table (?:if not exists )?(?:\w+\.)?"?(\w+)"?\s*\(([^;]*)\)'
 HOLDER = r"\w*(holder|owner|leader|locked_by|instance|node|worker)\w*"
 
@@ -59,17 +58,6 @@ def lease_ms(reach: Reach) -> int:
     return next((round(one) for one, is_lease in durations(reach.nodes()) if one and is_lease), 0)
 
 
-def coarse_tick(leases: list[int], waits: list[int]) -> int:
-    """Returns whole seconds that divide long leases and their long waits, or 0 if none do."""
-    common, shortest = math.gcd(*leases), min(leases)
-    for wait in waits:
-        if math.gcd(common, wait) * TICKS_MAX >= shortest:
-            common = math.gcd(common, wait)
-    # With fewer than ten ticks in a lease, a renewal that is rounded up might come too late.
-    return next((one for one in range(1000, shortest // 10 + 1, 1000)
-                 if common % one == 0 and one * TICKS_MAX >= shortest), 0)
-
-
 def write_tick(sheet: Sheet, found: list[tuple[float | None, bool]], is_careful: bool) -> None:
     """The tick divides all leases, and all waits unless that makes it too short."""
     # `durations` takes a ttl of 1800 for milliseconds, but a call may show that it is in seconds.
@@ -87,30 +75,17 @@ def write_tick(sheet: Sheet, found: list[tuple[float | None, bool]], is_careful:
             tick = math.gcd(tick, wait)
         elif wait % tick:
             tick, rounds_up = math.gcd(tick, 1000), True
-    comment = sheet.guess("time", "this divides the code's waits and its lease", True)
-    # An expiry is never rounded, so all leases have to be known.
-    is_fixed = (is_careful or sheet.settings or sheet.store in ("sql", "postgres")
-                or (None, True) in found)
-    if not is_fixed and min(leases, default=0) > SIMULATED_MAX * tick and (
-            coarse := coarse_tick(leases, waits)):
-        comment = sheet.guess("time", "this suits a long lease, but exact waits need "
-                                      f"{tick_text(tick)}")
-        tick, rounds_up = coarse, True
     if tick != 1000:
-        sheet.main += [comment, f'tick="{tick_text(tick)}"']
+        text = f"{tick // 1000}s" if tick % 1000 == 0 else f"{tick}ms"
+        sheet.main += [sheet.guess("time", "this divides the code's waits and its lease", True),
+                       f'tick="{text}"']
     if rounds_up:
         sheet.main += [sheet.guess("time", "a wait that ends between two ticks may last longer"),
                        "round_up=True"]
 
 
-def tick_text(tick: int) -> str:
-    return f"{tick // 1000}s" if tick % 1000 == 0 else f"{tick}ms"
-
-
 def key_of(candidate: Candidate) -> str | None:
     for call in sorted(candidate.claims, key=lambda one: last_name(one) == "watch"):
-        if re.match(clients.ON_REDIS, outside_name(call.func)):  # It adds a prefix of its own.
-            return None
         position = {"eval": 2, "evalsha": 2, "Lock": 1, "acquire": None}.get(last_name(call), 0)
         given = argument(call, position, "name|keys")
         if isinstance(key := constant([*getattr(given, "elts", ()), given][0]), str):
@@ -190,10 +165,6 @@ def errors_of(sheet: Sheet, candidate: Candidate) -> str:
         return "Exception"  # Each client has errors of its own, and lets others through.
     found = usual[candidate.store]
     sheet.libraries.update({one.rpartition(".")[0] for one in found} - {"sim"})
-    for library, error in clients.LIBRARY_ERRORS.items():
-        if candidate.store == "redis" and candidate.reach.library_calls(library):
-            sheet.libraries.add(error.rpartition(".")[0])
-            found.append(error)
     raised = (type_of(one.exc) for one in candidate.reach.nodes()
               if isinstance(one, ast.Raise) and one.exc)
     found += dict.fromkeys(sheet.name_of(one) for one in raised if isinstance(one, Scope)

@@ -5,10 +5,10 @@ import re
 from . import clients, leadership, logs, names
 from .arguments import Arguments, Unknown
 from .candidates import Candidate
-from .flow import fields_of, meaning, trail, type_of
+from .flow import fields_of, type_of
 from .leadership import Reading
 from .reach import SPAWNS, Reach, has_loop, is_awaited
-from .scopes import Scope, Variable, argument, around, last_name, scope_of
+from .scopes import Scope, Variable, argument, last_name, scope_of
 from .sheet import call_text, fill_in
 
 EMPTY = {"role": '"follower"', "term": "0", "voted_for": "None", "log": "[]", "commit": "0"}
@@ -119,29 +119,12 @@ class View:
         return "leading"
 
     def by_frames(self, reach: Reach) -> str:
-        """Reads the flag in a loop's variable, or asks whether a loop of the winner runs."""
-        loops = [one for one in reach.scopes if one.is_function and one.parent is one.owner
-                 and has_loop(one)]
-        for loop in loops:
-            if flag := names.best(loop.variables, [*names.LEADS, *names.HOLDS[1:]]):
+        """Reads the flag in a loop's variable."""
+        for loop in reach.scopes:
+            if loop.is_function and loop.parent is loop.owner and has_loop(loop) and (
+                    flag := names.best(loop.variables, [*names.LEADS, *names.HOLDS[1:]])):
                 return f'sim.variables_of({self.sheet.name_of(loop)}).get("{flag.name}")'
-        won = {loop.name: loop for node in reach.nodes() for loop in loops if meaning(node) is loop
-               and not clients.claims(Reach([loop], is_direct=True)) and self.follows_win(node)}
-        for node in reach.nodes():
-            if isinstance(node, (ast.With, ast.AsyncWith)) and set(self.candidate.claims) & set(
-                    trail(*(one.context_expr for one in node.items))):
-                inner = (meaning(one) for line in node.body for one in ast.walk(line))
-                won.update({one.name: one for one in inner if isinstance(one, Scope)
-                            and one.is_function and one.parent is one.owner})
-        chosen = names.best(won, [r"\w*(renew|heartbeat|refresh|keep)\w*", r"\w*lead\w*", ".*"])
-        return f"sim.is_running({self.sheet.name_of(chosen)})" if chosen else ""
-
-    def follows_win(self, node: ast.AST) -> bool:
-        outer = list(around(node))
-        return any(isinstance(one, ast.If) and set(outer) & set(one.body) and any(
-            origin in self.candidate.claims or isinstance(origin, ast.Constant)
-            and set(scope_of(origin).calls) & set(self.candidate.claims)
-            for origin in trail(one.test)) for one in outer)
+        return ""
 
     def by_results(self, reach: Reach) -> str:
         known = {one.name: one for one in reach.scopes

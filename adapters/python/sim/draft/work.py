@@ -7,7 +7,7 @@ from . import clients, leadership, names, programs
 from .candidates import Candidate
 from .flow import meaning
 from .project import module_of
-from .reach import SPAWNS, Reach
+from .reach import SPAWNS, Reach, is_example
 from .scopes import Scope, Variable, around, last_name, parent_of, scope_of
 from .sheet import Sheet, call_text
 
@@ -70,7 +70,7 @@ def callers(candidate: Candidate) -> dict[Scope, set[Scope]]:
     modules = programs.users_of(candidate, *sorted(flags), "def on")
     named = (meaning(node) for module in modules for scope in module.walk() for node in scope.nodes
              if isinstance(node, (ast.Name, ast.Attribute)) and isinstance(node.ctx, ast.Load)
-             and not module.project.is_example(module.path) and is_statement(node)
+             and not is_example(module) and is_statement(node)
              and is_guarded(node, flags))
     found = {one: [use for use, _ in programs.uses_of(one)] for one in dict.fromkeys(named)
              if isinstance(one, Scope) and one.is_function and is_plain_work(one, flags)}
