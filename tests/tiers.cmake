@@ -35,6 +35,10 @@ list(APPEND only_with_all go/hashicorp nodes/etcd nodes/pysyncobj green/mutants
 # Neither do these. They need a debugger, a terminal, a browser, empty caches or a second Go.
 list(APPEND only_with_all green/debug green/terminal traces/formats/browser_slow go/loops go/reuse
   green/docker scripts/contributing)
+# Neither do these. They add further programs to what a smaller entry tests.
+list(APPEND only_with_all green/ballots green/go_alarms green/limits green/python_deployed
+  green/python_verdicts java/halves scripts/node_commands_slow scripts/node_searches_slow
+  scripts/raft_members)
 
 # The entries below take minutes, so only `test --all` runs them whole. The long tier has the entry
 # NAME/small instead, which runs the named classes and cases, or a script's cases with these words
@@ -57,9 +61,9 @@ small(green/confinement Python Go)
 small(green/connections Connections.test_a_search_tells_the_twins_apart)
 small(green/drafts Drafts.test_each_shape_holds_as_drafted_and_fails_with_a_bug)
 small(green/estimates DirectedRuns)
-small(green/faults Disks)
+small(green/faults Disks.test_a_first_start_whose_write_fails_has_had_no_term_before)
 small(green/gates Gates.test_an_incomplete_sweep_writes_no_gate)
-small(green/go_choices Races.test_each_race_needs_so_many_preemptions AgainstPlainGo)
+small(green/go_choices AgainstPlainGo)
 small(green/halves Python)
 small(green/keeping Keeping.test_only_a_fix_earns_green)
 small(green/operations Peers.test_correct_code_has_no_finding
