@@ -72,7 +72,8 @@ small(green/page Page.test_only_a_sweep_that_holds_is_green)
 small(green/python_drafts Drafts.test_each_shape_elects_a_leader_as_drafted)
 small(green/python_option Project.test_a_service_runs_unchanged_and_each_bug_is_found)
 small(green/recovery Recovery.test_a_sweep_finds_it_and_the_gate_keeps_it_mended)
-small(green/redis WholeClients.test_a_cut_off_leader_gives_up_as_with_a_real_server)
+small(green/redis WholeClients.test_a_cut_off_leader_gives_up_as_with_a_real_server
+  WholeClients.test_may_exit_covers_a_lost_lock_but_no_other_value_error)
 small(green/screens Renewal.test_a_search_has_a_timeline_too
   Blame.test_a_long_job_is_blamed_where_it_waits)
 small(green/simulation Warnings Findings.test_threads_change_nothing

@@ -26,6 +26,18 @@ def start(host):
     return sim.Node(run=run, leads=lambda: elector.leads)
 sim.main("cut-off", start, store=sim.redis.Store(lease="leader"))
 """
+LOST_LOCK = """import json, time
+import sim.redis
+import redis
+def start(host):
+    lock = redis.Redis().lock("leader", timeout=2)
+    def run():
+        lock.acquire()
+        time.sleep(3)
+        {}
+    return sim.Node(run=run, leads=lambda: False)
+sim.main("lost-lock", start, store=sim.redis.Store(lease="leader"), may_exit=True)
+"""
 
 
 class Proxy:
@@ -63,6 +75,14 @@ class WholeClients(unittest.TestCase):
     def simulate(self, case, *words, **settings):
         return run("simulate", "--python", FAULTS, "--seed", 1, "--walks", 30, "--threads", 1,
                    *words, *sets(case=case, **settings))
+
+    def test_may_exit_covers_a_lost_lock_but_no_other_value_error(self):
+        adapter = folder_of(self) / "adapter.py"
+        for line, is_panic in ("lock.extend(2)", False), ("json.loads('x')", True):
+            adapter.write_text(LOST_LOCK.format(line))
+            done = run("simulate", "--python", adapter, "--seed", 1, "--walks", 4, "--property",
+                       "no_panic")
+            expect(done, *((1, "JSONDecodeError") if is_panic else (2, "met no violation")))
 
     def test_a_cut_off_leader_gives_up_as_with_a_real_server(self):
         proxy = Proxy(self, port_of_new_server(self))

@@ -36,8 +36,9 @@ def is_raised_on_purpose(error: BaseException) -> bool:
 def is_error_of_whole_client(error: BaseException) -> bool:
     """A client turns a reply or the end of its connection into an error that has no cause."""
     frames = [frame for frame, _ in traceback.walk_tb(error.__traceback__)]
-    is_slip = not isinstance(error, OSError) and (
-        isinstance(error, SLIPS) or type(error).__module__ == "builtins")
+    # A client's own error may be a ValueError too, as redis-py's LockError is.
+    is_slip = not isinstance(error, OSError) and all(
+        issubclass(kind, SLIPS) or kind.__module__ == "builtins" for kind in type(error).__mro__)
     return bool(frames) and not is_slip and isinstance(error, Exception) and (
         owner_of(frames[-1].f_code.co_filename) != "user")
 
