@@ -146,6 +146,18 @@ func startsGoroutine(text string) bool {
 	return strings.Contains(text, ".AfterFunc(")
 }
 
+// MakesContext reports whether a function of this name seems to make a context that can end.
+func (one *ListedPackage) MakesContext(function string) bool {
+	making := regexp.MustCompile(`(?m)^func (\([^)]*\) )?` + function +
+		`[(\[](.*\{\n(([^}\n].*)?\n)*)?.*context\.With(Cancel|Deadline|Timeout)`)
+	for _, f := range one.Sources {
+		if strings.Contains(f.Text, "context.With") && making.MatchString(f.Text) {
+			return true
+		}
+	}
+	return false
+}
+
 // stubbedText applies a stub and caches the result. Parsing the stubbed files again would be most
 // of the work after an edit.
 func (p *Project) stubbedText(one *ListedPackage, f patch.File, stub patch.Stub) string {

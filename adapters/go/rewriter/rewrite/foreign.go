@@ -123,7 +123,11 @@ func (r *rewriter) refusal(f *types.Func) string {
 		importpath.IsBelow(path, importpath.Clients) {
 		return ""
 	}
-	if has[*types.Chan](signature.Params()) || has[*types.Chan](signature.Results()) ||
+	// A real context closes a real channel, which none of our goroutines would notice.
+	hasOwnContext := strings.Contains(signature.Results().String(), "context.Context") &&
+		r.Client.Patches[path] == nil && r.Listed[path].MakesContext(f.Name())
+	if hasOwnContext ||
+		has[*types.Chan](signature.Params()) || has[*types.Chan](signature.Results()) ||
 		has[*types.Signature](signature.Params()) && r.Listed[path].StartsGoroutines &&
 			r.Client.Patches[path] == nil {
 		return fmt.Sprintf("%s.%s is not supported: its package has channels or goroutines of its "+
