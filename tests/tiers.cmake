@@ -66,7 +66,7 @@ small(green/gates Gates.test_an_incomplete_sweep_writes_no_gate)
 small(green/go_choices AgainstPlainGo)
 small(green/halves Python)
 small(green/keeping Keeping.test_only_a_fix_earns_green)
-small(green/operations Peers.test_correct_code_has_no_finding
+small(green/operations Harms Peers.test_correct_code_has_no_finding
   Peers.test_a_finding_replays_until_the_code_is_mended)
 small(green/page Page.test_only_a_sweep_that_holds_is_green)
 small(green/python_drafts Drafts.test_each_shape_elects_a_leader_as_drafted)

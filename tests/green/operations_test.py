@@ -74,6 +74,12 @@ class Lease(unittest.TestCase):
             self.assertEqual("threads are left after stop" in done.stdout, bug != "none")
 
 
+class Harms(unittest.TestCase):
+    def test_a_stop_that_leaves_its_lease_has_no_second_leader(self):
+        result = result_of("sweep", *LEASE, *sets(bug="skips_release", by="signal"), calls="40k")
+        self.assertEqual([one["harm"] for one in result["findings"]], ["no leader"])
+
+
 class Peers(unittest.TestCase):
     @only_with_all
     def test_correct_code_passes_with_all_operations(self):

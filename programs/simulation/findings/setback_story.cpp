@@ -201,7 +201,9 @@ std::optional<Found> explained_setback(const Context& context, const Script& scr
                   has_two || failure.has_spin || !failure.own_symptom.empty() ? "each" : "any",
                   confirming_runs, failure.span)};
   if (failure.is_cut_short && !failure.own_symptom.empty()) setback.claim = symptom;
-  setback.has_two_leaders = has_two && !failure.has_spin;
+  // A stop that has gone wrong may end the recovery before it has counted the leaders.
+  setback.has_two_leaders =
+      failure.own_symptom.empty() ? has_two && !failure.has_spin : cluster.leaders().size() > 1;
   if (is_last_fatal && last > 0)
     setback.why.push_back(
         {fmt::format("Step {} is the fatal one: before it, the cluster recovers.", last), {last}});
