@@ -91,7 +91,7 @@ bool is_put_off(const std::string& command) {
 
 // Returns the commands by which a reader copies an example, changes it, and gets its modules.
 std::vector<ConsoleCommand> edits_in(const std::string& document) {
-  static const std::regex edit("(cp|rm|sed|go -C) .*");
+  static const std::regex edit("(mkdir|cp|rm|sed|go -C) .*");
   std::vector<ConsoleCommand> all = console_commands(read_file(document));
   std::erase_if(all, [](const ConsoleCommand& one) { return !std::regex_match(one.text, edit); });
   return all;
@@ -119,16 +119,18 @@ class ReleasedReader {
     for (const std::string& document : documents_in(copy.path(""))) {
       const std::vector<ReaderCommand> commands = reader_commands(copy.path(""), document, start_);
       count += commands.size();
-      if (commands.empty() || documents_.skips()) continue;
       const auto is_wanted = [&](const ReaderCommand& one) {
         const auto is_long = [&](std::size_t k) { return is_put_off(commands[k].text); };
         return !is_put_off(one.text) && (runs_all() || !one.is_slow) &&
                std::ranges::none_of(one.needs, is_long);
       };
+      // A document that is skipped still takes its commands, so no older commit runs them.
+      const std::vector<ReaderCommand> taken = seen_.take_new(commands, is_wanted);
+      if (taken.empty() || documents_.skips()) continue;
       REQUIRE(copy.run("rm -rf reader && mkdir reader && ln -s ../examples ../build reader")
                   .exit_status == 0);
       std::vector<ConsoleCommand> edits = edits_in(copy.path(document));
-      for (const ReaderCommand& command : seen_.take_new(commands, is_wanted)) {
+      for (const ReaderCommand& command : taken) {
         INFO(commit << ":" << document << ":" << command.line << ": " << command.text);
         std::string start = "cd reader && ";
         if (command.is_slow) start += "export PATH=\"" + new_go_folder() + ":$PATH\" && ";
