@@ -89,11 +89,16 @@ bool is_put_off(const std::string& command) {
   return !runs_all() && long_commands.contains(command);
 }
 
-// Returns the commands by which a reader copies an example, changes it, and gets its modules.
-std::vector<ConsoleCommand> edits_in(const std::string& document) {
-  static const std::regex edit("(mkdir|cp|rm|sed|go -C) .*");
+// Returns the commands by which a reader copies an example, changes it, and builds it. They also
+// draft its adapter, unless that command is among those to be judged.
+std::vector<ConsoleCommand> edits_in(const std::string& document,
+                                     const std::vector<ReaderCommand>& judged) {
+  static const std::regex edit("(mkdir|cp|rm|sed|go|scrutineer init (node|python|java)) .*");
   std::vector<ConsoleCommand> all = console_commands(read_file(document));
-  std::erase_if(all, [](const ConsoleCommand& one) { return !std::regex_match(one.text, edit); });
+  std::erase_if(all, [&](const ConsoleCommand& one) {
+    return !std::regex_match(one.text, edit) ||
+           std::ranges::count(judged, one.line, &ReaderCommand::line) > 0;
+  });
   return all;
 }
 
@@ -129,14 +134,14 @@ class ReleasedReader {
       if (taken.empty() || documents_.skips()) continue;
       REQUIRE(copy.run("rm -rf reader && mkdir reader && ln -s ../examples ../build reader")
                   .exit_status == 0);
-      std::vector<ConsoleCommand> edits = edits_in(copy.path(document));
+      std::vector<ConsoleCommand> edits = edits_in(copy.path(document), taken);
       for (const ReaderCommand& command : taken) {
         INFO(commit << ":" << document << ":" << command.line << ": " << command.text);
         std::string start = "cd reader && ";
         if (command.is_slow) start += "export PATH=\"" + new_go_folder() + ":$PATH\" && ";
         // An edit may fail if it serves only commands that are left out.
         for (; !edits.empty() && edits.front().line < command.line; edits.erase(edits.begin()))
-          (void)copy.run(start + edits.front().text);
+          (void)copy.run(start + reader_line(edits.front().text, cache_.path()));
         judge(commit, command, copy.run(start + reader_line(command.text, cache_.path())));
       }
     }
