@@ -77,7 +77,7 @@ class Lease(unittest.TestCase):
 class Harms(unittest.TestCase):
     def test_a_stop_that_leaves_its_lease_has_no_second_leader(self):
         result = result_of("sweep", *LEASE, *sets(bug="skips_release", by="signal"), calls="40k")
-        self.assertEqual([one["harm"] for one in result["findings"]], ["no leader"])
+        self.assertEqual([one["harm"] for one in result["findings"]], ["broken rule"])
 
 
 class Peers(unittest.TestCase):

@@ -194,16 +194,16 @@ std::optional<Found> explained_setback(const Context& context, const Script& scr
   const std::string_view symptom = conditions.is_harsh() && failure.own_symptom.empty()
                                        ? "no majority hears a leader"
                                        : failure.symptom_text();
-  const bool has_two = failure.has_two_leaders || failure.has_lasting_work;
+  // A stop that has gone wrong may end the recovery before it has counted the leaders.
+  const bool has_two = (failure.has_two_leaders || failure.has_lasting_work) &&
+                       (failure.own_symptom.empty() || cluster.leaders().size() > 1);
   Setback setback{
       conditions.down, conditions.is_silent,
       fmt::format("{} in {} of {} runs of {} with real timers", symptom,
                   has_two || failure.has_spin || !failure.own_symptom.empty() ? "each" : "any",
                   confirming_runs, failure.span)};
   if (failure.is_cut_short && !failure.own_symptom.empty()) setback.claim = symptom;
-  // A stop that has gone wrong may end the recovery before it has counted the leaders.
-  setback.has_two_leaders =
-      failure.own_symptom.empty() ? has_two && !failure.has_spin : cluster.leaders().size() > 1;
+  setback.has_two_leaders = has_two && !failure.has_spin;
   if (is_last_fatal && last > 0)
     setback.why.push_back(
         {fmt::format("Step {} is the fatal one: before it, the cluster recovers.", last), {last}});
