@@ -30,7 +30,7 @@ LOST_LOCK = """import json, time
 import sim.redis
 import redis
 def start(host):
-    lock = redis.Redis().lock("leader", timeout=2)
+    lock = redis.Redis().lock("leader", timeout=2, sleep=1)
     def run():
         lock.acquire()
         time.sleep(3)

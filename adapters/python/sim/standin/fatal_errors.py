@@ -33,7 +33,7 @@ def is_raised_on_purpose(error: BaseException) -> bool:
         or is_ours and error.__suppress_context__)
 
 
-def is_error_of_whole_client(error: BaseException) -> bool:
+def is_error_of_client(error: BaseException) -> bool:
     """A client turns a reply or the end of its connection into an error that has no cause."""
     frames = [frame for frame, _ in traceback.walk_tb(error.__traceback__)]
     # A client's own error may be a ValueError too, as redis-py's LockError is.
@@ -48,7 +48,7 @@ def comes_from_store(error: BaseException | None, depth: int = 0) -> bool:
         return False
     if isinstance(error, BaseExceptionGroup):
         return all(comes_from_store(one, depth + 1) for one in error.exceptions)
-    if RUNS_WHOLE_CLIENTS and is_error_of_whole_client(error):
+    if RUNS_WHOLE_CLIENTS and is_error_of_client(error):
         return True
     # The timeout of asyncio.wait_for has the cancellation of the call as its cause.
     is_timeout = isinstance(error, TimeoutError) or not isinstance(error, Exception) and depth > 0
@@ -63,7 +63,10 @@ def comes_from_store(error: BaseException | None, depth: int = 0) -> bool:
 def describe_expected(error: BaseException) -> str:
     """Describes an error of the main thread if it counts as an exit, and otherwise returns ""."""
     gives_up = Incarnation.start_has_failure and is_raised_on_purpose(error)
-    if not (gives_up or comes_from_store(error)):
+    has_failed = gives_up or comes_from_store(error)
+    # In a search too, a client may raise an error although no call has failed, as for a lost lock.
+    if not (has_failed or is_error_of_client(error) and not isinstance(error, OSError)):
         return ""
     text = exits.text_of(error)
-    return text if Incarnation.is_constructing or exits.may_exit(f"{text} {error}") else ""
+    is_at_start = has_failed and Incarnation.is_constructing
+    return text if is_at_start or exits.may_exit(f"{text} {error}") else ""
