@@ -36,13 +36,14 @@ list(APPEND only_with_all go/hashicorp nodes/etcd nodes/pysyncobj green/mutants
 list(APPEND only_with_all green/debug green/terminal traces/formats/browser_slow go/loops go/reuse
   green/docker scripts/contributing)
 # Neither do these. They add further programs to what a smaller entry tests.
-list(APPEND only_with_all green/ballots green/go_alarms green/limits green/python_deployed
-  green/python_verdicts java/halves scripts/node_commands_slow scripts/node_searches_slow
-  scripts/raft_members)
+list(APPEND only_with_all go/service green/ballots green/events green/go_alarms green/limits
+  green/python_deployed green/python_verdicts green/stores green/workflow java/halves
+  scripts/go_obstacles_slow scripts/node_commands_slow scripts/node_corners_slow
+  scripts/node_searches_slow scripts/node_slips_slow scripts/raft_members)
 
 # The entries below take minutes, so only `test --all` runs them whole. The long tier has the entry
 # NAME/small instead, which runs the named classes and cases, or a script's cases with these words
-# in their titles. All of the long tier must fit into 35 minutes on two slow cores.
+# in their titles. All of the long tier must fit into 40 minutes on two slow cores.
 macro(small name)
   set(small_${name} ${ARGN})
 endmacro()
@@ -92,6 +93,7 @@ small(green/work Python.test_a_job_without_the_lock_is_a_second_leader
 small(java/build PlainFolder Mistakes)
 small(java/examples Incident.test_its_suite_passes Http)
 small(java/grpc Grpc.test_the_script_says_the_same_as_on_real_grpc)
+small(java/plain AgainstPlainJava.test_scripts_have_the_same_results)
 small(java/stores Small.test_a_latch_is_red_only_with_its_mistake)
 small(java/votes BesideASilentNode.test_own_threads_and_a_timer_keep_the_leader)
 small(scripts/go_packages_slow "A dependency")
