@@ -76,6 +76,7 @@ struct Explanation {
   bool is_slice_verified = false;  // the needed steps alone replay to a violation
   std::optional<Site> site;        // of the culprit, if the rules name their lines
   std::string symptom;             // a name for what has gone wrong, if the property is not one
+  std::string panic;               // the first line of the panic with which the trace ends
   std::optional<Contrast> contrast;
   std::optional<ShortestCount> shortest;
   std::vector<Outlook> outlook;  // by moment; empty if it was not asked for

@@ -177,10 +177,12 @@ std::string cause_text(const Cause& cause) {
     return fmt::format("{}: {}{}", name_of(cause.harm), cause.symptom,
                        cause.line ? ", at " + place_text(*cause.line) : "");
   }
-  return fmt::format("{}: {}{}{}{}", name_of(cause.harm), cause.property,
+  const bool has_message = !cause.panic.empty() && !cause.ignores_line;
+  return fmt::format("{}: {}{}{}{}{}", name_of(cause.harm), cause.property,
                      cause.line ? " at " + place_text(*cause.line) : "",
                      cause.caller() ? ", called from " + place_text(*cause.caller()) : "",
-                     cause.symptom.empty() ? "" : "; " + cause.symptom);
+                     cause.symptom.empty() ? "" : "; " + cause.symptom,
+                     has_message ? fmt::format("; \"{:.80}\"", cause.panic) : "");
 }
 
 std::string findings_text(std::span<const std::string> findings) {

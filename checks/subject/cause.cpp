@@ -16,4 +16,11 @@ std::string Cause::name() const {
   return all;
 }
 
+std::string Cause::words_of_panic() const {
+  static const RE2 values(R"(\S*\d\S*|"[^"]*"|'[^']*'|\[.*\]|\{.*\}|\s)");
+  std::string words = panic;
+  RE2::GlobalReplace(&words, values, "");
+  return words;
+}
+
 }  // namespace scrutineer

@@ -58,6 +58,8 @@ struct Cause {
   Doubt doubt = Doubt::none;
   /// The symptom says all, and the line is only where this run happens to show it.
   bool ignores_line = false;
+  /// One `panic(err)` may serve many errors, and a fix may mend only one of them.
+  std::string panic = {};
 
   /// Returns the name by which a team accepts this cause. Harmless edits do not change it.
   [[nodiscard]] std::string name() const;
@@ -66,6 +68,9 @@ struct Cause {
   [[nodiscard]] const SourceLine* caller() const {
     return harm == Harm::panic && line && !line->callers.empty() ? &line->callers.front() : nullptr;
   }
+
+  /// Leaves out what differs from run to run, such as numbers, ids and quoted values.
+  [[nodiscard]] std::string words_of_panic() const;
 
   [[nodiscard]] bool replaces(const Cause& other) const {
     return property == other.property && doubt < other.doubt &&
@@ -78,7 +83,7 @@ struct Cause {
     if (property != other.property || symptom != other.symptom || harm != other.harm) return false;
     if (ignores_line && other.ignores_line) return true;
     if (!line || !other.line || (signature != 0 && signature == other.signature)) return true;
-    return line->is_at(*other.line) &&
+    return line->is_at(*other.line) && words_of_panic() == other.words_of_panic() &&
            (caller() == nullptr || other.caller() == nullptr || caller()->is_at(*other.caller()));
   }
 };

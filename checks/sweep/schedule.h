@@ -36,6 +36,8 @@ inline constexpr std::chrono::seconds glance_max{6};
 /// The sweep of a lease samples for most of this time. It then proves, if the lease is short.
 inline constexpr std::chrono::seconds time_of_lease{26};
 inline constexpr double sample_of_lease = 0.6;
+/// After a finding, slow code gets this many times as long for the runs that a pass would need.
+inline constexpr double findings_of_lease = 4;
 
 /// Before a simulation, the first walks only have to tell which members the view has.
 inline constexpr double first_walks = 0.01;

@@ -317,12 +317,17 @@ class Simulating final : public Strategy {
     session.error = refusal.what();
   }
 
-  // A slow lease goes beyond its time until it has enough runs for a pass.
+  // A slow lease goes beyond its time until it has enough runs for a pass. It does so after a
+  // finding too, or an easy bug would hide the others.
   [[nodiscard]] static bool needs_more_runs(const Scheduler& scheduler, const Tally& tally) {
     const Deadline end = scheduler.within_time_of_lease(schedule::sample_of_lease);
     const bool has_time = scheduler.searches.now() < end.end();
     const bool has_few = tally.runs < simulation::runs_of_pass;
-    if (scheduler.has_finding()) return has_time && (has_few || scheduler.options.continues);
+    if (scheduler.has_finding()) {
+      const Deadline last = scheduler.within_time_of_lease(schedule::findings_of_lease);
+      return (has_few && scheduler.searches.now() < last.end()) ||
+             (has_time && scheduler.options.continues);
+    }
     if (static_cast<double>(tally.runs) <
             runs_of_second * scheduler.options.time_of_lease.count() &&
         has_time)

@@ -54,7 +54,7 @@ class ProgramOffer : public sweep::Offer {
   [[nodiscard]] std::optional<Cause> cause_of(const sweep::Attempt& violation) const override {
     const CheckedProperty& one = *violation.violated();
     const Explanation why = story_of(violation.check, one).explanation;
-    Cause cause{.property = one.name, .line = why.site, .symptom = why.symptom};
+    Cause cause{.property = one.name, .line = why.site, .symptom = why.symptom, .panic = why.panic};
     if (one.liveness) {
       cause.harm =
           one.liveness->sequel.setback->has_two_leaders ? Harm::two_leaders : Harm::no_leader;

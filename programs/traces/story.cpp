@@ -46,6 +46,7 @@ void describe_panic(const Exchange& one, Story& story) {
   for (const std::string& line : log) remarks.push_back("standard error: " + line);
   std::vector<Sentence>& proof = story.explanation.proof;
   if (proof.empty() || one.step != story.length()) return;
+  story.explanation.panic = text[0];
   std::string quoted =
       fmt::format("n{} panicked at step {}: \"{}\".", one.server, one.step, text[0]);
   if (!log.empty() && one.answer->is_end) {

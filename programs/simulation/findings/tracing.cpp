@@ -98,7 +98,8 @@ std::optional<Found> Tracer::traced(CheckedProperty property, const std::optiona
 
   Found found = common_;
   const Explanation why = file.model->story(file).explanation;
-  found.cause = {.property = property.name, .line = why.site, .symptom = why.symptom};
+  found.cause = {
+      .property = property.name, .line = why.site, .symptom = why.symptom, .panic = why.panic};
   property.verdict = PropertyVerdict::violated;
   property.trace = std::move(file.path);
   property.simulated_model = file.model;

@@ -205,6 +205,26 @@ TEST_CASE_FIXTURE(SimulatedSweep, "simulating: it goes on while causes come, and
   CHECK(tally.runs == 290 + 75);
 }
 
+TEST_CASE_FIXTURE(SimulatedSweep, "simulating: an early bug of a slow lease hides no later one") {
+  is_lease = true;
+  seconds_of_run = 0.3;
+  plant(2, "no_panic", Harm::panic, 1);
+  plant(190, "single_leader", Harm::two_leaders, 2);
+  CHECK(run().others.size() == 1);
+  CHECK(tally.runs == simulation::runs_of_pass);
+}
+
+TEST_CASE_FIXTURE(SimulatedSweep, "simulating: panics at one line differ by their words") {
+  std::uint64_t number = 0;
+  for (const char* text : {"n1 has lost 'a7'", "n2 has lost 'be'", "raft is shut down"}) {
+    plant(++number, "no_panic", Harm::panic, 1);
+    causes[number].panic = text;
+  }
+  const sweep::SweepResult result = run();
+  REQUIRE(result.others.size() == 1);
+  CHECK(result.others[0].cause.value().panic == "raft is shut down");
+}
+
 TEST_CASE_FIXTURE(SimulatedSweep, "simulating: a lease keeps its runs when the sweep restarts") {
   is_lease = true;
   bool has_asked = false;
