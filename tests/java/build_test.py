@@ -77,6 +77,19 @@ class Maven(Project):
                           "node/pom.xml": pom("node", needs=["rules"])})
         self.expect_holds_and_writes_nothing()
 
+    @only_with_all
+    def test_a_module_gets_its_siblings_but_no_others(self):
+        self.lay_out("node/src/main/java", "rules/src/main/java")
+        write(self.root, {"pom.xml": pom("all", modules=["rules", "node", "broken"]),
+                          "rules/pom.xml": pom("rules"), "broken/pom.xml": pom("broken"),
+                          "broken/src/main/java/Broken.java": "class {",
+                          "node/pom.xml": pom("node", needs=["rules"])})
+        self.root /= "node"
+        expect(run("init", "java", self.node.parent), REFUSED, f"give init the folder {self.root},")
+        self.adapter.rename(self.root / self.adapter.name)
+        self.expect_holds_and_writes_nothing()
+        self.expect_edit_is_noticed()
+
     def lay_out_one_module(self):
         self.lay_out("src/main/java")
         write(self.root, {"pom.xml": pom("node")})

@@ -54,7 +54,7 @@ enum BuildTool {
             .anyMatch(folder -> Files.isExecutable(Path.of(folder, program)));
   }
 
-  private List<String> command(Path folder) {
+  private List<String> command(Path folder, String module) {
     List<String> words = new ArrayList<>(programIn(folder));
     if (this == GRADLE) {
       String script =
@@ -65,35 +65,42 @@ enum BuildTool {
       words.addAll(List.of("--batch-mode", "--quiet", "compile", "dependency:build-classpath"));
       words.add("-Dmdep.outputFile=" + LIST);
       SKIPPED.forEach(one -> words.add("-D" + one));
+      if (!module.isEmpty()) {
+        words.addAll(List.of("--projects", module, "--also-make"));
+      }
     }
     return words;
   }
 
-  /** Returns the class folders of all modules, and the jars that they need. */
-  List<Path> classPath(Path root, List<Path> files, Path cache) throws IOException {
+  /**
+   * Returns the class folders and the jars that the module needs. If that is the root, all modules
+   * count.
+   */
+  List<Path> classPath(Path root, Path module, List<Path> files, Path cache) throws IOException {
+    String chosen = root.relativize(module).toString();
     Path built =
         Tree.cached(
             cache,
-            program + "-" + Tree.keyOf(files),
+            program + "-" + Tree.keyOf(files) + "-" + Integer.toHexString(chosen.hashCode()),
             (fresh, finished) -> {
               for (Path file : files) {
                 Path copy = fresh.resolve(root.relativize(file));
                 Files.createDirectories(copy.getParent());
                 Files.copy(file, copy);
               }
-              compile(fresh, root);
+              compile(fresh, root, chosen);
               Files.write(fresh.resolve(".classpath"), entriesOf(fresh));
             });
     return Files.readAllLines(built.resolve(".classpath")).stream().map(built::resolve).toList();
   }
 
   /** The user's usual JDK goes first, since old plugins and processors may fail on ours. */
-  private void compile(Path folder, Path root) throws IOException {
-    List<String> errors = run(folder, null);
+  private void compile(Path folder, Path root, String module) throws IOException {
+    List<String> errors = run(folder, module, null);
     if (errors != null
         && String.join(" ", errors)
             .matches(".*(release|toolchain|JAVA_HOME|No compiler|class file has wrong).*")) {
-      errors = run(folder, System.getProperty("java.home"));
+      errors = run(folder, module, System.getProperty("java.home"));
     }
     if (errors != null) {
       throw new Mistake(
@@ -106,8 +113,8 @@ enum BuildTool {
   }
 
   /** Returns the first errors, or null after a success. */
-  private List<String> run(Path folder, String javaHome) throws IOException {
-    List<String> words = command(folder);
+  private List<String> run(Path folder, String module, String javaHome) throws IOException {
+    List<String> words = command(folder, module);
     ProcessBuilder builder =
         new ProcessBuilder(words).directory(folder.toFile()).redirectErrorStream(true);
     if (javaHome != null) {

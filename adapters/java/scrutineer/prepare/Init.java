@@ -8,7 +8,9 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import scrutineer.draft.Drafter;
 import scrutineer.draft.Drafter.Draft;
 import scrutineer.json.Json;
@@ -70,7 +72,7 @@ final class Init {
       classPath.addAll(target.classPath(cache));
     } else if (Target.isOfGradle(target.root) && BuildTool.GRADLE.isAtHand(target.root)) {
       heading = Target.BUILDS_WITH_GRADLE + "\n\n";
-      classPath.addAll(BuildTool.GRADLE.classPath(target.root, target.files, cache));
+      classPath.addAll(BuildTool.GRADLE.classPath(target.root, target.root, target.files, cache));
     } else if (Target.isOfGradle(target.root)) {
       List<Path> folders = gradleFolders();
       heading = GRADLE_ADVICE + lineFor(folders.stream().map(target.root::relativize).toList());
@@ -92,8 +94,16 @@ final class Init {
         }
       }
       heading = lists.isEmpty() ? "" : lineFor(lists.stream().distinct().toList());
-      compileSources(output, "if the code needs jars, put them into its folder lib");
+      compileSources(output, adviceOnJars());
     }
+  }
+
+  private String adviceOnJars() {
+    return Stream.iterate(target.root, Objects::nonNull, Path::getParent)
+        .filter(one -> Files.exists(one.resolve("pom.xml")) || Target.isOfGradle(one))
+        .map(one -> "give init the folder " + one + ", whose build names the jars")
+        .findFirst()
+        .orElse("if the code needs jars, put them into its folder lib");
   }
 
   private List<Path> gradleFolders() {

@@ -43,8 +43,27 @@ final class Target {
     root = file.toAbsolutePath().getParent().toRealPath();
     adapter = root.resolve(file.getFileName());
     text = Files.exists(adapter) ? Sources.read(adapter) : "";
-    files = new ArrayList<>(Tree.filesOf(root, Target::isOfSources));
-    files.remove(adapter);
+    files = filesOf(root);
+  }
+
+  private List<Path> filesOf(Path folder) throws IOException {
+    return Tree.filesOf(folder, Target::isOfSources).stream()
+        .filter(file -> !file.equals(adapter))
+        .toList();
+  }
+
+  /** A module needs the POMs that list it, and may need its siblings. */
+  private Path topOfMaven() throws IOException {
+    Path top = root;
+    for (Path above = root.getParent(); above != null; above = above.getParent()) {
+      Path pom = above.resolve("pom.xml");
+      String name = Pattern.quote(above.relativize(top).toString());
+      Pattern entry = Pattern.compile("<module>\\s*([.]/)?" + name + "(/|/pom.xml)?\\s*</module>");
+      if (Files.isRegularFile(pom) && entry.matcher(Sources.read(pom)).find()) {
+        top = above;
+      }
+    }
+    return top;
   }
 
   private static boolean isOfSources(Path folder) {
@@ -85,7 +104,8 @@ final class Target {
   /** Returns the folders and jars that the build or the adapter's comments name. */
   List<Path> classPath(Path cache) throws IOException {
     if (tool() != null) {
-      return tool().classPath(root, files, cache);
+      Path top = tool() == BuildTool.MAVEN ? topOfMaven() : root;
+      return tool().classPath(top, root, top.equals(root) ? files : filesOf(top), cache);
     }
     List<Path> entries = new ArrayList<>();
     for (Matcher line = CLASS_PATH.matcher(text); line.find(); ) {
