@@ -278,6 +278,9 @@ class Raft:
     def test_what_cannot_be_drafted_is_named(self):
         (self.folder / "empty").mkdir()
         self.assertIn("no election was found in empty", self.draft("empty").stderr)
+        (self.folder / "empty/scrutineer_adapter.py").write_text(
+            (HERE / "work/jobs.py").read_text())
+        expect(run("init", "python", self.folder / "empty"), 0, "init only tries it", "leads")
         self.change("library/lock.py", "class Lease:", "class Lease")
         self.assertIn("library/lock.py is not valid Python", self.draft("library").stderr)
         self.change("interface/elector.py", "bool: ...\n    def rel", "None: ...\n    def rel")

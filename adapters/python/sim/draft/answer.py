@@ -63,6 +63,8 @@ def answer(typed: str, name: str, store: str) -> dict[str, Any]:
                  f"{project.errors[broken]}")
     if not found and module:
         found = [Candidate(module)]
+    if not found and not name and (own := project.top / ADAPTER).exists():
+        return {"path": shown(own, typed), "candidates": [], "drafts": []}  # `init` only tries it.
     if not found and not name:
         sys.exit(f"no election was found in {typed}; name its file, or give its class or function "
                  "to --from")
