@@ -5,6 +5,7 @@ import (
 	"encoding/gob"
 	"math/rand"
 	"net"
+	"net/rpc"
 	"time"
 )
 
@@ -38,6 +39,9 @@ func (e *election) answer(from *gob.Decoder) []byte {
 	}
 	return sent.Bytes()
 }
+
+// dialConsole is never called, so it must not take the sockets away from the election.
+func dialConsole() (*rpc.Client, error) { return rpc.Dial("tcp", "console:7000") }
 
 func (e *election) enter(term int) {
 	if term > e.Term {
@@ -73,7 +77,8 @@ func (e *election) ask(peer string, asked request) {
 	var sent bytes.Buffer
 	var got reply
 	_ = gob.NewEncoder(&sent).Encode(asked)
-	_ = c.SetDeadline(time.Now().Add(time.Second))
+	zone, _ := time.LoadLocation("UTC") // Drivers of databases call this.
+	_ = c.SetDeadline(time.Now().In(zone).Add(time.Second))
 	if _, err := c.Write(sent.Bytes()); err == nil && gob.NewDecoder(c).Decode(&got) == nil {
 		e.enter(got.Term)
 		e.leads = e.leads || got.IsGranted && e.Term == asked.Term // Two of three are a majority.

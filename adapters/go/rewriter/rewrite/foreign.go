@@ -52,7 +52,6 @@ var rules = []rule{
 	{"text/template", noFiles, "ParseFiles ParseGlob Template.ParseFiles Template.ParseGlob", ""},
 	{"html/template", noFiles, "ParseFiles ParseGlob Template.ParseFiles Template.ParseGlob", ""},
 	{"crypto/x509", noFiles, "SystemCertPool", ""},
-	{"time", noFiles, "LoadLocation", ""},
 	{"debug", noFiles, "", ""},
 	{"go", noFiles, "", ""},
 	{"net/rpc", noSockets, "", "ServerError.*"},

@@ -198,17 +198,19 @@ func (r *rewriter) readsChannelStates() bool {
 // only names a peer, and the listener must not get it.
 func (r *rewriter) hasSockets() bool {
 	var used []string
+	usesRPC := false
 	for code := range r.Reached(r.MayRunUnmentioned, r.Unwrapped()) {
 		ast.Inspect(code, func(n ast.Node) bool {
 			name, _ := n.(*ast.Ident)
-			if f, ok := r.Info.Uses[name].(*types.Func); ok && f.Pkg() != nil && !r.IsReplaced[f] &&
-				f.Pkg().Path() == "net" {
-				used = lists.WithLast(used, f.Name())
+			if f, ok := r.Info.Uses[name].(*types.Func); ok && f.Pkg() != nil && !r.IsReplaced[f] {
+				usesRPC = usesRPC || strings.HasPrefix(f.Pkg().Path(), "net/rpc")
+				if f.Pkg().Path() == "net" {
+					used = lists.WithLast(used, f.Name())
+				}
 			}
 			return true
 		})
 	}
 	uses := func(part string) bool { return strings.Contains(strings.Join(used, " "), part) }
-	return !r.usedStandIns["net/rpc"] &&
-		(uses("Dial") && uses("Accept") || uses("UDP") || uses("ListenPacket"))
+	return !usesRPC && (uses("Dial") && uses("Accept") || uses("UDP") || uses("ListenPacket"))
 }
