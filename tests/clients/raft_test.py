@@ -54,6 +54,15 @@ class Example(unittest.TestCase):
                "no run meets issue 695")
 
     @only_with_all
+    def test_a_stop_joins_the_operations_of_the_library(self):
+        adapter = PROJECT.folder / "scrutineer.go"
+        adapter.write_text(adapter.read_text().replace("sim.RaftView,", """sim.RaftView,
+            Operations: map[string]any{"stop": func() { s.raft.Shutdown().Error() }},"""))
+        expect(simulate(60, reads="barrier"), 2, "met no violation")
+        expect(simulate(60, "--holds", "a.members == nil or #a.members ~= 2", reads="barrier"), 1,
+               "remove")
+
+    @only_with_all
     def test_a_stale_read_loses_no_write(self):
         for reads in "state", "verify", "barrier":
             done = simulate(200, "--property", "no_lost_write", reads=reads)

@@ -42,7 +42,7 @@ func Role(leads bool) string {
 // OfRaft implements sim.RaftView. It is nil unless the build has patched hashicorp/raft.
 var OfRaft func() jsonbuf.Object
 
-// OperationsOfRaft is what a node on that library offers if its adapter names no operations.
+// OperationsOfRaft is what a node on that library offers unless its adapter names its own.
 var OperationsOfRaft map[string]any
 
 // Guard runs the adapter's View or Disk. A panic there is the adapter's fault, so it leads to a

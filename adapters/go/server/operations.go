@@ -9,11 +9,25 @@ import (
 	"strings"
 
 	"scrutineer/node"
+	"scrutineer/nodeview"
 	"scrutineer/program"
 	"scrutineer/sched"
 )
 
 var ofOperators = &program.Site{Where: "an operator"}
+
+// addOperationsOfRaft adds what the library offers. An adapter that names only "stop" has said
+// nothing about those.
+func (l *incarnation) addOperationsOfRaft() {
+	if l.Operations == nil {
+		l.Operations = nodeview.OperationsOfRaft
+	} else if stop, has := l.Operations["stop"]; has && len(l.Operations) == 1 {
+		l.Operations = map[string]any{"stop": stop}
+		for name, one := range nodeview.OperationsOfRaft {
+			l.Operations[name] = one
+		}
+	}
+}
 
 // operationNames lists what the node offers. It refuses an operation that nobody could call.
 func (l *incarnation) operationNames() (names []string) {

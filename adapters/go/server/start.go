@@ -11,7 +11,6 @@ import (
 	"scrutineer/jsonbuf"
 	"scrutineer/network"
 	"scrutineer/node"
-	"scrutineer/nodeview"
 	"scrutineer/program"
 	"scrutineer/random"
 	"scrutineer/sched"
@@ -41,9 +40,7 @@ func (s *server) begin(allowPreemptions func()) {
 		if l.Node = s.adapter.Start(); l.View == nil && l.Work != nil {
 			l.View = func() jsonbuf.Object { return jsonbuf.Object{"role": false} }
 		}
-		if l.Operations == nil {
-			l.Operations = nodeview.OperationsOfRaft
-		}
+		l.addOperationsOfRaft()
 		l.Source, l.starter = l.Disk, nil
 		// The view of a lease changes with time, and raft's goroutines share all that it shows.
 		if l.View != nil && !datastore.IsInUse() && program.Library.Path == "" {
