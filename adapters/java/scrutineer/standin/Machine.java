@@ -53,6 +53,7 @@ public final class Machine {
    * An exception ends the process, since a supervisor would restart a service that cannot start.
    */
   public static void runMain(Runnable main) {
+    Threads.makeJoinable(Scheduler.current); // Many a shutdown hook waits for this thread.
     try {
       main.run();
     } catch (Throwable failure) {

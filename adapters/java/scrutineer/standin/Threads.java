@@ -87,14 +87,17 @@ public final class Threads {
       START.invokeExact(thread);
     } else if (!type.equals("java.util.TimerThread") && mayBegin("starts a thread")) {
       Object task = ThreadParts.taskOf(thread);
-      markAlive(thread);
-      Fiber fiber = Scheduler.spawn(thread, Tasks.nameOf(task == null ? thread : task), thread);
-      fiber.atEnd.add(
-          () -> {
-            STATUS.set(HOLDER.get(thread), TERMINATED);
-            fiber.joiners.forEach(Fiber::wake);
-          });
+      makeJoinable(Scheduler.spawn(thread, Tasks.nameOf(task == null ? thread : task), thread));
     }
+  }
+
+  static void makeJoinable(Fiber fiber) {
+    markAlive(fiber.thread);
+    fiber.atEnd.add(
+        () -> {
+          STATUS.set(HOLDER.get(fiber.thread), TERMINATED);
+          fiber.joiners.forEach(Fiber::wake);
+        });
   }
 
   /** The JDK has this class for JVMs without continuations. It starts as any other thread does. */
