@@ -23,7 +23,7 @@ target_sources(scrutineer_nodes PRIVATE
 
 target_sources(scrutineer_stores PRIVATE
   stores/first_bytes.cpp stores/http.cpp stores/party.cpp stores/private_server.cpp
-  stores/protobuf.cpp stores/store_list.cpp)
+  stores/protobuf.cpp stores/store_list.cpp stores/websocket.cpp)
 
 target_sources(scrutineer_kubernetes PRIVATE
   stores/kubernetes/calls.cpp stores/kubernetes/encoding.cpp stores/kubernetes/history.cpp

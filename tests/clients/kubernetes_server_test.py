@@ -1,5 +1,6 @@
 """Our API server on a real port, beside kube-apiserver."""
 import contextlib
+import http.client
 import json
 import pathlib
 import unittest
@@ -18,6 +19,8 @@ IN_PROTOBUF = [True] * 6 + [
 FIRST_CALLS = ["34", "1", ["v1"], [{"groupVersion": "coordination.k8s.io/v1", "version": "v1"}],
                "v1", "endpoints Endpoints True 8", "nodes Node False 8", "leases Lease True 8",
                "locks/status Lock True 3", 201, 400, 400, 400]
+ON_WEBSOCKET = [101, "s3pPLMBiTxaQ9kYGzzhZRbK+xOo=", 0x81, "ADDED", b"\n", (0x8a, b"hi"),
+                (0x88, b"\x03\xe8"), b""]
 OBJECTS = pathlib.Path(__file__).with_name("kubernetes") / "objects.yaml"
 CHORES = "/apis/example.org/v1/namespaces/default/chores"
 DEFAULTED = {"count": 3, "limits": {"cpu": "1"}, "steps": [{"tries": 2}, {"tries": 5}],
@@ -84,6 +87,31 @@ def calls_in_protobuf(server):
     watch = send("GET", LEASES + "?watch=1&resourceVersion=0&fieldSelector=metadata.name%3Dbytes")
     event = watch.read(int.from_bytes(watch.read(4)))
     return [*seen, watch.headers["Content-Type"], event.startswith(field(1, "ADDED"))]
+
+
+def watch_on_websocket(server, notes):
+    """Watches a Lease with so many bytes of notes, as fabric8 does, then pings and closes."""
+    def frame():
+        kind, size = stream.read(2)
+        size = size if size < 126 else int.from_bytes(stream.read(2 if size == 126 else 8))
+        return kind, stream.read(size)
+
+    name = f"notes{notes}"
+    server.link.close()
+    server.ask("POST", LEASES, {"metadata": {"name": name, "annotations": {"a": "x" * notes}}})
+    server.link.request("GET", f"{LEASES}?watch=1&fieldSelector=metadata.name%3D{name}", None, {
+        "Authorization": "Bearer test", "Connection": "Upgrade", "Upgrade": "websocket",
+        "Origin": "https://client", "Sec-WebSocket-Version": 13,
+        "Sec-WebSocket-Key": "dGhlIHNhbXBsZSBub25jZQ=="})
+    with contextlib.closing(server.link), server.link.sock.makefile("rb") as stream:
+        seen = [int(stream.readline().split()[1]),
+                http.client.parse_headers(stream)["Sec-WebSocket-Accept"]]
+        kind, event = frame()
+        seen += [kind, json.loads(event)["type"], event[-1:]]
+        for sent in b"\x89\x82\1\1\1\1ih", b"\x88\x82\0\0\0\0\x03\xe8":
+            server.link.sock.sendall(sent)
+            seen.append(frame())
+        return [*seen, stream.read().replace(b"\x88\2\x03\xe8", b"")]
 
 
 def defaulted_spec(server):
@@ -158,6 +186,8 @@ class ApiServer(unittest.TestCase):
                          recorded.read_text().splitlines())
         self.assertEqual(first_calls(self.n1), FIRST_CALLS)
         self.assertEqual(calls_in_protobuf(self.n1), IN_PROTOBUF)
+        for notes in 1, 70_000:
+            self.assertEqual(watch_on_websocket(self.n1, notes), ON_WEBSOCKET)
 
     @only_with_all
     def test_it_gives_the_replies_of_a_real_server(self):
@@ -171,6 +201,8 @@ class ApiServer(unittest.TestCase):
         self.assertEqual(first_calls(real), FIRST_CALLS)
         self.assertEqual(resources_of(self.n1) - resources_of(real), set())
         self.assertEqual(calls_in_protobuf(real), IN_PROTOBUF)
+        for notes in 1, 70_000:
+            self.assertEqual(watch_on_websocket(real, notes), ON_WEBSOCKET)
 
     def test_the_holder_is_the_node_that_has_taken_or_renewed_the_lock(self):
         self.n2.ask("POST", "/api/v1/namespaces/default/configmaps", {"metadata": {

@@ -24,6 +24,7 @@ class Encoder {
   /// cannot write in it.
   Encoder(const http::Request& request, Resource resource, const std::vector<const json*>& objects);
 
+  [[nodiscard]] bool is_protobuf() const { return is_protobuf_; }
   [[nodiscard]] const char* content_type(bool is_watch = false) const;
   /// These throw kit::Refusal if an object does not have the chosen form.
   [[nodiscard]] std::string object(const json& object) const;

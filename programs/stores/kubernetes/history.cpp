@@ -4,6 +4,8 @@
 
 #include <fmt/format.h>
 
+#include "programs/stores/websocket.h"
+
 namespace scrutineer::stores::kubernetes {
 
 using namespace std::chrono_literals;
@@ -52,10 +54,24 @@ std::map<std::string, Version> History::at(const Objects& objects, const Resourc
   return all;
 }
 
+std::string History::Watch::message(std::string_view type, const json& object) const {
+  const std::string event = encoder.event(type, object);
+  if (!is_websocket) return http::chunk(event);
+  // A frame has its own length, so protobuf loses the four bytes in front of each event.
+  return encoder.is_protobuf() ? websocket::frame(websocket::Opcode::binary, event.substr(4))
+                               : websocket::frame(websocket::Opcode::text, event);
+}
+
+Output History::Watch::last_output(ConnectionId connection, std::string bytes,
+                                   std::string label) const {
+  bytes += is_websocket ? websocket::last_frame() : http::chunk("");
+  return {connection, std::move(bytes), std::move(label), is_websocket || !keeps_alive};
+}
+
 void History::Watch::send(ConnectionId connection, std::string_view type, const json& object,
                           Effects& effects) const {
   effects.outputs.push_back(
-      {connection, http::chunk(encoder.event(type, object)),
+      {connection, message(type, object),
        fmt::format("{} {}{}", type, object.value("/metadata/name"_json_pointer, resource.plural),
                    summary_of(object))});
 }
@@ -98,9 +114,13 @@ void History::watch(ConnectionId connection, const http::Request& request, const
               sends_all || from == 0 ? objects.revision() : from,
               end,
               end,
-              request.keeps_alive};
-  effects.outputs.push_back({connection, http::stream_head(200, watch.encoder.content_type(true)),
-                             "200 the watch begins"});
+              request.keeps_alive,
+              websocket::is_asked_for(request)};
+  effects.outputs.push_back(
+      watch.is_websocket
+          ? Output{connection, websocket::handshake(request), "101 the watch begins"}
+          : Output{connection, http::stream_head(200, watch.encoder.content_type(true)),
+                   "200 the watch begins"});
   for (const json* one : present) {
     if (sends_all && watch.selector.selects(*one)) watch.send(connection, "ADDED", *one, effects);
   }
@@ -115,9 +135,8 @@ void History::watch(ConnectionId connection, const http::Request& request, const
       watch.send(connection, one, effects);
     watches_.insert_or_assign(connection, std::move(watch));
   } catch (const Rejection& too_old) {
-    effects.outputs.push_back(
-        {connection, http::chunk(watch.encoder.event("ERROR", too_old.status())) + http::chunk(""),
-         "ERROR 410 Expired", !watch.keeps_alive});
+    effects.outputs.push_back(watch.last_output(
+        connection, watch.message("ERROR", too_old.status()), "ERROR 410 Expired"));
   }
 }
 
@@ -141,8 +160,7 @@ void History::advance(const Objects& objects, Effects& effects) {
   for (auto one = watches_.begin(); one != watches_.end();) {
     auto& [connection, watch] = *one;
     if (watch.end <= objects.now) {
-      effects.outputs.push_back(
-          {connection, http::chunk(""), "the watch ends", !watch.keeps_alive});
+      effects.outputs.push_back(watch.last_output(connection, "", "the watch ends"));
       one = watches_.erase(one);
       continue;
     }

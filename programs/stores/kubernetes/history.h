@@ -36,7 +36,12 @@ class History {
     Time end;
     Time next_bookmark;  // It is `end` if no further bookmark comes.
     bool keeps_alive;
+    bool is_websocket;  // Clients in Java watch in this way.
 
+    [[nodiscard]] std::string message(std::string_view type, const json& object) const;
+    /// Returns the end of the stream, after these bytes.
+    [[nodiscard]] Output last_output(ConnectionId connection, std::string bytes,
+                                     std::string label) const;
     void send(ConnectionId connection, std::string_view type, const json& object,
               Effects& effects) const;
     void send(ConnectionId connection, const Change& change, Effects& effects) const;

@@ -8,6 +8,7 @@
 #include "model/user_text.h"
 #include "programs/stores/kubernetes/calls.h"
 #include "programs/stores/kubernetes/server.h"
+#include "programs/stores/websocket.h"
 
 namespace scrutineer::stores::kubernetes {
 namespace {
@@ -32,13 +33,20 @@ class ApiServer final : public Store {
   }
 
   [[nodiscard]] std::optional<Frame> frame_of(std::string_view written) const override {
-    return http::frame_of(written);
+    return websocket::begins_with_frame(written) ? websocket::frame_of(written)
+                                                 : http::frame_of(written);
   }
   [[nodiscard]] std::string label_of(ConnectionId /*connection*/,
                                      std::string_view request) const override {
-    return server_.label_of(request);
+    return websocket::begins_with_frame(request) ? websocket::label_of(request)
+                                                 : server_.label_of(request);
   }
-  void serve(const Call& call) override { server_.serve(call, effects); }
+  void serve(const Call& call) override {
+    if (!websocket::begins_with_frame(call.bytes)) return server_.serve(call, effects);
+    std::optional<Output> reply = websocket::reply_to(call);
+    if (reply && reply->closes) close(call.connection);
+    if (reply) effects.outputs.push_back(*std::move(reply));
+  }
   void close(ConnectionId connection) override { server_.close(connection); }
   void restart() override { server_.restart(); }
   bool change(stores::Change change) override { return server_.change(change, effects); }
