@@ -68,8 +68,8 @@ target_sources(scrutineer_simulation PRIVATE
   simulation/findings/setbacks.cpp simulation/findings/shrinking.cpp
   simulation/findings/tracing.cpp simulation/findings/violations.cpp
   simulation/findings/walks.cpp simulation/findings/wrong_reads.cpp simulation/runs/baseline.cpp
-  simulation/runs/conditions.cpp simulation/runs/driver.cpp simulation/runs/last_reads.cpp
-  simulation/runs/lease_driver.cpp
+  simulation/runs/conditions.cpp simulation/runs/driver.cpp simulation/runs/idle_leader.cpp
+  simulation/runs/last_reads.cpp simulation/runs/lease_driver.cpp
   simulation/runs/mutual_waits.cpp simulation/runs/peer_driver.cpp simulation/runs/peer_faults.cpp
   simulation/runs/recovery.cpp simulation/runs/run.cpp simulation/runs/workload.cpp
   simulation/simulator.cpp

@@ -89,7 +89,8 @@ small(green/trial Trial)
 small(green/verdicts Lease.test_correct_code_passes_and_gets_margins Job)
 small(green/words Words.test_a_lease_has_events_and_seconds_but_its_trace_keeps_the_typed_names)
 small(green/work Python.test_a_job_without_the_lock_is_a_second_leader
-  Python.test_a_job_that_takes_no_time_overlaps_with_none)
+  Python.test_a_job_that_takes_no_time_overlaps_with_none
+  Python.test_a_leader_must_do_what_calm_leaders_do)
 small(java/build PlainFolder Mistakes)
 small(java/examples Incident.test_its_suite_passes Http)
 small(java/grpc Grpc.test_the_script_says_the_same_as_on_real_grpc)

@@ -1,4 +1,4 @@
-"""A node that does the leader's work counts as a leader, whatever its flag says."""
+"""A node that does the leader's work counts as a leader, and a leader has to do that work."""
 import shutil
 import unittest
 
@@ -36,9 +36,25 @@ class Jobs:
         expect(check(*self.target, mistake="long"), 1, TWO_LEADERS)
         expect(simulate(*self.target, mistake="long"), 1, TWO_LEADERS)
 
+    def recovery(self, **settings):
+        return run("simulate", *self.idle, "--threads", 1, "--seed", 1, "--walks", 100,
+                   "--property", "recovers", *sets(**settings))
+
+    def test_a_leader_must_do_what_calm_leaders_do(self):
+        for shape, fact in (("repeats", "no longer enters its work"),
+                            ("stays", "has not begun"), ("once", "has not begun")):
+            with self.subTest(shape):
+                expect(self.recovery(shape=shape), 0, "SAMPLED")
+                expect(self.recovery(shape=shape, mistake="true"), 1,
+                       "the leader stays idle", fact)
+
 
 class Python(Jobs, unittest.TestCase):
     target = ["--python", WORK / "jobs.py"]
+    idle = ["--python", WORK / "idle.py"]
+
+    def test_an_operation_may_pause_the_work(self):
+        expect(self.recovery(may_rest="true"), 0, "SAMPLED")
 
     def test_a_name_that_is_no_function_of_the_code_is_refused(self):
         expect(check(*self.target, mistake="name"), 65, "sim.Node has len in work")
@@ -70,6 +86,7 @@ class Python(Jobs, unittest.TestCase):
 
 class Go(Jobs, unittest.TestCase):
     target = ["--go", WORK / "go"]
+    idle = ["--go", WORK / "idle"]
 
     def test_a_name_that_is_no_function_of_the_code_is_refused(self):
         folder = shutil.copytree(WORK / "go", folder_of(self) / "billing")

@@ -1,6 +1,7 @@
 """Each planted bug is found under the fault that it needs, and its mended twin holds there."""
 import unittest
 
+from nodes import simulated
 from running import HERE, expect, only_with_all, run, sample, sets
 
 PLANTED = ["--java", HERE.parent / "java/planted"]
@@ -36,6 +37,12 @@ class Planted(unittest.TestCase):
         words = "check", "--java", HERE.parent / "java/work", "--property", "no_panic"
         expect(run(*words), 0, "HOLDS")
         expect(run(*words, *sets(unguarded="true")), 1, "a node that does not lead enters job()")
+
+    def test_a_simulation_hears_of_the_work(self):
+        with simulated(HERE.parent / "java/work", 1) as node:
+            answers = [node.answer, node.fire_timer(), node.fire_timer()]
+        self.assertEqual([("enters_work" in one, "works" in one) for one in answers],
+                         [(False, False), (True, True), (True, False)])
 
     @only_with_all
     def test_each_bug_needs_its_fault(self):

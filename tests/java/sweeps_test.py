@@ -41,6 +41,37 @@ class Sweeps(Case):
              "while (!latch.hasLeadership()) { java.util.concurrent.locks.LockSupport.park(); }")
         expect(self.sweep(), 1, "a stop never ends")
 
+    def test_an_own_exit_is_red_only_if_it_never_ends(self):
+        self.draft("Official")
+        edit(self.source, "() -> System.exit(1)", """() -> {
+            leader = false;
+            Thread caller = Thread.currentThread();
+            Runtime.getRuntime().addShutdownHook(new Thread(() -> {
+              try { caller.join(1000); } catch (InterruptedException ignored) { }
+            }));
+            System.exit(1); }""")
+        expect(self.simulate("--property", "recovers", walks=4), 0, "SAMPLED")
+        edit(self.source, "join(1000)", "join()")
+        expect(self.simulate("--property", "recovers", walks=12), 1, "an exit never ends")
+
+    def test_an_informer_of_fabric8_hears_of_the_lease(self):
+        self.draft("Fabric8")
+        edit(self.source, "    while (true) {", """
+            var known = client.leases().inNamespace("default").inform().getStore();
+            while (true) {""")
+        edit(self.source, "() -> leader = true", "() -> hasWon = true")
+        edit(self.source, "    leader = false;", "    leader = hasWon = false;")
+        edit(self.source, "boolean leader;", "boolean leader, hasWon;")
+        edit(self.source, "      client.leaderElector()", """
+            new Thread(() -> {
+              while (!hasWon || known.list().isEmpty()) {
+                java.util.concurrent.locks.LockSupport.parkNanos(1_000_000_000);
+              }
+              leader = true;
+            }).start();
+            client.leaderElector()""")
+        expect(self.simulate("--property", "recovers", walks=12), 0, "SAMPLED")
+
     @unittest.skipUnless(shutil.which(os.environ.get("GRADLE", "gradle")), "needs Gradle 8 or 9")
     def test_gradle_builds_a_module_and_its_libraries(self):
         self.folder = folder_of(self)

@@ -10,9 +10,13 @@ import (
 // OnWork is called when a goroutine enters the leader's work from outside it. It may wait.
 var OnWork = func(name string) {}
 
+// HasEnteredWork is set at each entry, also from inside the work. Its reader clears it.
+var HasEnteredWork bool
+
 // EnterWork notes that the running goroutine is inside the function with this name.
 func EnterWork(name string) {
 	g := sched.Me()
+	HasEnteredWork = true
 	if g.Works++; g.Works == 1 && !sched.IsOutside() && !sched.IsLoading() {
 		OnWork(name)
 	}

@@ -184,7 +184,7 @@ func (m *simulation) appendNode(text []byte, v nodeview.View) []byte {
 	}
 	text = appendNames(appendNames(text, "inputs", inputs), "due", due)
 	text = appendNames(text, "operations", live.operationNames())
-	text = appendNames(text, "running", live.runningOperations())
+	text = live.appendWork(appendNames(text, "running", live.runningOperations()))
 	return appendNames(appendClients(text), "signals", sched.AwaitedSignals())
 }
 

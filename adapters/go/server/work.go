@@ -42,17 +42,34 @@ func (l *incarnation) viewWithWork() jsonbuf.Object {
 	if _, hasTerm := own["term"]; hasTerm && !datastore.IsInUse() {
 		return own
 	}
-	all, leads := jsonbuf.Object{"role": false}, l.hasEntered
+	all := jsonbuf.Object{"role": false}
 	for name, value := range own {
 		all[name] = value
 	}
-	for _, g := range sched.Goroutines() {
-		leads = leads || g.Works > 0
-	}
-	if leads {
+	if l.hasEntered || isInsideWork() {
 		all["role"] = true
 	}
 	return all
+}
+
+func isInsideWork() bool {
+	for _, g := range sched.Goroutines() {
+		if g.Works > 0 {
+			return true
+		}
+	}
+	return false
+}
+
+// appendWork lets a simulation see a leader that does not do its work.
+func (l *incarnation) appendWork(text []byte) []byte {
+	if hook.HasEnteredWork {
+		text, hook.HasEnteredWork = append(text, `,"enters_work":true`...), false
+	}
+	if l.Work != nil && isInsideWork() {
+		text = append(text, `,"works":true`...)
+	}
+	return text
 }
 
 // beginWorkStep is called before each event.

@@ -386,6 +386,8 @@ void Cluster::read_outlook(Step& step, Party& party, const Reply& reply) {
     std::ranges::move(node::inputs_of_operation(name, setup.servers),
                       std::back_inserter(party.operations));
   party.running = texts_in(reply.running);
+  if (reply.enters_work == "true") party.entered_work_at = party.worked_at = now;
+  if (std::exchange(party.works, reply.works == "true") || party.works) party.worked_at = now;
   if (!reply.preempted.empty()) party.preempted[step.id] = number_in(reply.preempted, "preempted");
   if (!party.has_due()) party.pending.overdue = 0;
   for (const std::string_view id : parts_of(reply.gave_up)) {
@@ -491,7 +493,7 @@ void Cluster::lose_messages_of(ServerId i) {
 void Cluster::go_down(const Step& step, std::string_view disk, bool has_sent) {
   const ServerId i = step.node;
   Party& party = parties_[at(i)];
-  party.is_up = party.has_led = false;
+  party.is_up = party.has_led = party.works = false;
   party.disk = disk.empty() ? "null" : disk;
   has_lost_state |= party.disk == "null";
   party.next_timer.reset();
@@ -536,6 +538,7 @@ void Cluster::note_status(ServerId i) {
   if (statuses[at(i)].has_role_and_term_of(before)) return;
   changed_at = now;
   ++role_changes;
+  if (before.leads()) party.left_office_at = now;
   const recovery::NodeStatus& status = statuses[at(i)];
   if (status.role == recovery::Role::candidate && status.members && !status.members->contains(i))
     standing_outsider = i;

@@ -53,7 +53,9 @@ struct Party {
   std::optional<Time> skew;  // The clock has been this far ahead since it began to run.
   std::string panic, last_exit;
   Spins spins;
-  Time leads_since{};
+  Time leads_since{}, left_office_at = Time::min();
+  Time entered_work_at = Time::min(), worked_at = Time::min();
+  bool works = false;             // A thread is inside the leader's work.
   bool has_led = false;           // The node has led since its last start.
   std::uint64_t last_change = 0;  // The last step that changed the view had this signature.
   Lengths longest;                // See `Cluster::longest`.

@@ -120,6 +120,8 @@ Reply Reply::of(std::string_view line) {
                                                        {"sockets", &Reply::sockets},
                                                        {"operations", &Reply::operations},
                                                        {"running", &Reply::running},
+                                                       {"enters_work", &Reply::enters_work},
+                                                       {"works", &Reply::works},
                                                        {"unsupported", &Reply::unsupported}});
   const std::vector<std::string_view> parts = parts_of(line);
   if (!line.starts_with('{') || !line.ends_with('}') || parts.size() % 2 != 0)

@@ -41,7 +41,8 @@
 //   next, timer        when the earliest timer is due, and its key, which says what code waits
 //   longest            the length of the longest timer
 //   gave_up            the ids of the calls that the node no longer waits for, as after a deadline
-//   running            the operations that have not returned
+//   running            the operations that have not returned, and "(exit)" while shutdown hooks run
+//   enters_work, works a thread has entered the leader's work in this step, or is inside it now
 //   spins              each loop in which a thread neither waits nor reads the clock: its `file`
 //                      and `line`, and `blocks` if another thread waits for its lock (`spins.h`)
 //
@@ -86,7 +87,7 @@ struct View {
 struct Reply {
   std::string_view view, send, inputs, due, signals, next, timer, longest, now, skipped, gave_up,
       preempted, faults, disk, crash_points, exit, panic, bound, unsupported, clients, replies,
-      spins, sockets, operations, running;
+      spins, sockets, operations, running, enters_work, works;
   std::string_view line;
 
   [[nodiscard]] static Reply of(std::string_view line);

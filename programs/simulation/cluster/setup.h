@@ -47,10 +47,16 @@ struct Habits {
     bool ends_process = false;  // The process exits, or tries to and hangs.
     bool sends_release = false, frees_lease = false;
   };
+  /// Each leader runs a function that the adapter names as the leader's work.
+  struct Work {
+    Time delay{};  // It begins at most this long after its election.
+    bool repeats = false, stays = false;
+  };
 
   /// At these lines, a lease's leader waits for a timer. No standby does, nor a leader that has
   /// calmly lost its lease. So a node that stays at one of them still does the leader's work.
   std::set<std::string> leaders_work = {};
+  std::optional<Work> work = {};
   std::map<std::string, Stop> stops = {};  // The key is the input that stops a node.
   bool takes_writes = false;               // The input `write` adds an entry to the leader's log.
   std::uint64_t steps_of_election = 0;  // A lease takes so many steps in the time of an election.

@@ -7,6 +7,7 @@
 #include <nlohmann/json.hpp>
 
 #include "model/user_text.h"
+#include "programs/simulation/runs/idle_leader.h"
 #include "programs/traces/blame.h"
 #include "programs/wire/sites.h"
 #include "traces/explain/wording.h"
@@ -220,7 +221,8 @@ std::optional<Found> explained_setback(const Context& context, const Script& scr
   if (!failure.own_symptom.empty()) {
     found->cause.symptom = symptom;
     found->cause.ignores_line = true;
-    if (!has_two && (failure.late > recovery::Goal::nothing || failure.is_cut_short))
+    if (!has_two && symptom != idle_leader &&
+        (failure.late > recovery::Goal::nothing || failure.is_cut_short))
       found->cause.harm = Harm::broken_rule;
   }
   if (conditions.cut_node != no_server)

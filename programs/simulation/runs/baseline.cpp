@@ -5,6 +5,7 @@
 
 #include <fmt/format.h>
 
+#include "programs/simulation/runs/idle_leader.h"
 #include "programs/simulation/runs/rare_events.h"
 #include "programs/simulation/runs/stops.h"
 #include "programs/wire/operations.h"
@@ -178,6 +179,8 @@ class Measurer {
     demand.wants_one_leader = setup_.is_lease || result_.has_heartbeats ||
                               (is_heard_ && !has_loss_) || locked_up_ == watches;
     for (const std::string& input : stops_) watch_stop(input);
+    if (has_work_ && setup_.asks_recovery)
+      with_cluster([&](Driver& driver) { result_.habits.work = watch_calm_work(driver); });
     Cluster cluster(setup_, deadline_);
     result_.site_faults = list_site_faults(cluster, result_.election);
     if (!setup_.is_lease && setup_.servers > 1)
@@ -290,6 +293,7 @@ class Measurer {
 
     const ServerId leader = await_single_leader(driver);
     if (leader == no_server || setup_.servers < 2 || result_.lone_tenure) return;
+    has_work_ |= cluster[leader].worked_at >= cluster[leader].leads_since;
     const Time begin = cluster.now;
     note_waits(driver.cluster);
     const Failover times = result_.failovers.emplace_back(cut_off(driver, leader, tenure));
@@ -356,7 +360,7 @@ class Measurer {
   bool knows_all_waits_ = true;
   int span_ = watched_span;
   int locked_up_ = 0;  // This many of the watches have ended with a leader that is locked up.
-  bool has_loss_ = false, is_heard_ = false;
+  bool has_loss_ = false, is_heard_ = false, has_work_ = false;
   Baseline result_;
 };
 

@@ -6,6 +6,7 @@
 #include <fmt/ranges.h>
 
 #include "model/user_text.h"
+#include "programs/simulation/runs/idle_leader.h"
 #include "traces/text/amounts.h"
 
 namespace scrutineer::simulation {
@@ -152,6 +153,21 @@ class Waiter {
     return first;
   }
 
+  // Among peers, a shutdown hook may wait for a node that is down.
+  [[nodiscard]] Unfinished look_at_exits() const {
+    for (ServerId i = 1; i <= cluster_.setup.servers && (is_whole_ || cluster_.setup.is_lease);
+         ++i) {
+      if (std::ranges::count(cluster_[i].running, "(exit)") == 0 || cluster_.stops.is_stopping(i) ||
+          away_.contains(i))
+        continue;
+      return {"an exit never ends",
+              fmt::format(
+                  "n{} exits by itself, but a shutdown hook never returns, so nothing restarts it.",
+                  i)};
+    }
+    return {};
+  }
+
   // An operation that has failed may leave a leader that refuses all writes.
   Unfinished look_at_operations() {
     if (!cluster_.has_had_operation || !is_whole_ || !spared_.is_empty()) return {};
@@ -175,12 +191,20 @@ class Waiter {
             fmt::format("n{} leads, but its log no longer grows.", i)};
   }
 
+  [[nodiscard]] Unfinished look_at_work() const {
+    const std::vector<ServerId> leaders = cluster_.leaders();
+    return demands_work_ && leaders.size() == 1 ? missing_work(driver_, leaders[0], begin_)
+                                                : Unfinished();
+  }
+
   // Returns whether the demand is met now.
   bool look() {
     note_vacancy();
     Unfinished unfinished = look_at_stops();
+    if (unfinished.symptom.empty()) unfinished = look_at_exits();
     const bool is_led = look_at_leaders();
     if (is_led && unfinished.symptom.empty()) unfinished = look_at_operations();
+    if (is_led && unfinished.symptom.empty()) unfinished = look_at_work();
     std::tie(result_.own_symptom, result_.fact) = std::tie(unfinished.symptom, unfinished.sentence);
     return is_led && unfinished.symptom.empty();
   }
@@ -296,6 +320,8 @@ class Waiter {
   std::uint64_t late_term_ = 0;
   std::optional<std::uint64_t> written_in_;
   const bool is_whole_ = conditions_ == Conditions();
+  const bool demands_work_ =
+      cluster_.setup.habits.work && !conditions_.is_harsh() && !may_rest(cluster_);
   ServerSet away_ = conditions_.down;  // These nodes need not follow the leader.
   ServerSet spared_;                   // These stopped nodes are not killed.
   std::optional<std::pair<Time, std::uint64_t>> vacant_since_;  // It has `Cluster::role_changes`.

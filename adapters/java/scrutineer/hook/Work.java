@@ -3,6 +3,7 @@ package scrutineer.hook;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import scrutineer.program.Declarations;
@@ -47,6 +48,16 @@ public final class Work {
   /** A call that has begun and ended in this step counts too. */
   public static boolean isUnderWay() {
     return hasEntered || !INSIDE.isEmpty();
+  }
+
+  /** Lets a simulation see a leader that does not do its work. */
+  public static void report(Map<String, Object> answer) {
+    if (hasEntered) {
+      answer.put("enters_work", true);
+    }
+    if (!INSIDE.isEmpty()) {
+      answer.put("works", true);
+    }
   }
 
   /** Each of the methods begins with this call. */

@@ -1,5 +1,6 @@
 package scrutineer.server;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import scrutineer.sched.Failures;
@@ -13,7 +14,11 @@ final class Operations {
 
   static void addOffers(Map<String, Object> answer) {
     Answers.addAny(answer, "operations", List.copyOf(Node.current.operations.keySet()));
-    Answers.addAny(answer, "running", List.copyOf(Node.current.running));
+    List<String> running = new ArrayList<>(Node.current.running);
+    if (Machine.isShuttingDown) {
+      running.add("(exit)");
+    }
+    Answers.addAny(answer, "running", running);
     if (!Machine.HOOKS.isEmpty() && !Machine.isShuttingDown) {
       answer.put("signals", List.of("SIGTERM"));
     }

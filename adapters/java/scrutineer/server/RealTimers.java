@@ -6,6 +6,7 @@ import java.util.Map;
 import scrutineer.clock.Alarm;
 import scrutineer.clock.Alarms;
 import scrutineer.clock.Clock;
+import scrutineer.hook.Work;
 import scrutineer.json.Json;
 import scrutineer.program.Declarations;
 import scrutineer.step.Ending;
@@ -51,6 +52,7 @@ final class RealTimers {
         answer.put("clients", true);
       }
       Operations.addOffers(answer);
+      Work.report(answer);
       addTimers(answer);
     }
     if (view != null || Ending.isExit()) {

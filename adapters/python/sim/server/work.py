@@ -58,6 +58,7 @@ class Work:
         self.own_view = own_view
         self.codes: set[int] = set()
         self.has_entered = False
+        self.has_new_entry = False  # An entry from inside the work counts too.
         self.may_have_led = True  # A test of the role may have passed before this step's entries.
         setattr(builtins, WORK, self)
         for function in map(function_behind, functions):
@@ -76,6 +77,13 @@ class Work:
             return {**view, "role": "leader"}
         return {"role": "follower", **view}
 
+    def report(self) -> Json:
+        """Lets a simulation see a leader that does not do its work."""
+        facts = {"enters_work": self.has_new_entry,
+                 "works": self.count_in(scheduler.all_frames()) > 0}
+        self.has_new_entry = False
+        return {name: True for name, is_so in facts.items() if is_so}
+
     def begin_step(self) -> None:
         self.has_entered = False
         if not Calls.store:
@@ -89,6 +97,7 @@ class Work:
             self.enter(sys._getframe(1))
 
     def enter(self, frame: FrameType) -> None:
+        self.has_new_entry = True
         if self.count_in(outward(frame)) > 1:
             return
         name = f"{frame.f_code.co_qualname}()"

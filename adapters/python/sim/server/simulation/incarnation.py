@@ -167,6 +167,8 @@ class SimulatedNode(Simulation):
         self.party.shown = self.party.view()
         view = self.party.shown | Ballots.shown
         answer = self.if_changed(view) | Ballots.report(view) | self.party.offers_to_people()
+        if self.party.work:
+            answer |= self.party.work.report()
         self.add_offers(answer)
         self.offered = [*answer.get("inputs", ()), *answer.get("due", ())]
         if Scheduler.ran:
