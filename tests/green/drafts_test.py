@@ -12,20 +12,9 @@ SOURCES = HERE / "drafts" / "testdata"
 VOTES_TWICE = ("ballot.go", "if term > b.term {", "if term >= b.term {")
 STILL = "no node ever sends or waits for a timer"
 
-# Each election, with parts of its draft, and texts that must not be there.
-SHAPES = {
-    "interfaces": (["go theNode.Run(context.Background()) // guess (start):", "made.(*node)",
-                    "sim.CallContext(ctx,", "h.Load(disk)", "int(theNode.vote) - 1"], []),
-    "mailboxes": (["sim.SendWhole[message]() // guess (network):", "sim.Send("], ["node.handle"]),
-    "requests": (["request.Reply <- reply", "has this node too"], ["node.loop"]),
-    "envelopes": (["Envelope{Body: request, Back: answer}", "go node.Start()"], ["node.Run"]),
-    "clients": (["node.Tick()", "OnRequestVote(uint64(request.From+1)"], []),
-    "callbacks": (["DefaultSettings", "time.Tick(", "sink(&reply)", "close(sink)"], ["Extra:"]),
-}
-
 PROGRAMS = {
-    "globals": ['address+"="+"http://"+address', '{"role": isLeader.Load()}'],
-    "listed": ["sim.SetAddresses(", "sim.TCPAddress(h.Me).Port), // port", "Replace(doLeaderWork"],
+    "globals": ['"--listen", sim.Address(h.Me)', '("the entries of peers")', "isLeader.Load()}"],
+    "listed": ["sim.SetAddresses(", "sim.TCPAddress(h.Me).Port), // port"],
 }
 # Each candidate in the package locks, with parts of its draft.
 LOCKS = {
@@ -81,28 +70,21 @@ class Drafts(unittest.TestCase):
     def files(self):
         return {one: one.read_bytes() for one in self.folder.parent.rglob("*") if one.is_file()}
 
-    def test_each_shape_holds_as_drafted_and_fails_with_a_bug(self):
-        for shape, (parts, absent) in SHAPES.items():
-            with self.subTest(shape):
-                self.package(shape)
-                text = self.draft()
-                for part in parts:
-                    self.assertIn(part, text)
-                for part in "FillIn", *absent:
-                    self.assertNotIn(part, text)
-                expect(self.check(), 0, "HOLDS")
-                self.change(*VOTES_TWICE)
-                expect(self.check("--property", "election_safety"), 1, "VIOLATED: election_safety")
+    def test_an_election_holds_as_drafted_and_fails_with_a_bug(self):
+        self.package("interfaces")
+        text = self.draft()
+        for part in ("go theNode.Run(context.Background()) // guess (start):", "made.(*node)",
+                     "sim.CallContext(ctx,", "h.Load(disk)", "int(theNode.vote) - 1"):
+            self.assertIn(part, text)
+        self.assertNotIn("FillIn", text)
+        expect(self.check(), 0, "HOLDS")
+        self.change(*VOTES_TWICE)
+        expect(self.check("--property", "election_safety"), 1, "VIOLATED: election_safety")
 
     def test_a_transport_has_its_optional_methods(self):
         self.project("optional")
         self.draft()
         expect(self.check(), 1, "VIOLATED: no_panic", "nil map")
-
-    def test_an_unknown_part_that_may_decide_is_a_gap(self):
-        self.package("callbacks")
-        self.change("callbacks.go", "Verify(ask) &&", "MayVote() &&")
-        self.assertIn('sim.FillIn[string]("the body of MayVote")', self.draft())
 
     def test_init_goes_on_to_a_package_that_has_the_election_and_its_parts(self):
         self.project("layered")
@@ -130,15 +112,15 @@ class Drafts(unittest.TestCase):
         self.assertIn("disk := memory.New()", self.draft())
 
     def test_the_clock_of_a_library_is_rewritten(self):
-        self.package("callbacks")
+        self.package("interfaces")
         library = self.folder.parent / "clocks"
         library.mkdir()
         (library / "go.mod").write_text("module a.test/go-clocks\n")
         (library / "clocks.go").write_text('package clocks\nimport "time"\nvar Tick = time.Tick\n')
         self.change("go.mod", "go 1.19", "go 1.19\nrequire a.test/go-clocks v0.0.0\n"
                     "replace a.test/go-clocks => ../clocks")
-        self.change("callbacks.go", 'import "time"', 'import ("time"; "a.test/go-clocks")')
-        self.change("callbacks.go", "range n.Clock", "range clocks.Tick(time.Second)")
+        self.change("interfaces.go", '"time"', '"time"; "a.test/go-clocks"')
+        self.change("interfaces.go", "time.Tick(", "clocks.Tick(")
         self.elects()
 
     def test_work_that_needs_other_systems_is_replaced(self):
@@ -161,27 +143,11 @@ class Drafts(unittest.TestCase):
         self.change("busy.go", "3*time.Second", "time.Minute")
         self.assertRegex(self.elects(), r"StoreOptions{}\) .* a proof needs a Tick of 100ms")
 
-    def test_the_owner_gives_the_node_its_id_and_its_job(self):
-        self.project("bully")
-        self.change("bully.go", "type Process struct {", "type Machine interface{ ID() int }\n\n"
-                    "type Process struct {\nChore func() error")
-        self.change("bully.go", "New(id int,", "New(machine Machine,")
-        self.change("bully.go", "id: id", "id: machine.ID()")
-        self.change("bully.go", "p.coordinator = highest", "p.coordinator, _ = highest, p.Chore()")
-        self.assertIn("node.Chore = func() error", self.elects())
-
     def test_the_parts_of_a_node_are_not_the_node(self):
         self.project("roles")
         text = self.draft()
-        for part in "NewNode(", "Register(node.GetRPC())", '"term": node.now.viewID':
+        for part in "NewNode(", '"term": node.now.viewID':
             self.assertIn(part, text)
-
-    def test_a_function_may_keep_the_node_in_a_global(self):
-        self.project("roles")
-        self.change("roles.go", "func NewNode(id string) *Node {\n\tn :=",
-                    "var n *Node\nfunc join(id string) {\n\tn =")
-        self.change("roles.go", "\treturn n\n", "")
-        self.assertRegex(self.draft("--from", "Node"), r"(?s)join\(.*node := n\n")
 
     def test_a_leader_with_a_session_may_resign(self):
         self.project("sessions")
@@ -192,13 +158,6 @@ class Drafts(unittest.TestCase):
             self.change("elector.go", "// the bug: it still leads", "e.leads = false")
             expect(self.check(*bounds), 0, "HOLDS")
 
-    def test_a_core_is_driven(self):
-        self.project("driven")
-        self.assertIn("node.Advance(ready)", self.draft())
-        expect(self.check("--property", "election_safety", terms=2), 1, "VIOLATED: election_safety")
-        self.change("node.go", "m.Granted &&", "m.Granted && m.Term == c.term &&")
-        expect(self.check("--property", "election_safety", terms=2), 0, "HOLDS")
-
     def test_a_program_without_a_node_has_gaps_in_its_view(self):
         self.project("nameless")
         text = self.draft()
@@ -207,6 +166,7 @@ class Drafts(unittest.TestCase):
 
     def test_the_trial_quotes_what_a_node_logs_before_it_exits(self):
         self.project("globals")
+        self.change("main.go", 'Cut(peer, "=")', 'Cut(peer, ">")')
         self.change("main.go", '"flag"', '"flag"; "log"; "os"')
         self.change("main.go", "flag.Parse()", 'flag.Parse(); log.Print("no licence"); os.Exit(0)')
         expect(run("init", "go", self.folder), 2, "ends in its first start", "logs: no licence")
@@ -215,7 +175,7 @@ class Drafts(unittest.TestCase):
         for name, parts in PROGRAMS.items():
             with self.subTest(name):
                 self.project(name)
-                text = self.elects() if RUNS_ALL else self.draft()
+                text = self.draft()
                 for part in parts:
                     self.assertIn(part, text)
 
@@ -224,7 +184,7 @@ class Drafts(unittest.TestCase):
         text = self.elects()
         expect(self.init, 0, "leader.Elector", "internal/leader/scrutineer.go")
         for part in ('"jobs",', "WithTTL(1500*time.Millisecond)", "Tick: 500 * time.Millisecond",
-                     "node.IsLeader()", "panic(fmt.Sprintf(format, values...))"):
+                     "node.IsLeader()", 'panic("the code calls Panicf")'):
             self.assertIn(part, text)
         for part in "FillIn", "this starts the node":
             self.assertNotIn(part, text)
@@ -244,13 +204,14 @@ class Drafts(unittest.TestCase):
                     self.assertIn(part, text)
                 self.assertNotIn("FillIn", text)
 
-    def test_a_feature_is_on_in_an_election_without_terms(self):
+    def test_an_election_without_terms_is_simulated(self):
         self.project("bully")
         self.assertNotIn('"term"', self.elects())
         simulate = ["simulate", "--go", self.folder, "--seed", 1, "--walks", 20, "--threads", 1,
                     *sets(lasting_cuts="false")]
         expect(run(*simulate), 1, "VIOLATED: no recovery")
-        expect(run(*simulate, *sets(sticky_leader="false")), 2, "no violation")
+        self.change("bully.go", "if p.coordinator == p.id {", "if false {")
+        expect(run(*simulate), 2, "no violation")
 
     def test_the_disk_keeps_only_what_the_code_saves(self):
         self.package("interfaces")
@@ -277,9 +238,9 @@ class Drafts(unittest.TestCase):
         self.assertNotIn("state", text)
         expect(self.check(), 65, "the adapter is a draft", "the argument seed")
 
-    def test_http_is_served_by_the_draft_or_by_main(self):
+    def test_http_is_served_by_main(self):
         self.package("served")
-        self.assertIn("go http.ListenAndServe(sim.Address(h.Me), node)", self.draft())
+        self.assertIn('FillIn[func()]("what serves the node at', self.draft())
         (self.folder / "scrutineer.go").unlink()
         for name in "ballot.go", "served.go":
             self.change(name, "package election", "package main")
@@ -302,7 +263,7 @@ class Drafts(unittest.TestCase):
         expect(run("sweep", "--go", self.folder, "--threads", 1), 65, STILL)
 
     def test_a_node_that_gets_no_messages_is_not_green(self):
-        self.package("mailboxes")
+        self.package("interfaces")
         self.draft()
         self.change("scrutineer.go", 'sim.RegisterName("inbox", inbox)', "")
         expect(self.check(), 3, "has registered no service")
@@ -310,7 +271,7 @@ class Drafts(unittest.TestCase):
     def test_gopls_resolves_the_import_and_the_users_files_stay(self):
         for has_workspace in False, True:
             with self.subTest(has_workspace=has_workspace):
-                self.package("clients")
+                self.package("interfaces")
                 if has_workspace:
                     (self.folder.parent / "go.work").write_text("go 1.19\n\nuse ./election\n")
                 before = self.files()

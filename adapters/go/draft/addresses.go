@@ -29,15 +29,10 @@ func (d *drafter) setAddresses() {
 	}
 }
 
-// port returns an expression for a node's port.
-func (d *drafter) port(who string, isText bool) string {
-	switch {
-	case d.isListed && isText:
-		return d.standard("fmt") + ".Sprint(" + d.port(who, false) + ")"
-	case d.isListed:
+// port returns an expression for the number of a node's port.
+func (d *drafter) port(who string) string {
+	if d.isListed {
 		return "sim.TCPAddress(" + who + ").Port"
-	case isText:
-		return `"7000"`
 	}
 	return "7000"
 }

@@ -45,7 +45,6 @@ type drafter struct {
 	isCaught   bool            // The variable $node is nil until the user's code has made the node.
 	lease      types.Type      // The variable $lease has this type.
 	lengths    []time.Duration // The draft passes these times.
-	core       *core           // The draft drives this core.
 
 	called, wrapped reach // The draft calls the former functions, and replaces the latter.
 
@@ -56,9 +55,9 @@ type drafter struct {
 	making       map[string]bool
 	lines        []string // These lines form the function that starts a node.
 	declarations []string
-	disks        []draftedDisk
+	disk         string     // This variable points to the store that survives a crash.
+	saved        types.Type // If that store is a plain state, it has this type.
 	inbox        inbox
-	variables    map[string]string // Each of these types has one value, which a variable holds.
 	madeUp       []types.Type      // The project may have its own types for these interfaces.
 	typeNames    map[string]string // Each interface maps to the drafted struct that implements it.
 }
@@ -211,15 +210,15 @@ func (o *outline) newDrafter(s *subject, reversed doubt, avoided map[string]bool
 
 func (o *outline) blankDrafter(s *subject, reversed doubt, avoided map[string]bool) *drafter {
 	d := &drafter{outline: o, subject: *s, reversed: reversed, avoided: avoided,
-		imports: map[string]string{importpath.Sim: "sim"}, inbox: inbox{whole: map[string]bool{}},
-		taken: map[string]bool{}, making: map[string]bool{}, typeNames: map[string]string{},
-		variables: map[string]string{}, called: reach{}, wrapped: reach{}}
+		imports: map[string]string{importpath.Sim: "sim"},
+		taken:   map[string]bool{}, making: map[string]bool{}, typeNames: map[string]string{},
+		called: reach{}, wrapped: reach{}}
 	d.code = reach{}
 	for x := range s.code {
 		d.code[x] = true
 	}
-	for _, name := range strings.Fields("sim h i t in to node inbox request reply err answer " +
-		"result entries disks simInbox ctx store leads work event lease lock message ok held") {
+	for _, name := range strings.Fields("sim h i t in to node inbox request reply err " +
+		"result entries simInbox ctx store leads work event lease ok held") {
 		d.taken[name] = true
 	}
 	return d
@@ -275,7 +274,7 @@ func (d *drafter) text() string {
 	}
 	body := d.withFinalNames(fmt.Sprintf("func $scrutineer() {\n%ssim.Main(%q, "+
 		"func(h sim.Host) sim.Node {\n%s\nreturn sim.Node{\n%s}\n})\n}\n\n%s\n",
-		d.before+d.wholeMessages(), filepath.Base(d.UserDir), strings.Join(d.lines, "\n"), members,
+		d.before, filepath.Base(d.UserDir), strings.Join(d.lines, "\n"), members,
 		strings.Join(d.declarations, "\n\n")))
 	return fmt.Sprintf("//go:build %s\n\npackage %s\n\n%s\n\n%s", workspace.BuildTag, d.Root.Name,
 		d.importClause(body), body)

@@ -3,7 +3,6 @@
 package draft
 
 import (
-	"fmt"
 	"go/ast"
 	"go/constant"
 	"go/types"
@@ -82,18 +81,16 @@ func (d *drafter) inputValue(in input) string {
 		return `"true"`
 	case in.isBool:
 		return ""
-	case d.shares && in.isNumber && isIdentity(in.name):
-		return d.standard("fmt") + ".Sprint(h.Me+1)"
 	case d.shares && !in.isNumber && (isIdentity(in.name) || !in.hasDefault &&
 		ends(serverNames+"|namespace|(lock|lease|election|leader).?(name|key)")):
 		return d.storeText(in.name)
-	case d.shares && in.name == "name" && !in.hasDefault:
-		return d.hostName(self)
 	case d.shares, matches(".*(client|api|metric|admin|debug|join|leader).*", in.name),
 		matches(".*http.*", in.name) && d.Listed[importpath.GRPC] != nil:
 		return ""
+	case ends("port") && d.isListed:
+		return d.standard("fmt") + ".Sprint(" + d.port(self) + ")"
 	case ends("port"):
-		return d.port(self, true)
+		return strconv.Quote(d.port(self))
 	case ends(ownIDNames) && (in.isNumber || d.hasNumbersAsIDs()):
 		return d.standard("fmt") + ".Sprint(" + d.id(types.Typ[types.Int], self) + ")"
 	case in.isNumber:
@@ -114,40 +111,26 @@ func (d *drafter) hasNumbersAsIDs() bool {
 	return d.readable(ownIDNames, ofKind(types.IsInteger)) != nil
 }
 
-// peerTexts drafts a list of addresses, of URLs, or of pairs such as id=address.
+// peerTexts drafts a list of addresses. The user must write any other form, such as ID=URL.
 func (d *drafter) peerTexts(name string) string {
-	separator, addsScheme := "", false
-	eachNode(d.outline, func(call *ast.CallExpr) {
-		if isFunctionOf(`strings\.(SplitN?|Cut)`, d.objectOf(call.Fun)) && len(call.Args) > 1 {
-			if text, _ := d.textOf(call.Args[1]); text == "=" || text == "@" {
+	if d.pairSeparator() != "" {
+		return d.fillIn(types.NewSlice(types.Typ[types.String]), "the entries of "+name)
+	} else if d.listsSelf(name) {
+		return "h.Addresses()"
+	}
+	return "h.PeerAddresses()"
+}
+
+// pairSeparator returns the text at which the code may split an id from its address, or "".
+func (o *outline) pairSeparator() (separator string) {
+	eachNode(o, func(call *ast.CallExpr) {
+		if isFunctionOf(`strings\.(SplitN?|Cut)`, o.objectOf(call.Fun)) {
+			if text, _ := o.textOf(call.Args[1]); matches("[=@|#]", text) {
 				separator = text
 			}
 		}
 	})
-	eachNode(d.outline, func(text *ast.BasicLit) {
-		addsScheme = addsScheme || matches(`"https?(://(%.*)?)?"`, text.Value)
-	})
-	list, one := "h.PeerAddresses()", "$address"
-	if d.listsSelf(name) {
-		list = "h.Addresses()"
-	}
-	if d.code.calls(`net/http\.(Get|Post|NewRequest.*)`) &&
-		d.decide(whetherPeersAreURLs, !addsScheme) {
-		one = `"http://"+` + one
-	}
-	if id := "$address"; separator != "" {
-		if d.hasNumbersAsIDs() {
-			id = d.standard("fmt") + ".Sprint(" + d.id(types.Typ[types.Int], "sim.Number($address)") + ")"
-		}
-		one = fmt.Sprintf("%s+%q+%s", id, separator, one)
-	}
-	if one == "$address" {
-		return list
-	}
-	all := d.fresh("cluster")
-	d.addLine("var %s []string\nfor _, $address := range %s {\n%[1]s = append(%[1]s, %[3]s)\n}", all,
-		list, one)
-	return all
+	return separator
 }
 
 // eachInput passes on the inputs that have a guess, and names the others in a comment.

@@ -14,63 +14,27 @@ import (
 const decisiveNames = electionNames + "|" + storeNames + "|" + transportNames + "|" + clusterNames +
 	"|.*(vote|term|quorum|master|lock|lease|timer|ticker|rand|backend|session|discover).*|now|sleep"
 
-func (d *drafter) idleBody(name string, s *types.Signature) string {
-	if s.Results().Len() > 0 && query.IsBasic(s.Results().At(0).Type(), types.IsBoolean) &&
-		matches("(grant|allow|accept|can|may|verify).*|(is)?(valid|healthy|ready).*", name) {
-		return d.returning(s, "true")
-	}
-	return d.returning(s)
-}
-
-// panicking drafts a logger's Panic or Fatal. They must not return, since they are assertions.
-func (d *drafter) panicking(m *types.Func) string {
-	s := signatureOf(m)
-	names, printer := d.parameterNames(s), "Sprint"
-	if matches(".*f", m.Name()) && s.Params().Len() == 2 {
-		printer += "f"
-	}
-	arguments := forwarded(s, names)
-	if printer == "Sprint" && s.Params().Len() > 1 {
-		arguments = strings.TrimSuffix(arguments, "...")
-	}
-	return fmt.Sprintf("%s { panic(%s.%s(%s)) }", d.header(s, names), d.standard("fmt"), printer,
-		arguments)
-}
-
-// idleMethod does nothing, and returns zeros or another idle part.
+// idleMethod does nothing, and returns zeros. The user must write a method whose zero could decide:
+// one that allows something, or names the node.
 func (d *drafter) idleMethod(name string, t types.Type, m *types.Func, isHarmless bool) string {
 	s := signatureOf(m)
-	out, body := valueResults(s), d.idleBody(m.Name(), s)
+	out := valueResults(s)
 	switch {
-	case matches("(panic|fatal)(f|ln|w)?", m.Name()):
-		return d.panicking(m)
+	case matches("(panic|fatal)(f|ln|w)?", m.Name()): // These are assertions, and must not return.
+		return fmt.Sprintf("%s { panic(%q) }", d.header(s, nil), "the code calls "+m.Name())
 	case d.isListener(name, t) && d.isListener(m.Name(), s):
 		return d.callback(m.Name(), s)
-	case len(out) == 1 && query.IsBasic(out[0].Type(), idKinds) &&
-		matches("(get)?(me|self|(my|own|local|node|host|peer)?(id|identity))", m.Name()):
-		// With a zero, all nodes would have one id.
-		body = d.returning(s, d.id(out[0].Type(), d.ownNumber()))
+	case len(out) == 1 && types.Identical(out[0].Type(), t): // For example, a logger has With.
+		return d.header(s, nil) + " {" + d.returning(s, d.idle(name, t, isHarmless)) + "}"
 	case len(out) == 0 && matches("close|stop|start|init", m.Name()):
-	case !isHarmless && (matches(decisiveNames, m.Name()) || matches(decisiveNames, name) ||
-		matches(decisiveNames, typeNameOf(t))):
-		return d.unwrittenMethod(m)
-	case len(out) == 0 || isAny(out[0].Type()):
-	case types.Identical(out[0].Type(), t), d.code[m] && types.IsInterface(out[0].Type()) &&
-		d.isOurs(out[0].Type()) && d.canImplement(out[0].Type()):
-		body = d.returning(s, d.idle(name, out[0].Type(), isHarmless))
-	case !isHarmless && d.zero(out[0].Type()) == "nil" && !query.Is[*types.Slice](out[0].Type()):
+	case len(out) > 0 && matches("(grant|allow|accept|can|may|verify).*|(is)?(valid|healthy|ready).*|"+
+		"(get)?("+ownIDNames+"|identity)", m.Name()),
+		len(out) > 0 && d.code[m] && types.IsInterface(out[0].Type()) && !isAny(out[0].Type()),
+		!isHarmless && (matches(decisiveNames, m.Name()) || matches(decisiveNames, name) ||
+			matches(decisiveNames, typeNameOf(t)) || len(out) > 0 && query.Is[*types.Pointer](out[0].Type())):
 		return d.unwrittenMethod(m)
 	}
-	return d.header(s, nil) + " {" + body + "}"
-}
-
-// ownNumber returns a global that holds h.Me, for methods outside the start function.
-func (d *drafter) ownNumber() string {
-	if !d.taken["simMe"] {
-		d.addLine("%s = h.Me", d.fresh("simMe"))
-		d.declare("var $simMe int")
-	}
-	return "$simMe"
+	return d.header(s, nil) + " {" + d.returning(s) + "}"
 }
 
 // idle implements an interface. It is harmless if its name says so, as that of a logger does.

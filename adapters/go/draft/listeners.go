@@ -147,29 +147,6 @@ func (d *drafter) subscribe() {
 	}
 }
 
-// watchWork is for code without any flag. It wraps the function that does the leader's work, or the
-// two that begin and end it.
-func (d *drafter) watchWork() {
-	named := func(pattern string) *types.Func {
-		return firstOf(d.functionsIn(d.code), func(f *types.Func) bool {
-			return matches(pattern, f.Name()) && f != d.entry
-		})
-	}
-	begin := named("(on|be|become|became|start)(leader|leading|elected|master).*|promote")
-	end := named("(on|become|became)(follower|standby|lost|demoted).*|stop.*lead.*|stepdown|demote")
-	work := named("lead|(do|run|perform|act)?(as)?(leader|master)(work|loop|tasks?|duties|job)?|" +
-		"(do)?work")
-	if begin != nil && end != nil && !d.asksStore(begin) {
-		d.wrap(begin, "$leads = true")
-		d.wrap(end, "$leads = false")
-	} else if work != nil && (d.blocks(work) || d.doesItself(work, d.isWait)) {
-		d.wrap(work, "$leads = true\ndefer func() { $leads = false }()")
-	} else {
-		return
-	}
-	d.hasGain, d.hasLoss = true, true
-}
-
 // heardRole returns what the listeners know, or "" if they would miss a change.
 func (d *drafter) heardRole() string {
 	if !d.hasGain || !d.hasLoss {

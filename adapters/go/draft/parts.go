@@ -20,13 +20,6 @@ const (
 	readerNames = "(load|get|read|restore)?"
 )
 
-type draftedDisk struct {
-	variable string // This variable points to the store.
-	kind     string
-	saved    types.Type // If the disk is a plain state, that has this type.
-	methods  types.Type // Otherwise it has the methods of this type.
-}
-
 // header returns the text of a function's parameters and results. A parameter without an entry in
 // names is blank.
 func (d *drafter) header(s *types.Signature, names map[*types.Var]string) string {
@@ -112,11 +105,7 @@ func (d *drafter) implementation(name string, t types.Type) string {
 		return d.fitnessAsPart(one) +
 			pointsIf(isShared || matches("(real|system).*", typeNameOf(one)), 500)
 	})
-	if own != nil && !isShared && !matches(storeNames, both) && d.needsParts(own) {
-		return ""
-	} else if own != nil && d.constructors(own) == nil {
-		return d.record(both, types.NewPointer(own), self)
-	} else if own != nil {
+	if own != nil {
 		return d.constructed(both, own, self)
 	} else if !isShared && matches(storeNames, both) && d.canImplement(t) {
 		d.madeUp = append(d.madeUp, t)
@@ -162,17 +151,6 @@ func isPuppet(t *types.Named) bool {
 		}) != nil
 }
 
-// needsParts recognises a component that would pull the rest of the service into the adapter.
-func (d *drafter) needsParts(t *types.Named) bool {
-	count := 0
-	for _, f := range fieldsIn(t) {
-		for _, part := range append(fieldsIn(f.Type()), f) {
-			count += pointsIf(types.IsInterface(part.Type()) && d.isOurs(part.Type()), 1)
-		}
-	}
-	return count > 3 && !matches(decisiveNames, typeNameOf(t))
-}
-
 // fitnessAsPart scores a struct as the implementation of an interface. A store on files is probably
 // the one used in production, so it wins if its constructor needs at most a path.
 func (d *drafter) fitnessAsPart(t *types.Named) int {
@@ -199,31 +177,30 @@ func (d *drafter) constructed(name string, t *types.Named, who string) string {
 	})
 	isDisk := (matches(storeNames, name+" "+typeNameOf(t)) || matches(".*log", typeNameOf(t))) &&
 		!d.usesFiles(t) && who == self && !d.shares
-	if f == nil && !isDisk {
+	if f == nil {
 		return ""
-	}
-	variable := "part"
-	if isDisk {
-		variable = "disk"
-	}
-	if f != nil && d.usesClient(d.reachOf(methodsIn(t)...)) {
+	} else if d.usesClient(d.reachOf(methodsIn(t)...)) {
 		for _, m := range append(methodsIn(t), f) {
 			d.include(m)
 		}
 	}
-	if variable = d.fresh(variable); f == nil {
-		d.addLine("%s := new(%s)", variable, d.typeText(t))
-	} else {
-		d.construct(variable, t, f, d.arguments(f, who))
-	}
+	variable := ""
 	if isDisk {
-		d.disks = append(d.disks, draftedDisk{variable: variable, kind: d.typeText(t), methods: t})
-	} else if len(neededParameters(f)) == 0 && matches(clusterNames, typeNameOf(t)) {
-		d.assign(variable, d.settingsOf(t, who, func(s slot) bool {
-			return !matches(clusterNames, s.name)
-		}))
+		variable = d.newDisk()
+	} else {
+		variable = d.fresh("part")
 	}
+	d.construct(variable, t, f, d.arguments(f, who))
 	return variable
+}
+
+// newDisk returns the variable for a store that survives a crash. A node has only one.
+func (d *drafter) newDisk() string {
+	if d.disk != "" {
+		d.addLine("sim.FillIn[func()](%q)()", "a struct with all stores, for h.Load and Disk")
+	}
+	d.disk = d.fresh("disk")
+	return d.disk
 }
 
 // findSavedState looks for two parameters such as (saved State, save func(State)).
@@ -233,15 +210,10 @@ func (d *drafter) findSavedState(parameters []*types.Var) {
 			return matches(storeNames, p.Name()) && saves(p.Type(), state.Type())
 		})
 		if saver != nil && query.Is[*types.Struct](state.Type()) && !d.skipsArguments {
-			d.addSavedState(state.Type())
+			d.saved = state.Type()
+			d.addLine("%s := new(%s)", d.newDisk(), d.typeText(d.saved))
 		}
 	}
-}
-
-func (d *drafter) addSavedState(t types.Type) {
-	disk := draftedDisk{variable: d.fresh("disk"), kind: d.typeText(t), saved: t}
-	d.disks = append(d.disks, disk)
-	d.addLine("%s := new(%s)", disk.variable, disk.kind)
 }
 
 func saves(t, state types.Type) bool {
@@ -263,19 +235,15 @@ func (d *drafter) copied(t types.Type, text string) string {
 }
 
 func (d *drafter) savedState(t types.Type) string {
-	for _, disk := range d.disks {
-		if disk.saved != nil && types.Identical(t, disk.saved) {
-			return d.copied(t, "*"+disk.variable)
-		} else if disk.saved != nil && isAlike(t, disk.saved) {
-			return "sim.Copy(" + disk.variable + ")"
-		} else if disk.saved != nil && saves(t, disk.saved) {
-			s := t.Underlying().(*types.Signature)
-			return fmt.Sprintf("func%s { *%s = %s; sim.CrashPoint(); %s }",
-				d.header(s, map[*types.Var]string{s.Params().At(0): "$state"}), disk.variable,
-				d.copied(disk.saved, "$state"), d.returning(s))
-		}
+	if d.saved != nil && types.Identical(t, d.saved) {
+		return d.copied(t, "*"+d.disk)
+	} else if d.saved == nil || !saves(t, d.saved) {
+		return ""
 	}
-	return ""
+	s := t.Underlying().(*types.Signature)
+	return fmt.Sprintf("func%s { *%s = %s; sim.CrashPoint(); %s }",
+		d.header(s, map[*types.Var]string{s.Params().At(0): "$state"}), d.disk,
+		d.copied(d.saved, "$state"), d.returning(s))
 }
 
 // A draftedStore implements an interface whose methods come in pairs, such as Save and Load.
@@ -285,44 +253,28 @@ type draftedStore struct {
 	taken           map[string]bool
 }
 
-// pair drafts both methods if the reader returns what the writer takes, perhaps under a key.
+// pair drafts both methods if the reader returns what the writer takes.
 func (d *drafter) pair(store *draftedStore, writer, reader *types.Func) {
-	in, keys := neededParameters(writer), neededParameters(reader)
-	out := valueResults(signatureOf(reader))
-	if len(keys) > 1 || len(in) <= len(keys) || len(out) < len(in)-len(keys) {
+	in, out := neededParameters(writer), valueResults(signatureOf(reader))
+	if len(neededParameters(reader)) > 0 || len(in) == 0 || len(out) != len(in) {
 		return
 	}
-	values, names, index, table := in[len(keys):], map[*types.Var]string{}, "", ""
 	for i, one := range out {
-		if i < len(values) && !types.Identical(one.Type(), values[i].Type()) ||
-			i >= len(values) && !query.IsBasic(one.Type(), types.IsBoolean) {
+		if !types.Identical(one.Type(), in[i].Type()) {
 			return
 		}
-	}
-	if len(keys) == 1 {
-		if !isBytes(keys[0].Type()) && !query.IsBasic(keys[0].Type(), types.IsString) {
-			return
-		}
-		names[in[0]], names[keys[0]], index, table = "$key", "$key", "[string($key)]", "map[string]"
 	}
 	var writes, reads []string
-	for i, one := range out {
-		field, value := "isSaved", "true"
-		if i < len(values) {
-			field = "saved" + capital(nameOr(values[i], "value"))
-			names[values[i]] = fmt.Sprint("$value", i+1)
-			value = d.copied(one.Type(), names[values[i]])
-		}
-		field = unique(field, store.taken)
-		kind := table + d.typeText(one.Type())
-		if store.fields = append(store.fields, field+" "+kind); table != "" {
-			store.initial = append(store.initial, field+": "+kind+"{}")
-		} else if matches("saved"+voteNames, field) && query.IsBasic(one.Type(), types.IsInteger) &&
-			!query.IsBasic(one.Type(), types.IsUnsigned) && d.firstID == 0 {
+	names := map[*types.Var]string{}
+	for i, one := range in {
+		t, field := one.Type(), unique("saved"+capital(nameOr(one, "value")), store.taken)
+		names[one], store.fields = fmt.Sprint("$value", i+1), append(store.fields, field+" "+d.typeText(t))
+		// A zero would say that a new node has voted for n1.
+		if matches("saved"+voteNames, field) && query.IsBasic(t, types.IsInteger) && d.firstID == 0 {
 			store.initial = append(store.initial, field+": -1")
 		}
-		writes = append(writes, "$t."+field+index+" = "+value)
-		reads = append(reads, d.copied(one.Type(), "$t."+field+index))
+		writes = append(writes, "$t."+field+" = "+d.copied(t, names[one]))
+		reads = append(reads, d.copied(t, "$t."+field))
 	}
 	store.methods[writer] = d.header(signatureOf(writer), names) + " {\n" +
 		statements(append(writes, "sim.CrashPoint()", d.returning(signatureOf(writer)))...) + "\n}"
@@ -347,22 +299,19 @@ func (d *drafter) ownStore(t types.Type) string {
 			}
 		}
 	}
-	name, variable := d.newType(t, "store"), d.fresh("disk")
+	name, variable := d.newType(t, "store"), d.newDisk()
 	d.declare("%s\ntype %s struct {\n%s\n}",
 		ofDisk.guess("each write is whole and synced, and a read before the first write is no error"),
 		name,
 		statements(store.fields...))
 	for _, m := range d.withOptionalMethods(t) {
 		text := store.methods[m]
-		if s := signatureOf(m); text == "" && matches("close|open|init", m.Name()) {
-			text = d.header(s, nil) + " {" + d.returning(s) + "}"
-		} else if text == "" {
+		if text == "" {
 			text = d.unwrittenMethod(m)
 		}
 		d.declare("func ($t *%s) %s%s", name, m.Name(), text)
 	}
 	d.addLine("%s := &%s{%s}", variable, name, commas(store.initial))
-	d.disks = append(d.disks, draftedDisk{variable: variable, kind: name, methods: t})
 	return variable
 }
 
@@ -394,35 +343,18 @@ func (d *drafter) unwrittenMethod(m types.Object) string {
 	return d.header(s, d.parameterNames(s)) + " {\n" + unwritten("the body of "+m.Name()) + "\n}"
 }
 
-// loadDisks drafts the call of h.Load. If there are several stores, it first joins them in a
-// struct.
-func (d *drafter) loadDisks() {
-	if len(d.disks) > 1 {
-		var fields, variables []string
-		for _, one := range d.disks {
-			fields = append(fields, one.variable+" *"+one.kind)
-			variables = append(variables, one.variable)
-		}
-		d.addLine("$disks := &struct {\n%s\n}{%s}", statements(fields...), commas(variables))
+func (d *drafter) loadDisk() {
+	if d.disk != "" {
+		d.addLine("h.Load(%s)", d.disk)
 	}
-	if d.disks != nil {
-		d.addLine("h.Load(%s)", d.wholeDisk())
-	}
-}
-
-func (d *drafter) wholeDisk() string {
-	if len(d.disks) > 1 {
-		return "$disks"
-	}
-	return d.disks[0].variable
 }
 
 func (d *drafter) diskMember() string {
-	if d.disks == nil && !d.hasTerms() {
+	if d.disk == "" && !d.hasTerms() {
 		return ""
-	} else if d.disks == nil {
+	} else if d.disk == "" {
 		return ofDisk.guess("only files survive a crash. For another store, add Disk and h.Load") + "\n"
 	}
-	return fmt.Sprintf("Disk: func() any { return %s }, %s\n", d.wholeDisk(),
+	return fmt.Sprintf("Disk: func() any { return %s }, %s\n", d.disk,
 		ofDisk.guess("this store survives a crash"))
 }

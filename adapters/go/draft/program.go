@@ -66,9 +66,6 @@ func (d *drafter) wrap(f *types.Func, first string) {
 // catchNode gets hold of the node that the user's code makes. It wraps the constructor, or else the
 // method that runs most of the node.
 func (d *drafter) catchNode(entry *types.Func) {
-	if d.roles() == nil && !d.hasTerms() {
-		d.watchWork()
-	}
 	if !d.hasTerms() && !strings.Contains(d.role(), "$node") {
 		return
 	}
@@ -113,7 +110,7 @@ func (d *drafter) runFunction() {
 	d.lines = nil
 	d.catchNode(d.entry)
 	d.lines = append(d.lines, start...)
-	d.loadDisks()
+	d.loadDisk()
 	d.finishInbox()
 }
 

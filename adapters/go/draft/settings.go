@@ -17,10 +17,9 @@ import (
 	"scrutineer/rewriter/query"
 )
 
-// These options switch a part of the election on or off.
-const featureNames = ".*(pre_?(vote|elect)|check_?quorum|quorum_?check|sticky|stickiness).*"
-
-const negativeNames = "(no|skip|without).*|.*disable.*"
+// These options switch the election, or a part of it, on or off.
+const featureNames = ".*(pre_?(vote|elect)|check_?quorum|quorum_?check|sticky|stickiness).*|" +
+	"enabled?(leader)?(election)?|leaderelect(ion)?(enabled)?"
 
 // A slot is a parameter or a field that needs a value.
 type slot struct {
@@ -99,12 +98,6 @@ func (d *drafter) fill(s slot, who string) (value, comment string) {
 func (d *drafter) choose(s slot, who string) (value, comment string) {
 	t := s.Type()
 	isPlain := query.Is[*types.Basic](t) && !d.differsByNode(s) && !d.skipsArguments
-	if isPlain && query.IsBasic(t, types.IsBoolean) && matches(featureNames, s.name) {
-		return d.feature(s.name), ""
-	} else if isPlain && query.IsBasic(t, types.IsBoolean) &&
-		matches("enabled?(leader)?(election)?|leaderelect(ion)?(enabled)?", s.name) {
-		return "true", ""
-	}
 	// Tests choose odd values on purpose, so theirs are the last resort.
 	isDefault := d.ifZero[s.Var] == replacesZero
 	if isPlain && s.used != nil && (s.used.Purpose == survey.Production ||
@@ -134,23 +127,10 @@ func (d *drafter) choose(s slot, who string) (value, comment string) {
 	} else if value != "" && d.shares && isIdentity(s.name) && s.used != nil &&
 		s.used.Purpose == survey.Production && s.used.String() != `""` {
 		comment = ofPeers.guess("each replica gets its own %s, and not %s", s.name, s.used)
-	} else if value == "" && isPlain && matches("u?int(32|64)?", t.String()) &&
-		matches("max.*(size|bytes|entries|msgs|batch).*", s.name) {
-		value, comment = "1024", "// With a limit of 0, nothing might be sent."
+	} else if isPlain && query.IsBasic(t, types.IsBoolean) && matches(featureNames, s.name) {
+		value = d.fillIn(t, "what your service gives to "+s.name) // A zero would leave code unchecked.
 	}
 	return value, comment
-}
-
-// feature declares a setting whose default switches the feature on.
-func (d *drafter) feature(name string) string {
-	words, usual := wordsOf(name), !matches(negativeNames, name)
-	variable := d.fresh(strings.ToLower(words[0]) + strings.Join(words[1:], ""))
-	d.before += fmt.Sprintf("%s := sim.Setting(%q, %t, %q) %s\n", variable,
-		strings.ToLower(strings.Join(wordsOf(variable[1:]), "_")),
-		usual, "the option "+name,
-		ofStart.guess(
-			"%s is %t in your service", name, usual))
-	return variable + "()"
 }
 
 func (d *drafter) argument(f *types.Func, index int, who string) (value, comment string) {
@@ -229,34 +209,22 @@ func (d *drafter) options(f *types.Func) (all []string) {
 	for _, option := range d.functions() {
 		if out := listOf(signatureOf(option).Results()); len(out) == 1 && option != f &&
 			!isAny(out[0].Type()) && isAlike(out[0].Type(), elementOf(last.Type())) &&
-			d.needsOption(f, option) {
+			d.needsOption(option) {
 			all = append(all, d.nameText(option)+"("+d.shortArguments(option, self)+")")
 		}
 	}
 	return all
 }
 
-func (d *drafter) needsOption(f, option *types.Func) bool {
-	name, in := optionName(option), listOf(signatureOf(option).Params())
+// needsOption is true for what the project passes, and for what tells the nodes apart.
+func (d *drafter) needsOption(option *types.Func) bool {
+	in := listOf(signatureOf(option).Params())
 	if len(in) == 0 {
-		return d.project.IsCalled(option) ||
-			matches(featureNames, name) && !matches(negativeNames, name)
+		return d.project.IsCalled(option)
 	}
-	t, used := in[0].Type(), d.project.Argument(option, 0)
-	switch {
-	case matches(featureNames, name), used != nil && used.Purpose == survey.Production,
-		d.isListener(name, t):
-		return true
-	case d.shares:
-		named, _ := query.Pointee(t).(*types.Named)
-		return query.IsBasic(t, types.IsString) && isIdentity(name) && !d.knowsSelf ||
-			d.isLeaseStore(t) || named != nil && d.clientOf(named.Obj()) != nil
-	case d.isTransport(in[0].Name(), t, false):
-		// If the runtime can simulate the default transport, more of the user's code is checked.
-		return !d.reachOf(append(d.starters(f), f)...).calls(listening)
-	}
-	return matches(ownIDNames+"|"+addressNames, name) && !d.knowsSelf ||
-		matches("peers|members|nodes", name) && !d.inbox.knowsPeers
+	used := d.project.Argument(option, 0)
+	return used != nil && used.Purpose == survey.Production ||
+		query.IsBasic(in[0].Type(), types.IsString) && isIdentity(optionName(option)) && !d.knowsSelf
 }
 
 // A setting is a field with its drafted value.
@@ -273,9 +241,6 @@ func (d *drafter) settingsOf(t types.Type, who string, keeps func(slot) bool) (a
 			continue
 		}
 		s := d.slotOf(f, fieldsIn(t), d.project.Field(query.Pointee(t).(*types.Named).Obj(), f.Name()))
-		if matches("cluster.*", typeNameOf(t)) && who == self && matches("name", s.name) {
-			s.name = "clusterName"
-		}
 		if who != self {
 			s.used = nil
 		}
@@ -360,7 +325,7 @@ func (d *drafter) fromDefaults(t types.Type) string {
 			isSet := d.assigned[s.Var] != nil && (!isFunction || d.reachOf(f)[s.Var])
 			return (query.IsBasic(s.Type(), types.IsNumeric) || query.Is[*types.Basic](s.Type()) &&
 				isSet) &&
-				!d.differsByNode(s) && !matches(featureNames+"|enabled", s.name)
+				!d.differsByNode(s) && !matches(featureNames, s.name)
 		})
 		d.include(one)
 		config := d.fresh("config")

@@ -158,7 +158,7 @@ func (d *drafter) connection(t types.Type) string {
 		return ""
 	}
 	if f := d.ownMaker(t); f != nil {
-		return d.callOfMaker(f, t)
+		return d.callOfMaker(f)
 	} else if options := d.clientOptions(t); options != "" {
 		return pointerAs(t, query.Pointee(t), options)
 	}
@@ -169,7 +169,7 @@ func (d *drafter) connection(t types.Type) string {
 		}
 		f, ok := library.Scope().Lookup(one.function).(*types.Func)
 		if ok && types.AssignableTo(signatureOf(f).Results().At(0).Type(), t) {
-			return d.callOfMaker(f, t)
+			return d.callOfMaker(f)
 		}
 	}
 	return ""
@@ -195,7 +195,7 @@ func (d *drafter) ownMaker(t types.Type) *types.Func {
 	return nil
 }
 
-func (d *drafter) callOfMaker(f *types.Func, t types.Type) string {
+func (d *drafter) callOfMaker(f *types.Func) string {
 	call := d.nameText(f) + "(" + d.shortArguments(f, self) + ")"
 	if signatureOf(f).Results().Len() == 1 {
 		return call
@@ -203,7 +203,6 @@ func (d *drafter) callOfMaker(f *types.Func, t types.Type) string {
 	variable := d.fresh(strings.ToLower(typeNameOf(signatureOf(f).Results().At(0).Type())))
 	unused := strings.Repeat("_, ", signatureOf(f).Results().Len()-2)
 	d.addLine("%s, %s$err := %s\n%s", variable, unused, call, panicOnError)
-	d.variables[t.String()] = variable
 	return variable
 }
 

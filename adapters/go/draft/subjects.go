@@ -48,9 +48,7 @@ func (o *outline) shapeOf(s *subject) string {
 		return "a client of a store that the adapter replaces"
 	case s.isFunction():
 		return "a function that runs a node"
-	case o.coreOf(s.node) != nil:
-		return "a core that its caller drives"
-	case o.term(s.node) == nil && o.stateMethod(s.node) == nil:
+	case o.term(s.node) == nil:
 		return "peers without terms"
 	}
 	return "peers with terms"
@@ -59,7 +57,7 @@ func (o *outline) shapeOf(s *subject) string {
 // signsOfNode counts what a struct knows of an election. A store also has a term and a vote, and a
 // status has a role. But only the node has all of them.
 func (o *outline) signsOfNode(t *types.Named) int {
-	return pointsIf(o.term(t) != nil, 2) + pointsIf(o.stateMethod(t) != nil, 2) +
+	return pointsIf(o.term(t) != nil, 2) +
 		pointsIf(o.fieldOrGetter(t, roleNames, ofKind(idKinds)) != nil ||
 			o.fieldOrGetter(t, leadsNames, isFlag) != nil, 3) + pointsIf(o.vote(t) != nil, 1) +
 		pointsIf(o.field(t, holderNames, ofKind(idKinds)) != nil, 1)
@@ -102,8 +100,8 @@ func (o *outline) structSubject(t *types.Named) *subject {
 		pointsIf(o.methodsNamed(t, runNames) != nil, 9)+pointsIf(o.loops(s.code), 15)+
 		pointsIf(matches(electionNames, typeNameOf(t)), 10)+
 		pointsIf(t.Obj().Pkg() == o.Root.Types && o.main() == nil, 30))
-	if c := o.coreOf(t); c != nil && makers != nil {
-		s.score += 40 + pointsIf(c.ready != nil && c.tick.Exported(), 40)
+	if makers != nil && hasMethod(t, "(?-i)Tick") { // Its owner drives it, and not its private parts.
+		s.score += 80
 	}
 	return s
 }

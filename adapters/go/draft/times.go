@@ -66,19 +66,6 @@ func (d *drafter) duration(name string) string {
 	return d.durationText(d.usualLength(name))
 }
 
-// ticker drafts a channel by which the owner tells the node the time.
-func (d *drafter) ticker(name string) string {
-	period := d.usualLength("tick")
-	lengths, _ := d.timesIn(d.code)
-	for _, length := range append(lengths, d.lengths...) {
-		if 20*time.Second <= length && length <= time.Hour {
-			period = time.Second
-		}
-	}
-	d.note(ofTime.guess("%s ticks every %v", name, period))
-	return d.standard("time") + ".Tick(" + d.durationText(period) + ")"
-}
-
 func (o *outline) integerOf(e ast.Expr) (number int64) {
 	if value := o.Info.Types[e].Value; value != nil {
 		number, _ = constant.Int64Val(constant.ToInt(value))

@@ -6,7 +6,6 @@ package draft
 import (
 	"fmt"
 	"go/types"
-	"strings"
 	"time"
 
 	"scrutineer/rewriter/query"
@@ -15,117 +14,89 @@ import (
 const (
 	transportNames = ".*(transport|rpc|network|client|peer|send|messenger|broadcast|remote).*|" +
 		"trans|net|bus|call"
-	destinationNames = "(to|dst|dest|destination|target|receiver|recipient)_?(id|addr|address|node)?"
-	peerNames        = destinationNames + "|peer.*|node|server|candidate|" + ownIDNames + "|" +
-		addressNames
-	originNames = "(from|src|source|sender)_?(id|addr|address|node)?"
+	peerNames = "(to|dst|dest|destination|target|receiver|recipient)_?(id|addr|address|node)?|" +
+		"peer.*|node|server|candidate|" + ownIDNames + "|" + addressNames
 	// These methods of a transport have nothing to do on a simulated network.
 	lifecycleNames = "(init|start|stop|close|shutdown|listen|serve|connect|disconnect|reg|set|" +
 		"subscribe|bind|addpeer|removepeer).*|run|open|flush"
 )
 
-// A sender describes a function that sends a message, and what its parameters and results mean.
+// A sender describes a function that sends a request, and what its parameters and results mean.
 type sender struct {
 	*types.Signature
-	exchange
-	to          *types.Var // This parameter, if any, names the peer or lists the peers.
-	context     *types.Var
-	reply       *types.Var // This parameter, if any, receives the reply.
-	status      types.Type // This error or bool result, if any, reports a failure.
-	sink        *types.Var // This callback, channel or collection, if any, gets each reply.
-	returnsSink bool       // The sink is a result, and not a parameter.
-	isForPeer   bool       // Each peer has its own transport.
+	name    string
+	to      *types.Var // This parameter names the peer. Without it, each peer has its own transport.
+	context *types.Var
+	request *types.Var
+	reply   *types.Var // This parameter, if any, receives the reply.
+	answer  types.Type // The reply, if any, has this type.
+	status  types.Type // This error or bool result, if any, reports a failure.
 }
 
-func (d *drafter) isPeer(p *types.Var) bool {
-	if query.IsBasic(p.Type(), idKinds) {
-		return p.Name() == "" || matches(peerNames, p.Name())
+// isPlainData is false if a part of the value would stay behind on the network: a private field, a
+// channel, or a function. The user must then write the sender, perhaps with sim.SendWhole.
+func (o *outline) isPlainData(t types.Type, seen map[types.Type]bool) bool {
+	if t = query.Pointee(t); seen[t] || !o.isOurs(t) || hasMethod(t, "ProtoMessage") {
+		return true
+	} else if seen[t] = true; query.Is[*types.Slice](t) || query.Is[*types.Map](t) {
+		return o.isPlainData(elementOf(t), seen)
 	}
-	return matches(".*(peer|node|member|server)(info)?", typeNameOf(p.Type())) &&
-		d.number(p.Type(), "") != ""
-}
-
-func (d *drafter) isNode(t types.Type) bool {
-	return !isAny(t) && types.AssignableTo(types.NewPointer(d.node), t)
+	return !query.Is[*types.Chan](t) && !query.Is[*types.Signature](t) &&
+		firstOf(fieldsIn(t), func(f *types.Var) bool {
+			return !f.Exported() || !o.isPlainData(f.Type(), seen)
+		}) == nil
 }
 
 func (o *outline) isMessage(t types.Type) bool {
-	return isRecord(t) || isBytes(t) || types.IsInterface(t) && o.isOurs(t)
+	return (isRecord(t) || isBytes(t)) && o.isPlainData(t, map[types.Type]bool{})
 }
 
-// senderOf interprets a function as a sender. It returns nil if the function does not look like
-// one.
-func (d *drafter) senderOf(name string, signature *types.Signature, isForPeer bool) *sender {
-	s := &sender{Signature: signature, exchange: exchange{name: name}, isForPeer: isForPeer}
-	for _, p := range listOf(s.Params()) {
-		switch t := p.Type(); {
-		case isContext(t):
+// senderOf interprets a function that sends one request to one peer, and gets at most one reply. It
+// returns nil for any other function.
+func (d *drafter) senderOf(f *types.Func, isForPeer bool) *sender {
+	s := &sender{Signature: signatureOf(f), name: f.Name()}
+	var payload []*types.Var
+	for _, p := range neededParameters(f) {
+		switch {
+		case isContext(p.Type()):
 			s.context = p
-		case d.isNode(t) || t.String() == "time.Duration" ||
-			matches(`\[\].*CallOption`, t.String()) || matches(originNames, p.Name()):
-		case s.to == nil && s.payload == nil && !isForPeer && d.isPeer(p),
-			s.to == nil && matches(destinationNames+"|peer|addr|address", p.Name()) && d.isPeer(p):
+		case s.to == nil && payload == nil && !isForPeer && query.IsBasic(p.Type(), idKinds) &&
+			(p.Name() == "" || matches(peerNames, p.Name())):
 			s.to = p
-		case s.to == nil && query.Is[*types.Slice](t) && !isBytes(t) && !isForPeer &&
-			matches("to|targets|recipients|peers|nodes|.*ids|addrs", p.Name()) &&
-			d.number(elementOf(t), "$to") != "" && matches("(send|broadcast|multicast).*", name):
-			s.to = p
-		case takesReplies(t) && s.sink == nil && s.payload != nil &&
-			(s.to != nil || isForPeer || d.isMessage(s.payload[0].Type())):
-			s.sink = p
-		case s.to != nil && matches(destinationNames+"|"+addressNames, p.Name()):
-		case query.Is[*types.Signature](t) || query.Is[*types.Chan](t) ||
-			types.IsInterface(t) && !d.isOurs(t):
-			return nil
 		default:
-			s.payload = append(s.payload, p)
+			payload = append(payload, p)
 		}
 	}
-	s.findReplies()
-	hasMessage := len(s.payload) == 1 && d.isMessage(s.payload[0].Type())
-	isBroadcast := s.isToList() || s.to == nil && !isForPeer && s.payload != nil &&
-		d.destination(s) == ""
-	d.findLateReplies(s, isBroadcast)
-	// A function like Ping has only an error to return, but must still wait for the peer.
-	s.waits = len(s.replies) > 0 || s.sink != nil || s.status != nil && !hasMessage && !isBroadcast
+	replies := listOf(s.Results())
+	if last := len(replies) - 1; last >= 0 && (isError(replies[last].Type()) ||
+		len(payload) > 1 && query.IsBasic(replies[last].Type(), types.IsBoolean)) {
+		s.status, replies = replies[last].Type(), replies[:last]
+	}
 	switch {
-	case matches(lifecycleNames+"|(en|de)code.*|.*pipeline", name),
-		s.payload == nil && (s.status == nil || s.to == nil && !isForPeer),
-		s.to == nil && !isForPeer && !hasMessage && !matches("broadcast.*|.*toall", name),
-		isBroadcast && (s.payload == nil || s.waits && s.sink == nil):
+	case s.to == nil && !isForPeer || matches(lifecycleNames, s.name):
+		return nil
+	case isCallByName(s.Signature):
+		return s
+	case len(payload) == 2 && len(replies) == 0 && query.Is[*types.Pointer](payload[1].Type()):
+		s.reply, s.answer = payload[1], payload[1].Type()
+	case len(payload) != 1 || len(replies) > 1:
+		return nil
+	case len(replies) == 1:
+		s.answer = replies[0].Type()
+	}
+	if s.request = payload[0]; !d.isMessage(s.request.Type()) ||
+		s.answer != nil && !d.isMessage(s.answer) {
 		return nil
 	}
 	return s
 }
 
-func (s *sender) findReplies() {
-	s.replies = listOf(s.Results())
-	last := len(s.payload) - 1
-	hasPlace := last > 0 && s.sink == nil && query.Is[*types.Pointer](s.payload[last].Type())
-	if n := len(s.replies); n > 0 {
-		t := s.replies[n-1].Type()
-		if isError(t) || query.IsBasic(t, types.IsBoolean) &&
-			(hasPlace || isRecord(s.replies[0].Type())) {
-			s.status, s.replies = t, s.replies[:n-1]
-		}
-	}
-	if hasPlace && len(s.replies) == 0 {
-		s.reply, s.replies, s.payload = s.payload[last], s.payload[last:], s.payload[:last]
-	}
-}
-
-func (s *sender) isToList() bool { return s.to != nil && query.Is[*types.Slice](s.to.Type()) }
-
-// destination returns an expression for the peer's number, or "" for a broadcast.
+// destination returns an expression for the peer's number.
 func (d *drafter) destination(s *sender) string {
-	if s.to != nil {
-		return d.number(s.to.Type(), "$to")
-	} else if s.isForPeer {
+	if s.to == nil {
 		return "$t.peer"
-	} else if f := d.fieldNamed(s.payload[0].Type(), destinationNames, idKinds); f != nil {
-		return d.number(f.Type(), "$request."+f.Name())
 	}
-	return ""
+	return d.number(s.to.Type(), "$to")
 }
 
 // transportMethods returns the methods of an interface. A function type counts as one method.
@@ -146,7 +117,7 @@ func (d *drafter) isTransport(name string, t types.Type, isForPeer bool) bool {
 	return firstOf(d.transportMethods(name, t), func(m *types.Func) bool {
 		return (isNamedSo ||
 			matches("(send|broadcast|gossip|multicast).*|call|requestvote", m.Name())) &&
-			d.senderOf(m.Name(), signatureOf(m), isForPeer) != nil
+			d.senderOf(m, isForPeer) != nil
 	}) != nil
 }
 
@@ -165,8 +136,8 @@ func (d *drafter) newTransport(t types.Type, who string) (name, value string) {
 func (d *drafter) transport(name string, t types.Type, who string) string {
 	kind, value := d.newTransport(t, who)
 	for _, m := range d.transportMethods(name, t) {
-		if s := d.senderOf(m.Name(), signatureOf(m), who != self); s == nil {
-			d.declare("func ($t %s) %s%s", kind, m.Name(), d.nonSendingMethod(m, who))
+		if s := d.senderOf(m, who != self); s == nil {
+			d.declare("func ($t %s) %s%s", kind, m.Name(), d.nonSendingMethod(m))
 		} else if isCallByName(s.Signature) {
 			d.declare("func ($t %s) %s%s", kind, m.Name(), d.callingByName(s, d.destination(s)))
 		} else {
@@ -180,65 +151,17 @@ func (d *drafter) transport(name string, t types.Type, who string) string {
 }
 
 // declareSender reserves a place for a sending method. finishInbox writes the text later, because
-// it depends on the recipient, which a later argument of the constructor may provide.
+// it depends on the handler, which a later argument of the constructor may provide.
 func (d *drafter) declareSender(kind string, s *sender) {
 	place := len(d.declarations)
 	d.declare("")
 	d.inbox.pending = append(d.inbox.pending, func() {
-		names := map[*types.Var]string{s.context: "$ctx", s.to: "$to", s.reply: "$reply",
-			s.sink: "$sink"}
-		var values []string
-		for i, p := range s.payload {
-			if names[p] = "$request"; len(s.payload) > 1 {
-				names[p] = fmt.Sprint("$value", i+1)
-			}
-			values = append(values, names[p])
-		}
-		body := d.sending(s, values)
+		names := map[*types.Var]string{s.context: "$ctx", s.to: "$to", s.request: "$request",
+			s.reply: "$reply"}
+		body := d.sending(s)
 		d.declarations[place] = fmt.Sprintf("func ($t %s) %s%s {\n%s\n}", kind, s.name,
 			d.header(s.Signature, names), body)
 	})
-}
-
-func (d *drafter) sending(s *sender, values []string) string {
-	if s.sink != nil {
-		return d.askingEach(s, d.route(s.exchange, values))
-	} else if s.waits {
-		return d.calling(s, d.destination(s), d.route(s.exchange, values))
-	}
-	return statements(d.forEachDestination(s, func(to string) string {
-		return d.posting(s, to, values)
-	}), d.returning(s.Signature))
-}
-
-// forEachDestination puts a loop around the statements if the message goes to several peers.
-func (d *drafter) forEachDestination(s *sender, write func(to string) string) string {
-	if s.isToList() {
-		return "for _, $to := range $to {\n" + write(d.number(elementOf(s.to.Type()), "$to")) + "\n}"
-	} else if to := d.destination(s); to != "" {
-		return write(to)
-	}
-	return fmt.Sprintf("for _, $to := range $t.in.%s { %s\n%s\n}",
-		d.inbox.constant("peers", "[]int", "h.Peers"), ofNetwork.guess("%s goes to all peers", s.name),
-		write("$to"))
-}
-
-// posting drafts a send that does not wait. If the message carries a channel for its reply, a new
-// goroutine waits for the reply.
-func (d *drafter) posting(s *sender, to string, values []string) string {
-	back := d.replyChannel(s.payload[0].Type())
-	if len(s.payload) > 1 || back == nil {
-		return fmt.Sprintf("sim.Send(%s, %s)", to, d.route(s.exchange, values).arguments)
-	}
-	reply := types.NewVar(0, nil, "", elementOf(back.Type()))
-	asking := d.route(exchange{s.name, s.payload, []*types.Var{reply}, true}, values)
-	oneWay := d.route(exchange{name: s.name + "OneWay", payload: s.payload}, values)
-	return fmt.Sprintf("if $request.%s == nil {\nsim.Send(%s, %s)\n} else {\ngo func($to int) { %s\n"+
-		"var $reply %s\nif sim.Call($to, %s, &$reply) == nil {\n$request.%[1]s <- %[7]s\n"+
-		"}\n}(%[2]s)\n}",
-		back.Name(), to, oneWay.arguments, ofNetwork.guess("a call that fails gets no reply"),
-		asking.replyType,
-		asking.arguments, asking.replies[0])
 }
 
 func (s *sender) opening() string {
@@ -273,100 +196,40 @@ func (d *drafter) limitedCall(s *sender) string {
 	return "$simCallPeer("
 }
 
-func (d *drafter) calling(s *sender, to string, r route) string {
-	call := d.limitedCall(s) + to + ", " + r.arguments
+func (d *drafter) sending(s *sender) string {
+	arguments := fmt.Sprintf("%s, %q, $request", d.destination(s), d.route(s))
+	if s.answer == nil {
+		return statements("sim.Send("+arguments+")", d.returning(s.Signature))
+	}
+	call := d.limitedCall(s) + arguments
 	if s.reply != nil {
 		return s.outcome(call + ", $reply)")
-	} else if len(s.replies) == 0 {
-		return s.outcome(call + ", nil)")
 	}
-	var failed []string
-	for _, one := range s.replies {
-		failed = append(failed, d.zero(one.Type()))
-	}
-	if s.status != nil && isError(s.status) {
+	failed, plain := []string{d.zero(s.answer)}, query.Pointee(s.answer)
+	if s.status != nil {
 		failed = append(failed, "$err")
-	} else if s.status != nil {
-		r.replies = append(r.replies, "true")
 	}
 	return fmt.Sprintf("var $reply %s\nif $err := %s, &$reply); $err != nil {\n%s\n}\n%s",
-		r.replyType, call, d.returning(s.Signature, failed...),
-		d.returning(s.Signature, r.replies...))
+		d.typeText(plain), call, d.returning(s.Signature, failed...),
+		d.returning(s.Signature, pointerAs(s.answer, plain, "$reply")))
 }
 
-// nonSendingMethod drafts a transport's method that sends nothing. The method may register a
-// handler, or return incoming requests.
-func (d *drafter) nonSendingMethod(m *types.Func, who string) string {
+// nonSendingMethod drafts a transport's method that registers a handler, or has nothing to do. The
+// user must write any other.
+func (d *drafter) nonSendingMethod(m *types.Func) string {
 	s, names := signatureOf(m), map[*types.Var]string{}
-	if text := d.helperMethod(m); text != "" {
-		return text
-	}
-	var body, values []string
-	for _, p := range listOf(s.Params()) {
-		if t := p.Type(); len(valueResults(s)) == 0 &&
-			(query.Is[*types.Signature](t) || query.Is[*types.Chan](t) ||
-				types.IsInterface(t) && !isAny(t) && d.isOurs(t) && !matches(".*config", typeNameOf(t))) {
-			names[p] = fmt.Sprint("$handler", len(body)+1)
-			field := d.addReceiver("handler", m.Name()+"'s argument", t, "")
-			body = append(body, "$t.in."+field+" = "+names[p])
-		}
-	}
-	if out := valueResults(s); len(out) > 0 {
-		values = []string{d.handedOut(m, out[0].Type(), who)}
-		if len(out) == 2 && query.IsBasic(out[1].Type(), types.IsBoolean) {
-			values = append(values, "true")
-		}
-		if values[0] == "" || len(values) < len(out) {
-			return d.unwrittenMethod(m)
-		}
-	} else if body == nil && !matches(lifecycleNames, m.Name()) {
+	if len(valueResults(s)) > 0 || !matches(lifecycleNames, m.Name()) {
 		return d.unwrittenMethod(m)
 	}
-	return d.header(s, names) + " {" + statements(append(body, d.returning(s, values...))...) + "}"
-}
-
-// helperMethod drafts a method that encodes an address, makes a message or opens a pipeline.
-func (d *drafter) helperMethod(m *types.Func) string {
-	s, in, value := signatureOf(m), neededParameters(m), ""
-	out, names := valueResults(s), d.parameterNames(s)
-	isText := func(v *types.Var) bool {
-		return isBytes(v.Type()) || query.IsBasic(v.Type(), types.IsString)
+	var body []string
+	for _, p := range listOf(s.Params()) {
+		if t := p.Type(); query.Is[*types.Signature](t) ||
+			types.IsInterface(t) && !isAny(t) && d.isOurs(t) && !matches(".*config", typeNameOf(t)) {
+			names[p] = fmt.Sprint("$handler", len(body)+1)
+			body = append(body, "$t.in."+d.addHandler(m.Name()+"'s argument", t)+" = "+names[p])
+		}
 	}
-	switch {
-	case len(out) != 1:
-	case matches(".*pipeline", m.Name()) && s.Results().Len() == 2:
-		return fmt.Sprintf("%s {\n%s %s\n}", d.header(s, nil), d.returning(s, d.zero(out[0].Type()),
-			d.errorOr("pipeline.*support", "no pipeline")), ofNetwork.guess("pipelines may stay off"))
-	case matches("(en|de)code.*", m.Name()) && len(in) > 0 && isText(in[len(in)-1]) && isText(out[0]):
-		value = d.typeText(out[0].Type()) + "(" + names[in[len(in)-1]] + ")"
-	case matches("(create|new|make).*", m.Name()):
-		value = d.dataObject(out[0].Type(), "$t.in."+d.inbox.constant("me", "int", self), names)
-	}
-	if value == "" {
-		return ""
-	}
-	return d.header(s, names) + " {" + d.returning(s, value) + "}"
-}
-
-func (d *drafter) handedOut(m *types.Func, t types.Type, who string) string {
-	name := strings.TrimPrefix(m.Name(), "Get")
-	switch {
-	case query.Is[*types.Chan](t):
-		return "$t.in." + d.addQueue(name, elementOf(t))
-	case matches("(recv|receive|next|read).*", name) && d.isMessage(t):
-		return "<-$t.in." + d.addQueue(name, t)
-	case len(neededParameters(m)) > 0:
-	case query.IsBasic(t, idKinds) && matches(ownIDNames+"|"+addressNames, name) && who != self:
-		return d.id(t, "$t.peer")
-	case query.IsBasic(t, idKinds) && matches(ownIDNames+"|"+addressNames, name):
-		return d.id(t, "$t.in."+d.inbox.constant("me", "int", self))
-	case query.Is[*types.Slice](t) && matches(clusterNames, name) && who == self:
-		field := d.inbox.add("cluster", d.typeText(t), "")
-		d.addLine("$inbox.%s = %s %s", field, d.valueOrMark(name, t, self),
-			ofPeers.guess("%s never changes, even if a node is down", m.Name()))
-		return "$t.in." + field
-	}
-	return ""
+	return d.header(s, names) + " {" + statements(append(body, d.returning(s))...) + "}"
 }
 
 // isCallByName reports whether the last parameters are a method's name, a request and a reply, as
@@ -404,8 +267,8 @@ func (d *drafter) replaceCall(t types.Type, receiver string, s *sender, to strin
 // replacedCaller handles a struct whose Call method takes the peer as a parameter. It replaces that
 // method, and returns an expression for a new struct.
 func (d *drafter) replacedCaller(t types.Type, call *types.Func) string {
-	s := d.senderOf(call.Name(), signatureOf(call), false)
-	if s == nil || s.to == nil {
+	s := d.senderOf(call, false)
+	if s == nil {
 		return ""
 	}
 	d.replaceCall(t, "_", s, d.destination(s))
@@ -419,7 +282,7 @@ func (d *drafter) clientEndpoints(t types.Type, call *types.Func) string {
 	d.addLine("$ends, $peerOf := make([]%s, h.N), map[%[1]s]int{}", d.typeText(t))
 	d.addLine("for $i := range $ends {\n$ends[$i] = new(%s)\n$peerOf[$ends[$i]] = $i\n}",
 		d.typeText(query.Pointee(t)))
-	s := &sender{Signature: signatureOf(call), exchange: exchange{name: call.Name()}}
+	s := &sender{Signature: signatureOf(call), name: call.Name()}
 	d.replaceCall(t, "$end", s, "$peerOf[$end]")
 	return "$ends"
 }

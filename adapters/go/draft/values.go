@@ -39,7 +39,7 @@ func (d *drafter) converted(t types.Type, text string) string {
 }
 
 func (d *drafter) id(t types.Type, who string) string {
-	if query.IsBasic(t, types.IsString) || isBytes(t) {
+	if query.IsBasic(t, types.IsString) {
 		return d.converted(t, "sim.Address("+who+")")
 	}
 	return d.converted(t, who+strings.Repeat("+1", d.firstID))
@@ -49,29 +49,17 @@ func (d *drafter) hostName(who string) string {
 	return d.standard("fmt") + `.Sprint("n", ` + who + "+1)"
 }
 
-// number converts an id, or a struct that describes a peer, into the node's number.
+// number converts an id into the node's number.
 func (d *drafter) number(t types.Type, text string) string {
-	if f := d.fieldNamed(t, ownIDNames+"|"+addressNames, idKinds); f != nil {
-		t, text = f.Type(), text+"."+f.Name()
-	}
 	switch {
 	case t == types.Typ[types.String]:
 		return "sim.Number(" + text + ")"
 	case query.IsBasic(t, types.IsString):
 		return "sim.Number(string(" + text + "))"
-	case !query.IsBasic(t, types.IsInteger):
-		return ""
 	case t != types.Typ[types.Int]:
 		text = "int(" + text + ")"
 	}
 	return text + strings.Repeat("-1", d.firstID)
-}
-
-func (d *drafter) valueOrMark(name string, t types.Type, who string) string {
-	if value := d.value(name, t, who); value != "" {
-		return value
-	}
-	return d.fillIn(t, "the value of "+name)
 }
 
 // A draftedValue lets a type error be traced to the guess that has caused it.
@@ -108,9 +96,7 @@ func (d *drafter) tracked(key string, write func() string) string {
 }
 
 func (d *drafter) valueByType(name string, t types.Type, who string) string {
-	if known := d.variables[t.String()]; known != "" {
-		return known
-	} else if saved := d.savedState(t); saved != "" {
+	if saved := d.savedState(t); saved != "" {
 		return saved
 	} else if client := d.connection(t); client != "" {
 		return client
@@ -118,33 +104,25 @@ func (d *drafter) valueByType(name string, t types.Type, who string) string {
 		return d.foreignValue(name, t)
 	} else if d.isTransport(name, t, who != self) {
 		return d.transport(name, t, who)
-	} else if isBytes(t) && matches(ownIDNames, name) {
-		return d.id(t, who)
 	}
 	switch u := t.Underlying().(type) {
 	case *types.Basic:
 		return d.basicValue(name, t, who)
 	case *types.Chan:
-		return d.channel(name, u, who)
+		return d.channel(name, u)
 	case *types.Slice, *types.Map:
 		return d.cluster(name, t, who)
 	case *types.Signature:
-		if u.String() == "func() time.Time" {
-			return d.standard("time") + ".Now"
-		} else if text := d.callback(name, u); text != "" {
+		if text := d.callback(name, u); text != "" {
 			return "func" + text
-		} else if f := types.NewFunc(0, nil, name, u); d.shares && d.client == nil &&
-			operationOf(name) != "" && u.Results().Len() > 0 {
-			return "func" + d.leaseFunction(f, d.hostName(self), "")
 		} else if (len(valueResults(u)) == 0 || matches("apply.*", typeNameOf(t))) &&
 			!matches(storeNames+"|"+transportNames, name) {
-			return "func" + d.header(u, nil) + " {" + d.idleBody(name, u) + "}"
+			return "func" + d.header(u, nil) + " {" + d.returning(u) + "}"
 		}
 	case *types.Interface:
-		if who != self {
-			return d.dataObject(t, who, nil)
+		if who == self {
+			return d.implementation(name, t)
 		}
-		return d.implementation(name, t)
 	}
 	if named, ok := query.Pointee(t).(*types.Named); ok && isRecord(t) && d.isVisible(named.Obj()) {
 		return d.record(name, t, who)
@@ -153,29 +131,14 @@ func (d *drafter) valueByType(name string, t types.Type, who string) string {
 }
 
 func (d *drafter) foreignValue(name string, t types.Type) string {
-	switch t.String() {
-	case "time.Duration":
+	if isDuration(t) {
 		return d.duration(name)
-	case "net.Listener":
-		return d.listener()
-	case "*net/http.Client":
-		return "&" + d.typeText(query.Pointee(t)) + "{}"
-	case "*math/rand.Rand":
-		return fmt.Sprintf("%s.New(%[1]s.NewSource(%[1]s.Int63()))", d.standard("math/rand"))
-	case "k8s.io/utils/clock.Clock":
-		return d.use("k8s.io/utils/clock", "clock") + ".RealClock{}"
-	case "*sync.WaitGroup":
-		group := d.fresh("group")
-		d.addLine("%s := new(%s)\n%[1]s.Add(1)", group, d.typeText(query.Pointee(t)))
-		return group
 	}
 	object := query.Pointee(t).(*types.Named).Obj()
 	library := object.Pkg()
 	if d.isOfOtherStore(object) && d.callsStore && query.Is[*types.Pointer](t) &&
 		matches("db|client|conn|pool|collection|database|session", object.Name()) {
 		return "new(" + d.nameText(object) + ")" // The draft has replaced the functions that use it.
-	} else if d.clientOf(object) != nil && matches(".*callbacks", object.Name()) {
-		return d.record(name, t, self)
 	} else if d.shares && d.client == nil && d.isLeaseStore(t) {
 		return d.leaseStore(t, d.hostName(self))
 	} else if types.IsInterface(t) && matches("clock|writer", object.Name()) {
@@ -191,9 +154,7 @@ func (d *drafter) foreignValue(name string, t types.Type) string {
 			return d.nameText(f) + "()"
 		}
 	}
-	if matches(`.*/logrus\.Entry`, t.String()) {
-		return fmt.Sprintf("%s.NewEntry(%[1]s.New())", d.qualifier(library))
-	} else if types.IsInterface(t) && matches("logger", object.Name()) && d.canImplement(t) {
+	if types.IsInterface(t) && matches("logger", object.Name()) && d.canImplement(t) {
 		return d.idle(name, t, true)
 	}
 	return ""
@@ -202,8 +163,6 @@ func (d *drafter) foreignValue(name string, t types.Type) string {
 func (d *drafter) basicValue(name string, t types.Type, who string) string {
 	isText, isNumber := query.IsBasic(t, types.IsString), query.IsBasic(t, types.IsInteger)
 	switch {
-	case d.shares && isText && matches("kube.?config.*|(kube)?context|master(url)?", name):
-		return `""`
 	case d.shares && isText && d.storeText(name) != "":
 		return d.converted(t, d.storeText(name))
 	case d.client != nil && isNumber && matches("(redis|etcd)?port", name):
@@ -218,35 +177,23 @@ func (d *drafter) basicValue(name string, t types.Type, who string) string {
 		return d.zero(t)
 	case d.shares:
 		return ""
-	case isText && matches(".*url", name) && matches(addressNames, name):
-		return d.converted(t, `"http://"+sim.Address(`+who+")")
 	case (isText || isNumber) && matches(ownIDNames, name), isText && matches(addressNames, name):
 		d.knowsSelf = d.knowsSelf || who == self
 		return d.id(t, who)
-	case isText && matches("host(name)?", name):
-		return d.converted(t, d.hostName(who))
-	case isText && matches("(cluster|group).*(name|id)", name):
-		return `"cluster"`
 	case isText && matches(folderNames, name):
 		return `"."`
 	case isText && matches(".*(path|file|filename)", name):
 		return fmt.Sprintf("%q", strings.ToLower(name))
-	case isText && matches("port", name):
-		return d.port(who, true)
 	case !isNumber:
 		return ""
 	case matches("port", name):
-		return d.converted(t, d.port(who, false))
+		return d.converted(t, d.port(who))
 	case matches("(my|self|node|server|cluster)?_?(index|idx)", name):
 		return d.converted(t, who)
 	case matches("n|(cluster.*)?size|(num|total)(nodes|servers)|(node|server)count|total", name):
 		return d.converted(t, "h.N")
 	case matches("quorum|majority", name):
 		return d.converted(t, "h.N/2+1")
-	case matches("(elect|heartbeat).*ticks?", name):
-		return fmt.Sprint(milliseconds(name)/100 | 1)
-	case matches(".*(timeout|interval)_?(min|max)?_?(ms|millis)?", name):
-		return fmt.Sprint(milliseconds(name))
 	}
 	return ""
 }
@@ -263,8 +210,6 @@ func (d *drafter) listsSelf(name string) (has bool) {
 			})
 		}
 	})
-	// A core gets the whole cluster if it can also change that.
-	has = has || d.methodsNamed(d.node, "applyconf.*change") != nil
 	return d.decide(whetherPeersHaveSelf, has || !matches(".*(peer|other|neighbo|client).*", name))
 }
 
@@ -282,12 +227,11 @@ func (d *drafter) cluster(name string, t types.Type, who string) string {
 		query.Is[*types.Pointer](element) {
 		return d.clientEndpoints(element, call)
 	} else if who != self || isBytes(t) || isMap && !query.IsBasic(table.Key(), idKinds) ||
-		!matches(clusterNames, name) && !query.Is[*types.Chan](element) {
+		!matches(clusterNames, name) {
 		return ""
 	}
 	d.inbox.knowsPeers = true
-	// A slice of channels must include this node, since only the index identifies a channel's owner.
-	hasSelf := d.listsSelf(name) || !isMap && query.Is[*types.Chan](element)
+	hasSelf := d.listsSelf(name)
 	part, loop, mark := "id", "_, $i := range h.Peers", ofPeers.guess("%s lacks this node", name)
 	if hasSelf {
 		loop, mark = "$i := 0; $i < h.N; $i++", ofPeers.guess("%s has this node too", name)
@@ -297,8 +241,6 @@ func (d *drafter) cluster(name string, t types.Type, who string) string {
 		mark = ""
 	}
 	switch plain := t.Underlying().String(); {
-	case matches(".*urls", name):
-		part = "url"
 	case plain == "[]string" && hasSelf:
 		return "h.Addresses()"
 	case plain == "[]string":
@@ -310,15 +252,15 @@ func (d *drafter) cluster(name string, t types.Type, who string) string {
 	}
 	all := d.fresh("cluster")
 	d.addLine("%s := %s{}\nfor %s { %s", all, d.typeText(t), loop, mark)
-	if one := d.valueOrMark(part, element, "$i"); isMap {
+	one := d.value(part, element, "$i")
+	if one == "" {
+		one = d.fillIn(element, "the value of "+part)
+		d.addLine("_ = $i")
+	}
+	if isMap {
 		d.addLine("%s[%s] = %s\n}", all, d.id(table.Key(), "$i"), one)
 	} else {
 		d.addLine("%s = append(%[1]s, %s)\n}", all, one)
-	}
-	if query.Is[*types.Chan](element) && hasSelf && isMap {
-		d.ownChannelAmong(all+"["+d.id(table.Key(), self)+"]", element)
-	} else if query.Is[*types.Chan](element) && hasSelf {
-		d.ownChannelAmong(all+"[h.Me]", element)
 	}
 	return all
 }
@@ -345,9 +287,6 @@ func (d *drafter) record(name string, t types.Type, who string) string {
 	isClosed := firstOf(fieldsIn(t), (*types.Var).Exported) == nil
 	if d.isLeaseStore(t) && d.client == nil || d.isListener(name, t) && !isClosed {
 		isSettings = true
-	} else if d.client != nil && (!isClosed || named.Obj().Pkg() == d.Root.Types) &&
-		d.divide(&d.subject, d.constructors(named)...).isStuck {
-		isSettings = true // Its constructor cannot run, so the draft sets the fields.
 	} else if !isSettings || d.constructors(named) != nil && (who != self || isClosed) {
 		if made := d.constructed(name, named, who); made != "" {
 			return pointerAs(t, types.NewPointer(named), made)
@@ -360,33 +299,29 @@ func (d *drafter) record(name string, t types.Type, who string) string {
 	return pointerAs(t, named, d.literal(named, settings))
 }
 
-// dataObject implements an interface that only has getters, such as a message or a peer. The map
-// gives the expressions for some of them.
-func (d *drafter) dataObject(t types.Type, who string, given map[*types.Var]string) string {
-	if !types.IsInterface(t) || isAny(t) || !d.isOurs(t) || !d.canImplement(t) ||
-		firstOf(methodsIn(t), func(m *types.Func) bool {
-			return signatureOf(m).Params().Len() > 0 || len(valueResults(signatureOf(m))) != 1
-		}) != nil {
+// A node would send or receive its messages through a channel with such a name.
+const mailNames = "(in|out)(box|bound|coming|going|put)?_?(msgs?|messages)?_?(c|ch|chan.*|queue)?|" +
+	"(recv|receive|send|[rt]x|mailbox|requests?|rpcs?|messages|msgs?)_?(c|ch|chan.*|queue)?"
+
+// channel drafts the other end of a channel that the node receives.
+func (d *drafter) channel(name string, t *types.Chan) string {
+	plain := "make(chan " + d.typeText(t.Elem())
+	switch {
+	case matches(".*(stop|done|quit|shutdown|close|cancel|exit).*", name):
+		return plain + ")"
+	case matches("(ready|start).*", name):
+		ready := d.fresh("ready")
+		d.addLine("%s := %s)\nclose(%[1]s) %[3]s", ready, plain,
+			ofStart.untilTried("the node may begin at once"))
+		return ready
+	case !d.shares && matches(mailNames, name):
+		return d.fillIn(t, "the channel "+name+", connected to the peers by sim.Send and sim.Register")
+	case t.Dir() == types.RecvOnly || matches(clusterNames, name):
 		return ""
 	}
-	name, fields, methods, values := d.newType(t, "data"), "", "", ""
-	for _, m := range methodsIn(t) {
-		s, field := signatureOf(m), "The"+capital(m.Name())
-		kind := s.Results().At(0).Type()
-		value := d.fillIn(kind, "what "+m.Name()+" returns")
-		if matches("(get)?("+ownIDNames+"|"+addressNames+"|"+originNames+")", m.Name()) &&
-			(query.IsBasic(kind, idKinds) || isBytes(kind)) {
-			value = d.id(kind, who)
-		}
-		for p, text := range given {
-			if matches("(get)?"+p.Name(), m.Name()) && types.Identical(p.Type(), kind) {
-				value = text
-			}
-		}
-		fields, values = fields+field+" "+d.typeText(kind)+"\n", values+field+": "+value+",\n"
-		methods += fmt.Sprintf("\nfunc ($t %s) %s%s { %s }", name, m.Name(), d.header(s, nil),
-			d.returning(s, "$t."+field))
-	}
-	d.declare("type %s struct {\n%s}\n%s", name, fields, methods)
-	return name + "{\n" + values + "}"
+	// Without a buffer, the node might drop the events that it cannot send at once.
+	events := d.fresh("events")
+	d.addLine("%s := %s, 16)", events, plain)
+	d.spawn(d.draining(name, events, t.Elem()), "// The owner reads "+name+".")
+	return events
 }

@@ -7,7 +7,6 @@ import (
 	"go/ast"
 	"go/types"
 	"strings"
-	"time"
 
 	"scrutineer/rewriter/query"
 )
@@ -139,15 +138,6 @@ func (d *drafter) typedText(m *member) string {
 	return d.memberText(m)
 }
 
-func (o *outline) stateMethod(t types.Type) *types.Func {
-	return firstOf(o.methodsNamed(t, "(get)?state"), func(f *types.Func) bool {
-		s := signatureOf(f)
-		return s.Params().Len() == 0 && s.Results().Len() == 2 &&
-			query.IsBasic(s.Results().At(0).Type(), types.IsInteger) &&
-			query.IsBasic(s.Results().At(1).Type(), types.IsBoolean)
-	})
-}
-
 func (o *outline) vote(t types.Type) *member {
 	return o.fieldOrGetter(t, voteNames, func(t types.Type) bool {
 		return query.IsBasic(query.Pointee(t), idKinds)
@@ -160,7 +150,7 @@ func (o *outline) term(t types.Type) *member {
 
 // hasTerms is false beside a store, where an epoch does not excuse two leaders.
 func (d *drafter) hasTerms() bool {
-	return !d.shares && (d.term(d.node) != nil || d.stateMethod(d.node) != nil)
+	return !d.shares && d.term(d.node) != nil
 }
 
 func (d *drafter) chooseFirstID() {
@@ -243,22 +233,14 @@ func (d *drafter) clientWrite() string {
 			switch t := p.Type(); {
 			case isContext(t):
 				arguments = append(arguments, d.background())
-			case isDuration(t):
-				arguments = append(arguments, d.durationText(time.Second))
 			case isAny(t) || t == types.Typ[types.String]:
 				arguments, values = append(arguments, "$value"), values+1
 			case isBytes(t):
 				arguments, values = append(arguments, "[]byte($value)"), values+1
-			case query.Is[*types.Slice](t) && isBytes(elementOf(t)):
-				arguments, values = append(arguments, d.typeText(t)+"{[]byte($value)}"), values+1
 			}
 		}
 		if m.Exported() && values == 1 && len(arguments) == len(neededParameters(m)) {
-			call := "$node." + m.Name() + "(" + commas(arguments) + ")"
-			if d.core != nil {
-				call = d.core.driven(m, call)
-			}
-			return "Write: func($value string) { " + call + " },\n"
+			return "Write: func($value string) { $node." + m.Name() + "(" + commas(arguments) + ") },\n"
 		}
 	}
 	return ofView.guess("no client writes; add Write to put entries into the log") + "\n"
@@ -270,9 +252,7 @@ func (d *drafter) roleAndTerm() (first string, members []string) {
 	if m := d.readable(termNames, ofKind(types.IsInteger)); m != nil && !d.shares {
 		term = d.memberText(m)
 	}
-	if m := d.stateMethod(d.node); m != nil && !d.shares && (role == "" || term == "") {
-		first, role, term = "$term, $leads := $node."+m.Name()+"()\n", "sim.Role($leads)", "$term"
-	} else if test := d.widerTest(); test != "" && role != "" && role == d.namedRole() && d.hasTerms() {
+	if test := d.widerTest(); test != "" && role != "" && role == d.namedRole() && d.hasTerms() {
 		first = fmt.Sprintf("var $role any = %s\nif %s {\n$role = \"leader\"\n}\n", role, test)
 		role = "$role"
 	}

@@ -1,16 +1,13 @@
-// A function sends messages of several types. The log has a dummy entry, and a bug: the leader
-// commits alone.
+// A function sends the messages. The log has a dummy entry, and a bug: the leader commits alone.
 
 package election
 
 import "time"
 
-type Message interface{ isMessage() }
-type ask struct{ term, from uint64 }
-type grant struct{ term uint64 }
-
-func (ask) isMessage()   {}
-func (grant) isMessage() {}
+type Message struct {
+	Term, From uint64
+	IsGrant    bool
+}
 
 type Entry struct {
 	Term    uint64
@@ -37,15 +34,15 @@ func NewNode(id uint64, send func(to uint64, m Message), saved Saved, save func(
 func (n *Node) Run() {
 	for range time.Tick(time.Second) {
 		n.stand()
-		n.send(n.id%3+1, ask{n.term, n.id})
+		n.send(n.id%3+1, Message{n.term, n.id, false})
 	}
 }
 
 func (n *Node) Step(m Message) {
-	if a, ok := m.(ask); !ok {
-		n.count(m.(grant).term, true)
-	} else if n.grant(a.term, a.from) {
-		n.send(a.from, grant{a.term})
+	if m.IsGrant {
+		n.count(m.Term, true)
+	} else if n.grant(m.Term, m.From) {
+		n.send(m.From, Message{m.Term, n.id, true})
 	}
 }
 

@@ -3,12 +3,13 @@ package bully
 
 import "time"
 
-type Network interface{ Ping(to int) error }
+type Ping struct{}
 
-type Options struct {
-	Interval     time.Duration
-	StickyLeader bool
+type Network interface {
+	Ping(to int, ping Ping) (Ping, error)
 }
+
+type Options struct{ Interval time.Duration }
 
 func DefaultOptions() Options { return Options{Interval: time.Second} }
 
@@ -23,16 +24,16 @@ func New(id int, peers []int, network Network, options Options) *Process {
 	return &Process{id: id, peers: peers, network: network, options: options}
 }
 
-func (p *Process) HandlePing() {}
+func (p *Process) HandlePing(ping Ping) Ping { return ping }
 
 func (p *Process) MonitorLeader() {
 	for range time.Tick(p.options.Interval) {
-		if p.options.StickyLeader && p.coordinator == p.id { // the bug: it never yields
+		if p.coordinator == p.id { // the bug: it never yields
 			continue
 		}
 		highest := p.id
 		for _, peer := range p.peers {
-			if peer > highest && p.network.Ping(peer) == nil {
+			if _, err := p.network.Ping(peer, Ping{}); peer > highest && err == nil {
 				highest = peer
 			}
 		}

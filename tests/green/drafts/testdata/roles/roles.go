@@ -1,4 +1,4 @@
-// Package roles has a node with a struct for its role, one for its state, and one for its calls.
+// Package roles has a node with a struct for its role, and one for its state.
 package roles
 
 import "time"
@@ -31,12 +31,3 @@ func NewNode(id string) *Node {
 }
 
 func (n *Node) Start() { go n.candidate.Loop() }
-
-type Calls struct{ node *Node }
-
-func (n *Node) GetRPC() *Calls { return &Calls{n} }
-
-func (c *Calls) Ping(from string, leader *string) error {
-	*leader = c.node.now.leader
-	return nil
-}

@@ -24,18 +24,36 @@ func draftFor(t *testing.T, code string) string {
 	return o.newDrafter(o.subjects()[0], noDoubt, nil).text()
 }
 
-func TestTheViewCallsGetStateOnlyIfAFieldIsMissing(t *testing.T) {
-	const getter = "\nfunc (*Node) GetState() (int, bool) { return 0, false }"
-	for code, want := range map[string]string{
-		"type Node struct{ term int }" + getter:               `"role": sim.Role(leads)`,
-		"type Node struct{ term int }; func (*Node) Run() {}": `"role": sim.Role(sim.FillIn[bool]`,
-		// The name of this field must not be mistaken for a call of sim.FillIn.
-		"type Node struct{ term int; stateFillIn struct{ leads bool } }" + getter: "stateFillIn.leads",
-	} {
+func expectParts(t *testing.T, parts map[string]string) {
+	t.Helper()
+	for code, want := range parts {
 		if got := draftFor(t, code); !strings.Contains(got, want) {
 			t.Errorf("the draft for %s lacks %s:\n%s", code, want, got)
 		}
 	}
+}
+
+func TestWhatTheDrafterDoesNotKnowIsAGap(t *testing.T) {
+	const node = `type Node struct{ term int; leads bool }; func (*Node) Run() {}
+		type Ask struct{ Term int }
+		`
+	const with = node + "func New(id int, part Part) *Node { use(part); return nil }\n"
+	const sending = with + "func use(p Part) { _ = p.Send }\ntype Part interface{ Send"
+	expectParts(t, map[string]string{
+		"type Node struct{ term int }; func (*Node) Run() {}": `"role": sim.Role(sim.FillIn[bool]`,
+
+		node + "func (*Node) Tick() {}":                         "your loop that calls Tick",
+		node + "func New(outbox chan<- Ask) *Node { panic(0) }": "the channel outbox",
+
+		sending + "(to int, ask Ask) }":                          `sim.Send(to, "inbox.Message", request)`,
+		sending + "(ask Ask) }":                                  "the body of Send",
+		sending + "(to int, ask Ask, done func(Ask)) }":          "the body of Send",
+		sending + "(to int, m M) }; type M struct{ term int }":   "the body of Send",
+		sending + "(to int, m M) }; type M struct{ C chan Ask }": "the body of Send",
+
+		with + "type Part interface{ Verify() bool }; func use(p Part) { p.Verify() }": "body of Verify",
+		with + "type Part struct{ Me int; PreVote bool }; func use(Part) {}":           "gives to PreVote",
+	})
 }
 
 func TestTheViewHasTheTermOfAStructThatOnlyItsTypeCallsAState(t *testing.T) {
@@ -57,17 +75,13 @@ func TestADraftKeepsWhatMayBeTheBug(t *testing.T) {
 		func (e *Elector) Run() { for { e.leads, _ = e.store.TryAcquire("k", e.id) } }
 		func (e *Elector) StepDown() {}
 		`
-	for code, want := range map[string]string{
+	expectParts(t, map[string]string{
 		peer + "!= Follower }":                "if node.IsLeader() {",
 		peer + "== Leader }":                  `"role": node.role`,
 		client:                                "node.StepDown()",
 		client + `var _ = New(nil, "cron")`:   "\n\"cron\",",
 		client + `var _ = New(nil, "node-1")`: `its own id, and not "node-1"`,
-	} {
-		if got := draftFor(t, code); !strings.Contains(got, want) {
-			t.Errorf("the draft for %s lacks %s:\n%s", code, want, got)
-		}
-	}
+	})
 }
 
 func TestTheRoleCountsTheCallbacksAndWhatAServiceCanAsk(t *testing.T) {
@@ -81,13 +95,9 @@ func TestTheRoleCountsTheCallbacksAndWhatAServiceCanAsk(t *testing.T) {
 		} }
 		`
 	const getter = "func (e *Elector) IsLeader() bool { return e.held }"
-	for code, want := range map[string]string{
+	expectParts(t, map[string]string{
 		strings.ReplaceAll(elector, "FLAG", "held"):          `"role": leads}`,
 		strings.ReplaceAll(elector, "FLAG", "held") + getter: `"role": node.IsLeader() || leads}`,
 		strings.ReplaceAll(elector, "FLAG", "IsLeader"):      `"role": node.IsLeader || leads}`,
-	} {
-		if got := draftFor(t, code); !strings.Contains(got, want) {
-			t.Errorf("the draft for %s lacks %s:\n%s", code, want, got)
-		}
-	}
+	})
 }
