@@ -18,13 +18,11 @@ PROGRAMS = {
 }
 # Each candidate in the package locks, with parts of its draft.
 LOCKS = {
-    "Mutex": ["node.TryLock(ctx); ok && err == nil", "node.Extend(ctx)", "store.Expire(ctx, key,"],
-    "locks.Candidate": ["node.Campaign(ctx)", "case <-lease:", "err = ErrTaken", "Name: "],
+    "Mutex": ["node.TryLock(ctx); ok && err == nil", "node.Extend(ctx)"],
+    "locks.Candidate": ["node.Campaign(ctx)", "case <-lease:", "Name: "],
     "RunElection": ["OnStoppedLeading: func() { leads = false }", "leads && work.Err() == nil"],
-    "Founder.Run": ["err = ErrNotFound", '"leader", "", string(text), 0)', "leads = true"],
-    "Tenant": ["return simGrant{me: t.me}, err", 'store.CompareAndSet(value, "leader", t.me'],
-    "Writer": ['"leader", seen, string(text), 0)'],
-    "NewRow": ["sim.Replace((*Row).tryAcquire", "t.ttl)", "leads = event", "node.Start(ctx)"],
+    "Writer.Run": ["err = ErrNotFound", '"leader", seen, string(text), 0)'],
+    "NewRow": ["sim.Replace((*Row).tryAcquire", "return DefaultTTL", "range node.Changes()"],
 }
 
 
@@ -126,14 +124,10 @@ class Drafts(unittest.TestCase):
     def test_work_that_needs_other_systems_is_replaced(self):
         self.project("busy")
         text = self.elects()
-        for part in "Replace(moveAddress", "{ <-ctx.Done() })", "does not use backups":
+        for part in "Replace(moveAddress", "{ <-ctx.Done() })":
             self.assertIn(part, text)
         for part in "announce", "Tick:":
             self.assertNotIn(part, text)
-
-    def test_a_helper_may_start_the_goroutine(self):
-        self.project("busy")
-        self.assertNotIn("the process ends", self.draft("--from", "Elector.Run"))
 
     def test_a_short_wait_does_not_shorten_the_tick_of_a_long_lease(self):
         self.project("busy")
@@ -148,15 +142,6 @@ class Drafts(unittest.TestCase):
         text = self.draft()
         for part in "NewNode(", '"term": node.now.viewID':
             self.assertIn(part, text)
-
-    def test_a_leader_with_a_session_may_resign(self):
-        self.project("sessions")
-        self.draft()
-        bounds = "--servers", 2, *sets(max_delay=0, max_failures=1, max_operations=1)
-        expect(self.check(*bounds), 1, "VIOLATED: single_leader", "resign")
-        if RUNS_ALL:
-            self.change("elector.go", "// the bug: it still leads", "e.leads = false")
-            expect(self.check(*bounds), 0, "HOLDS")
 
     def test_a_program_without_a_node_has_gaps_in_its_view(self):
         self.project("nameless")
@@ -195,7 +180,7 @@ class Drafts(unittest.TestCase):
 
     def test_each_candidate_can_be_named(self):
         self.project("locks")
-        expect(run("init", "go", self.folder, "--from", "Mutx"), 65, "accepted:", "locks.Tenant")
+        expect(run("init", "go", self.folder, "--from", "Mutx"), 65, "accepted:", "locks.Writer")
         for name, parts in LOCKS.items():
             with self.subTest(name):
                 text = (self.elects if RUNS_ALL or name == "Mutex" else self.draft)("--from", name)

@@ -51,26 +51,12 @@ func (o *outline) loops(code reach) bool {
 	return code.calls(`time\.AfterFunc`)
 }
 
-// startsGoroutine also recognises a helper, such as group.Run(f), that has the go statement.
-func (o *outline) startsGoroutine(n ast.Node) bool {
-	call, isCall := n.(*ast.CallExpr)
-	if !isCall {
-		_, isGo := n.(*ast.GoStmt)
-		return isGo
-	} else if matches(`(.*\.)?((safe)?go(safe)?|afterfunc)`, types.ExprString(call.Fun)) {
-		return true
+func startsGoroutine(n ast.Node) bool {
+	if call, isCall := n.(*ast.CallExpr); isCall {
+		return matches(`(.*\.)?((safe)?go(safe)?|afterfunc)`, types.ExprString(call.Fun))
 	}
-	f, ok := o.objectOf(call.Fun).(*types.Func)
-	if !ok || f.Pkg() == nil || isFunctionOf(lasting, f) || firstOf(neededParameters(f),
-		func(p *types.Var) bool { return query.Is[*types.Signature](p.Type()) }) == nil {
-		return false
-	} else if body := o.bodies[f]; body != nil {
-		return query.Contains(body, func(*ast.GoStmt) bool { return true }) &&
-			!query.Contains(body, o.isWait) && !query.Contains(body, o.isLoop)
-	}
-	library := o.Listed[f.Pkg().Path()]
-	return library != nil && signatureOf(f).Results().Len() == 0 &&
-		(library.StartsGoroutines || matches("(start|run|spawn|submit).*", f.Name()))
+	_, isGo := n.(*ast.GoStmt)
+	return isGo
 }
 
 // doesItself reports whether the function or a callee has such a node outside new goroutines.
@@ -83,7 +69,7 @@ func (o *outline) doesItself(f types.Object, fits func(ast.Node) bool) (does boo
 		}
 		seen[x] = true
 		ast.Inspect(o.bodies[x], func(n ast.Node) bool {
-			if does || n == nil || o.startsGoroutine(n) {
+			if does || n == nil || startsGoroutine(n) {
 				return false
 			} else if call, ok := n.(*ast.CallExpr); ok {
 				visit(o.objectOf(call.Fun))

@@ -15,7 +15,11 @@ import (
 	"scrutineer/rewriter/query"
 )
 
-const readersOfEnvironment = `.*\.((must)?(get|lookup)env.*|(must|required?)env|env.*)`
+const (
+	readersOfFlags       = `p?flag\.(string(slice|array)?|bool|duration|u?int(16|32|64)?)(var)?p?`
+	readersOfViper       = `viper\.get(string(slice)?|bool|u?int(16|32|64)?)`
+	readersOfEnvironment = `.*\.((must)?(get|lookup)env.*|(must|required?)env|env.*)`
+)
 
 // An input is a flag or a variable of the environment.
 type input struct {
@@ -100,7 +104,7 @@ func (d *drafter) inputValue(in input) string {
 	case ends(ownIDNames + "|" + addressNames):
 		return "sim.Address(h.Me)"
 	case ends(clusterNames):
-		return d.standard("strings") + ".Join(" + d.peerTexts(in.name) + `, ",")`
+		return d.standard("strings") + ".Join(" + d.peerTexts(in.name, d.listsSelf(in.name)) + `, ",")`
 	case ends(folderNames):
 		return `"."`
 	}
@@ -112,10 +116,10 @@ func (d *drafter) hasNumbersAsIDs() bool {
 }
 
 // peerTexts drafts a list of addresses. The user must write any other form, such as ID=URL.
-func (d *drafter) peerTexts(name string) string {
+func (d *drafter) peerTexts(name string, hasSelf bool) string {
 	if d.pairSeparator() != "" {
 		return d.fillIn(types.NewSlice(types.Typ[types.String]), "the entries of "+name)
-	} else if d.listsSelf(name) {
+	} else if d.decide(whetherPeersHaveSelf, hasSelf) {
 		return "h.Addresses()"
 	}
 	return "h.PeerAddresses()"
@@ -143,6 +147,10 @@ func (d *drafter) eachInput(all map[string]input, prefix string, set func(in inp
 			others = append(others, prefix+name)
 		}
 	}
+	d.noteDefaults(others)
+}
+
+func (d *drafter) noteDefaults(others []string) {
 	if len(others) > 8 {
 		others = append(others[:7], "and others")
 	}
@@ -177,7 +185,7 @@ func (d *drafter) setEnvironment() (isSet bool) {
 
 func (d *drafter) setFlags(hasEnvironment bool) {
 	words, readsArguments := "", d.code.calls(`flag\.Args?`)
-	flags := d.inputsReadBy(`p?flag\.(string(slice)?|bool|duration|u?int(64)?)(var)?p?`)
+	flags := d.inputsReadBy(readersOfFlags)
 	d.eachInput(flags, "--", func(in input, value string) {
 		if words += strconv.Quote("--"+in.name) + ","; !in.isBool {
 			words += value + ","
@@ -199,27 +207,37 @@ func (d *drafter) setFlags(hasEnvironment bool) {
 	}
 }
 
-// positionalWords names each os.Args[k] after the variable that takes it. It returns "" unless it
-// has a guess for all.
-func (d *drafter) positionalWords() (words string) {
-	names, rests := map[int64]string{}, 0
-	isWord := func(e ast.Expr) bool { return types.ExprString(e) == "os.Args" }
-	eachNode(d.outline, func(e *ast.SliceExpr) { rests += pointsIf(isWord(e.X), 1) })
+// positionalNames names the arguments after the flags by the variables that take them.
+func (d *drafter) positionalNames() (names []string) {
+	found := map[int64]string{}
 	eachNode(d.outline, func(s *ast.AssignStmt) {
 		for i, right := range s.Rhs {
-			eachBelow(right, func(e *ast.IndexExpr) {
-				if isWord(e.X) && d.integerOf(e.Index) > 0 {
-					names[d.integerOf(e.Index)] = types.ExprString(s.Lhs[i])
+			eachBelow(right, func(e ast.Expr) {
+				if call, ok := e.(*ast.CallExpr); ok && isFunctionOf(`.*flag\.Arg`, d.objectOf(call.Fun)) &&
+					d.Info.Types[call.Args[0]].Value != nil {
+					found[d.integerOf(call.Args[0])] = types.ExprString(s.Lhs[i])
+				} else if at, ok := e.(*ast.IndexExpr); ok && types.ExprString(at.X) == "os.Args" {
+					found[d.integerOf(at.Index)-1] = types.ExprString(s.Lhs[i])
 				}
 			})
 		}
 	})
-	for k := 1; k <= len(names)+rests; k++ {
-		value := d.inputValue(input{name: names[int64(k)]})
-		if value == "" {
+	for found[int64(len(names))] != "" {
+		names = append(names, found[int64(len(names))])
+	}
+	return names
+}
+
+// positionalWords returns "" unless it has a guess for all arguments after the flags.
+func (d *drafter) positionalWords() (words string) {
+	hasRest := false
+	eachNode(d.outline, func(e *ast.SliceExpr) { hasRest = hasRest || types.ExprString(e.X) == "os.Args" })
+	for _, name := range d.positionalNames() {
+		value := d.inputValue(input{name: name})
+		if value == "" || hasRest {
 			return ""
 		}
-		words += value + ", // " + names[int64(k)] + "\n"
+		words += value + ", // " + name + "\n"
 	}
 	return words
 }

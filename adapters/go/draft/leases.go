@@ -1,10 +1,9 @@
 // This file puts sim.Store behind the user's own calls of a store. These are the methods of an
-// interface, fields that hold functions, or functions that call a store which we do not simulate.
+// interface, or functions that call a store which we do not simulate.
 
 package draft
 
 import (
-	"fmt"
 	"go/ast"
 	"go/types"
 	"regexp"
@@ -26,88 +25,42 @@ const (
 )
 
 // takesLease reports whether a function looks like an attempt to get a lease. A mutex does not.
-func takesLease(f types.Object) bool {
+func takesLease(f *types.Func) bool {
 	s := signatureOf(f)
 	if p := recordOf(neededParameters(f)); p != nil && matches(recordWriters, f.Name()) {
 		return true
-	} else if s.Recv() != nil && matches("await|waitfor(leader|master).*", f.Name()) {
-		return hasMethod(s.Recv().Type(), releaseNames)
 	}
 	return matches(absentNames+"|"+acquireNames+"|"+swapNames, f.Name()) && s.Results().Len() > 0 &&
 		(s.Params().Len() > 0 || len(valueResults(s)) < s.Results().Len())
 }
 
-// callsIn returns the methods of an interface, or the fields of a struct that hold functions.
-func (o *outline) callsIn(t types.Type) (all []types.Object) {
-	for _, f := range fieldsIn(t) {
-		if query.Is[*types.Signature](f.Type()) && !matches("on.*", f.Name()) {
-			all = append(all, f)
-		}
-	}
-	if types.IsInterface(t) {
-		for _, m := range methodsIn(t) {
-			all = append(all, m)
-		}
-	}
-	return all
-}
-
 func (o *outline) noteLeaseCalls(t *types.Named) {
-	isStore := false
-	for _, f := range o.callsIn(t) {
-		isStore = isStore || takesLease(f)
-	}
-	for _, f := range o.callsIn(t) {
-		if isStore && (types.IsInterface(t) || operationOf(f.Name()) != "") {
-			o.leaseCalls[f] = t
+	if types.IsInterface(t) && firstOf(methodsIn(t), takesLease) != nil {
+		for _, m := range methodsIn(t) {
+			o.leaseCalls[m] = t
 		}
 	}
 }
 
-// lockIn returns the interface of the lock that a function hands out, or nil.
-func lockIn(f types.Object) *types.Named {
-	for _, r := range valueResults(signatureOf(f)) {
-		t, ok := r.Type().(*types.Named)
-		if ok && types.IsInterface(t) && hasMethod(t, releaseNames) && (takesLease(f) ||
-			firstOf(methodsIn(t), func(m *types.Func) bool { return takesLease(m) }) != nil) {
-			return t
-		}
-	}
-	return nil
-}
-
-// noteLock finds the interfaces that hand out locks, and the sessions. Both may be a library's.
-func (o *outline) noteLock(e *ast.SelectorExpr) {
-	f, ok := o.objectOf(e).(*types.Func)
+// noteForeignLease finds such a call in an interface of another module.
+func (o *outline) noteForeignLease(e *ast.SelectorExpr) {
+	f, isFunction := o.objectOf(e).(*types.Func)
 	t, isNamed := o.Info.TypeOf(e.X).(*types.Named)
-	if !ok || !isNamed || !types.IsInterface(t) || o.clientOf(f) != nil {
-		return
-	} else if lock := lockIn(f); lock != nil {
+	if isFunction && isNamed && types.IsInterface(t) && o.clientOf(f) == nil && takesLease(f) {
 		o.leaseCalls[f] = t
-		for _, m := range methodsIn(lock) {
-			o.leaseCalls[m] = lock
-		}
-	} else if isSession(t) {
-		o.noteLeaseCalls(t)
 	}
 }
 
 func (o *outline) isLeaseStore(t types.Type) bool {
-	for _, f := range o.callsIn(t) {
-		if o.leaseCalls[f] != nil {
-			return true
-		}
-	}
-	return false
+	return types.IsInterface(t) &&
+		firstOf(methodsIn(t), func(m *types.Func) bool { return o.leaseCalls[m] != nil }) != nil
 }
 
 const (
 	taking   = "SetIfAbsent(CTX, KEY, HOLDER, TTL)"
 	renewing = "CompareAndSet(CTX, KEY, HOLDER, HOLDER, TTL)"
 	reading  = "Get(CTX, KEY)"
-	deleting = "Delete(CTX, KEY)"
 	freeing  = "DeleteIfEqual(CTX, KEY, HOLDER)"
-	writing  = "Set(CTX, KEY, HOLDER, TTL)"
 )
 
 // operationOf returns the call of sim.Store that a name suggests, or "".
@@ -117,9 +70,6 @@ func operationOf(name string) string {
 		{absentNames + "|" + acquireNames, taking},
 		{renewNames, renewing},
 		{swapNames, "CompareAndSet(CTX, KEY, HOLDER, NEW, TTL)"},
-		{"p?expire", "Expire(CTX, KEY, TTL)"},
-		{"del(ete)?|remove", deleting},
-		{"set(ex)?|put", writing},
 		{"get|(get|read)?(current)?(leader|holder|owner)(id)?|" + testNames, reading},
 	} {
 		if matches(one[0], name) {
@@ -135,7 +85,7 @@ type operand struct {
 	text string
 }
 
-// operandsOf maps CTX, KEY and so on to expressions. AGAIN says that the caller holds the lease.
+// operandsOf maps CTX, KEY and so on to expressions.
 func (d *drafter) operandsOf(s *types.Signature, names map[*types.Var]string) map[string]string {
 	var all []operand
 	for _, p := range listOf(s.Params()) {
@@ -164,10 +114,6 @@ func (d *drafter) operandsOf(s *types.Signature, names map[*types.Var]string) ma
 			put(text, "TTL")
 		case query.IsBasic(t, types.IsInteger) && matches(ttlNames+"|seconds", one.Name()):
 			put(d.standard("time")+".Duration("+text+")*"+d.durationText(unitOf(one.Name())), "TTL")
-		case query.IsBasic(t, types.IsBoolean):
-			put(text, "AGAIN")
-		case t.String() == "[]string":
-			put(text+"[0]", "KEY")
 		case query.IsBasic(t, idKinds) || isBytes(t) || isAny(t):
 			if isBytes(t) {
 				text = "string(" + text + ")"
@@ -189,58 +135,42 @@ func (d *drafter) operandsOf(s *types.Signature, names map[*types.Var]string) ma
 	return found
 }
 
-// leaseFunction drafts the parameters and the body of one call. The expression `me` names the node,
-// and `ttl` is used if no parameter has one.
-func (d *drafter) leaseFunction(f types.Object, me, ttl string) string {
+// leaseFunction drafts the parameters and the body of one call. The expression `me` names the node.
+func (d *drafter) leaseFunction(f *types.Func, me string) string {
 	s, operation := signatureOf(f), operationOf(f.Name())
-	names := d.parameterNames(s)
-	lock := lockIn(f)
-	if lock != nil && !takesLease(f) {
-		return d.header(s, nil) + " {\n" + d.returning(s, d.leaseStore(lock, me)) + "\n}"
-	} else if operation == "" && len(valueResults(s)) == 0 &&
-		matches("close|ping|recordevent|(init|ensure|migrate|setup|createtable).*", f.Name()) {
+	names, out := d.parameterNames(s), valueResults(s)
+	switch {
+	case operation != "":
+	case len(out) == 0 &&
+		matches("close|ping|recordevent|(init|ensure|migrate|setup|createtable).*", f.Name()):
 		return d.header(s, names) + " {" + d.returning(s) + "}"
-	} else if out := valueResults(s); operation == "" && len(out) == 1 && s.Params().Len() == 0 &&
-		query.IsBasic(out[0].Type(), types.IsString) && d.bodies[f] == nil {
+	case len(out) == 1 && s.Params().Len() == 0 && query.IsBasic(out[0].Type(), types.IsString) &&
+		d.bodies[f] == nil:
 		return d.header(s, nil) + " {" + d.returning(s, d.converted(out[0].Type(), me)) + "}"
-	} else if operation == "" {
+	default:
 		return d.unwrittenMethod(f)
 	}
 	d.callsStore = true
 	in := d.operandsOf(s, names)
-	if lock != nil { // The lock's own methods get neither of these.
-		in["KEY"], in["HOLDER"] = `"leader"`, me
-	} else if in["HOLDER"] == "" {
+	if in["HOLDER"] == "" {
 		in["HOLDER"] = me
-	} else if operation == deleting {
-		operation = freeing
 	}
-	if in["TTL"] == "" && ttl == "" && strings.Contains(operation, "TTL") {
+	if in["TTL"] == "" && strings.Contains(operation, "TTL") {
 		in["TTL"], d.needsTTL = "$simTTL()", true
-	} else if in["TTL"] == "" {
-		in["TTL"] = ttl
 	}
 	call := strings.NewReplacer("CTX", in["CTX"], "KEY", in["KEY"], "HOLDER", in["HOLDER"],
 		"NEW", in["NEW"], "TTL", in["TTL"]).Replace
 	body := "$ok, $err := $store." + call(operation)
-	switch {
-	case operation == reading:
+	if operation == reading {
 		body = "$held, $err := $store." + call(operation) + "\n$ok := $held != \"\""
 		if matches(testNames, f.Name()) {
 			body += " && $held == " + in["HOLDER"]
 		}
-	case operation == writing || operation == deleting:
-		body = "$err := $store." + call(operation) + "\n$ok := $err == nil"
-	case operation == taking && d.alsoRenews(f):
-		body = "$ok, $err := $store." + call(renewing)
-		if in["AGAIN"] != "" {
-			body = "var $ok bool\nvar $err error\nif " + in["AGAIN"] + " {\n" +
-				strings.Replace(body, ":=", "=", 1) + "\n}"
-		}
-		body += "\nif !$ok && $err == nil {\n$ok, $err = $store." + call(taking) + "\n}"
+	} else if operation == taking && d.alsoRenews(f) {
+		body = "$ok, $err := $store." + call(renewing) +
+			"\nif !$ok && $err == nil {\n$ok, $err = $store." + call(taking) + "\n}"
 	}
-	return d.header(s, names) + " {\n" + withResults(body, d.leaseResults(f, operation, me)) +
-		"\n}"
+	return d.header(s, names) + " {\n" + withResults(body, d.leaseResults(f, operation)) + "\n}"
 }
 
 // withResults joins a call and its return statement, without a needless variable.
@@ -272,7 +202,7 @@ func (d *drafter) alsoRenews(f types.Object) bool {
 	return !matches(absentNames, f.Name())
 }
 
-func (d *drafter) leaseResults(f types.Object, operation, me string) string {
+func (d *drafter) leaseResults(f types.Object, operation string) string {
 	var values []string
 	for _, r := range listOf(signatureOf(f).Results()) {
 		switch t := r.Type(); {
@@ -284,8 +214,6 @@ func (d *drafter) leaseResults(f types.Object, operation, me string) string {
 			values = append(values, d.converted(t, "$held"))
 		case query.IsBasic(t, types.IsInteger) && operation != reading:
 			values = append(values, "map[bool]"+d.typeText(t)+"{true: 1}[$ok]")
-		case lockIn(f) == t:
-			values = append(values, d.leaseStore(t, me))
 		default:
 			values = append(values, d.fillIn(t, "what "+f.Name()+" returns"))
 		}
@@ -300,25 +228,14 @@ func (d *drafter) leaseResults(f types.Object, operation, me string) string {
 
 const missingNames = "notfound|nil|noleader|notexist"
 
-// ownError returns a variable such as ErrNotHeld. It prefers one that the election looks for.
-func (d *drafter) ownError(words string) (text string) {
+// ownError returns a variable such as ErrNotHeld that the election looks for, or "".
+func (d *drafter) ownError(words string) string {
 	for _, x := range d.visible {
-		if isError(x.Type()) && matches("err.*("+words+").*", x.Name()) {
-			if d.code[x] {
-				return d.nameText(x)
-			} else if text == "" && x.Pkg() == d.Root.Types {
-				text = x.Name()
-			}
+		if d.code[x] && isError(x.Type()) && matches("err.*("+words+").*", x.Name()) {
+			return d.nameText(x)
 		}
 	}
-	return text
-}
-
-func (d *drafter) errorOr(words, text string) string {
-	if own := d.ownError(words); own != "" {
-		return own
-	}
-	return fmt.Sprintf("%s.New(%q)", d.standard("errors"), text)
+	return ""
 }
 
 func (d *drafter) refusalOf(operation string) string {
@@ -328,7 +245,10 @@ func (d *drafter) refusalOf(operation string) string {
 	} else if operation == reading {
 		words = missingNames
 	}
-	return d.errorOr(words, "the node does not hold the lease")
+	if own := d.ownError(words); own != "" {
+		return own
+	}
+	return d.standard("errors") + `.New("the node does not hold the lease")`
 }
 
 var replacedStore = ofStore.guess("each call of the store does what its name says; " +
@@ -342,9 +262,6 @@ func (d *drafter) leaseStore(t types.Type, me string) string {
 	if hasMethod(t, typeNameOf(t)) ||
 		firstOf(methodsIn(t), func(m *types.Func) bool { return !d.code[m] }) == nil {
 		fields = "me string"
-	}
-	if isSession(t) {
-		fields, value = fields+"\nsession *$simSession", "{me: "+me+", session: "+d.newSession()+"}"
 	}
 	if name := d.typeNames[t.String()]; name != "" {
 		return name + value
@@ -363,13 +280,11 @@ func (d *drafter) leaseStore(t types.Type, me string) string {
 		text := ""
 		if !d.code[m] && !hasMethod(t, typeNameOf(t)) {
 			continue
-		} else if isSession(t) {
-			text = d.sessionMethod(m)
 		} else if keepsRecord {
 			text = d.recordMethod(m)
 		}
 		if text == "" {
-			text = d.leaseFunction(m, "$t.me", "")
+			text = d.leaseFunction(m, "$t.me")
 		}
 		d.declare("func ($t %s) %s%s", name, m.Name(), text)
 	}
@@ -390,20 +305,11 @@ func (d *drafter) replaceStoreCalls() {
 		if !d.callsOtherStore(f) || d.blocks(f) || matches("new.*|main", f.Name()) {
 			continue
 		}
-		ttl, receiver := "", query.ReceiverOf(f)
-		if receiver != nil {
-			if m := d.field(receiver, ttlNames, isDuration); m != nil {
-				ttl = strings.Replace(d.typedText(m), "$node", "$t", 1)
-			}
-		}
-		text := d.leaseFunction(f, d.hostName(self), ttl)
-		if query.Contains(d.bodies[f], func(e *ast.SelectorExpr) bool {
+		text := d.unwrittenMethod(f)
+		if !query.Contains(d.bodies[f], func(e *ast.SelectorExpr) bool {
 			return matches(leadsNames+"|setleader.*", e.Sel.Name)
 		}) {
-			end := strings.LastIndex(text, "\nreturn") + 1
-			if end > 0 {
-				text = text[:end] + unwritten("what else "+f.Name()+" does") + "\n" + text[end:]
-			}
+			text = d.leaseFunction(f, d.hostName(self))
 		}
 		d.noteOnce(replacedStore)
 		d.replace(f, text)

@@ -1,10 +1,9 @@
-// This file drafts the callbacks and channels by which an election tells its owner that it leads.
+// This file drafts the callbacks by which an election tells its owner that it leads.
 // They set the variable $leads, as a service would start and stop its work.
 
 package draft
 
 import (
-	"fmt"
 	"go/types"
 	"strings"
 
@@ -28,18 +27,6 @@ type news struct {
 	hasContext       bool // The leader's work ends with the context $work.
 }
 
-// leadsIf returns the test of whether an event says that this node leads, or "".
-func (d *drafter) leadsIf(t types.Type, event string) string {
-	if t == types.Typ[types.Bool] {
-		return event
-	} else if f := d.fieldNamed(t, leadsNames, types.IsBoolean); f != nil {
-		return event + "." + f.Name()
-	} else if c := d.leaderConstant(t); c != nil {
-		return event + " == " + d.nameText(c)
-	}
-	return ""
-}
-
 // hearing returns the body of a callback, and which parameter it calls $event. The body is "" if
 // the callback says nothing about who leads.
 func (d *drafter) hearing(name string, s *types.Signature) (string, *types.Var, news) {
@@ -48,8 +35,8 @@ func (d *drafter) hearing(name string, s *types.Signature) (string, *types.Var, 
 		return "", nil, news{}
 	}
 	for k := len(in) - 1; k >= 0 && matches(changeNames, name); k-- { // The new state comes last.
-		if test := d.leadsIf(in[k].Type(), "$event"); test != "" && !matches(lossNames, name) {
-			return "$leads = " + test, in[k], news{hasGain: true, hasLoss: true}
+		if in[k].Type() == types.Typ[types.Bool] && !matches(lossNames, name) {
+			return "$leads = $event", in[k], news{hasGain: true, hasLoss: true}
 		}
 	}
 	switch hasContext := len(in) > 0 && isContext(in[0].Type()); {
@@ -98,25 +85,17 @@ func (d *drafter) isListener(name string, t types.Type) bool {
 			firstOf(methodsIn(t), func(m *types.Func) bool { return hears(m) }) != nil
 }
 
-// draining returns a loop that reads a channel of events.
-func (d *drafter) draining(name, channel string, element types.Type) string {
-	test := d.leadsIf(element, "$event")
-	if test == "" && !d.hasTerms() && d.flags() == nil && matches(lossNames+"|"+gainNames, name) {
-		isGain := !matches(lossNames, name)
-		d.hasGain, d.hasLoss = d.hasGain || isGain, d.hasLoss || !isGain
-		return fmt.Sprintf("for range %s {\n$leads = %t\n}", channel, isGain)
-	} else if test == "" || d.hasTerms() || matches(lossNames, name) {
-		return "for range " + channel + " {\n}"
-	}
-	d.hasGain, d.hasLoss = true, true
-	return "for $event := range " + channel + " {\n$leads = " + test + "\n}\n$leads = false"
-}
+// draining returns a loop that reads a channel of events, since the election may block otherwise.
+// An event may only mean that something has changed, so the role does not come from there.
+func draining(channel string) string { return "for range " + channel + " {\n}" }
 
-// subscribe uses the node's own methods and fields for listeners.
+// subscribe uses the node's own methods for listeners.
 func (d *drafter) subscribe() {
-	// An election whose errors nobody reads may block.
-	if m := d.getter(d.node, "err.*", query.Is[*types.Chan]); m != nil && m.Exported() {
-		d.spawn("for range "+d.typedText(m)+" {\n}", "")
+	for _, f := range d.methodsNamed(d.node, "err.*|"+changeNames) {
+		if m := d.getter(d.node, f.Name(), query.Is[*types.Chan]); m != nil && m.Exported() &&
+			!matches("(run|start|campaign).*", m.Name()) {
+			d.spawn(draining(d.typedText(m)), "")
+		}
 	}
 	if d.hasTerms() || d.hasGain {
 		return
@@ -126,24 +105,6 @@ func (d *drafter) subscribe() {
 			in[0].Type()) || len(in) > 1 && d.isListener(in[0].Name(), in[0].Type())) {
 			d.addLine("$node.%s(%s)", m.Name(), d.shortArguments(m, self))
 		}
-	}
-	if !d.hasGain {
-		d.assign("$node", d.settingsOf(d.node, self, func(s slot) bool {
-			return !s.Exported() || !d.isListener(s.name, s.Type())
-		}))
-	}
-	isNews := func(t types.Type) bool {
-		c, ok := t.Underlying().(*types.Chan)
-		return ok && c.Dir() != types.SendOnly && d.leadsIf(c.Elem(), "e") != ""
-	}
-	m := d.getter(d.node, changeNames, isNews)
-	if m == nil {
-		m = d.field(d.node, changeNames, isNews)
-	}
-	if m != nil && m.Exported() && !d.hasGain && !matches("(run|start|campaign).*", m.Name()) {
-		events := d.fresh("events")
-		d.addLine("%s := %s\ngo func() {\n%s\n}()", events, d.typedText(m),
-			d.draining(m.Name(), events, elementOf(m.kind)))
 	}
 }
 

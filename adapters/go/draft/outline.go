@@ -122,7 +122,7 @@ type outline struct {
 	isSource map[*types.Package]bool
 	project  *survey.Project
 	ifZero   map[types.Object]zeroRule
-	// Each method or field by which the code calls a shared store maps to the type that has it.
+	// Each method by which the code calls a shared store maps to its interface.
 	leaseCalls map[types.Object]*types.Named
 	methods    map[string][]types.Object // Each name maps to the methods that have it.
 	isSelected map[types.Object]bool     // Some code uses each of these fields and methods.
@@ -171,10 +171,10 @@ func newOutline(p *load.Project, project *survey.Project, store string) *outline
 			o.methods[f.Name.Name] = append(o.methods[f.Name.Name], p.Info.Defs[f.Name])
 		}
 	})
-	o.hasPostgres = o.speaksPostgres()
+	o.hasPostgres = project.ImportsAny(func(path string) bool { return matches(postgresDrivers, path) })
 	eachNode(o, o.noteZeroRule)
 	eachNode(o, o.noteDefault)
-	eachNode(o, o.noteLock)
+	eachNode(o, o.noteForeignLease)
 	eachNode(o, o.noteNilTest)
 	eachNode(o, func(e *ast.SelectorExpr) { o.isSelected[o.objectOf(e)] = true })
 	note := func(target, value ast.Expr) {
@@ -265,12 +265,6 @@ func (o *outline) structs() (all []*types.Named) {
 		}
 	}
 	return all
-}
-
-func (o *outline) fieldNamed(t types.Type, pattern string, kind types.BasicInfo) *types.Var {
-	return firstOf(fieldsIn(t), func(f *types.Var) bool {
-		return o.isVisible(f) && matches(pattern, f.Name()) && query.IsBasic(f.Type(), kind)
-	})
 }
 
 func (o *outline) methodsNamed(t types.Type, pattern string) (all []*types.Func) {

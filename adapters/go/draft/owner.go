@@ -82,11 +82,7 @@ func (d *drafter) starting(f *types.Func) string {
 		name := "_"
 		if query.Is[*types.Chan](r.Type()) {
 			name = d.fresh("events")
-			loop := d.draining(r.Name(), name, elementOf(r.Type()))
-			if isError(elementOf(r.Type())) && d.shares {
-				loop += "\n" + d.exit() + " " + ofStart.guess("the process ends with its election")
-			}
-			after = append(after, "go func() {\n"+loop+"\n}()")
+			after = append(after, "go func() {\n"+draining(name)+"\n}()")
 		} else if isError(r.Type()) && (d.shares || matches("start.*", f.Name())) &&
 			!(d.blocks(f) && d.project.IsLeftAlone(f)) {
 			name, after = "$err", append([]string{panicOnError}, after...)
@@ -119,18 +115,13 @@ func (d *drafter) run(starters []*types.Func) {
 		case d.blocks(f) && !hearsSignal && d.ending(true) != "":
 			d.spawn(d.ending(true), "")
 		case d.blocks(f) && d.shares && !d.project.IsLeftAlone(f) &&
-			d.decide(whetherStartLasts, !d.leavesLoop(f)):
+			d.decide(whetherStartLasts, true):
 			body = statements(body, d.exit()+" "+ofStart.guess("the process ends with %s", f.Name()))
 		default:
 			body = statements(body, d.ending(!d.blocks(f)))
 		}
 		d.spawn(body, comment)
 	}
-}
-
-// leavesLoop recognises a Start that waits for its first result, while a goroutine carries on.
-func (d *drafter) leavesLoop(f *types.Func) bool {
-	return matches("start.*", f.Name()) && query.Contains(d.bodies[f], d.startsGoroutine)
 }
 
 // runClient starts a client of a store. The constructor has run this code already.

@@ -6,7 +6,6 @@ package draft
 import (
 	"fmt"
 	"go/types"
-	"regexp"
 	"strings"
 
 	"scrutineer/rewriter/query"
@@ -98,12 +97,12 @@ func (d *drafter) implementation(name string, t types.Type) string {
 		return ready
 	}
 	own := best(d.structs(), func(one *types.Named) int {
-		if one == d.node || !types.AssignableTo(types.NewPointer(one), t) || isPuppet(one) ||
+		if one == d.node || !types.AssignableTo(types.NewPointer(one), t) ||
+			matches(fakeNames, typeNameOf(one)) || // A mock does nothing unless a test drives it.
 			isShared && !d.usesClient(d.reachOf(methodsIn(one)...)) {
 			return 0
 		}
-		return d.fitnessAsPart(one) +
-			pointsIf(isShared || matches("(real|system).*", typeNameOf(one)), 500)
+		return d.fitnessAsPart(one) + pointsIf(isShared, 500)
 	})
 	if own != nil {
 		return d.constructed(both, own, self)
@@ -143,22 +142,13 @@ func (d *drafter) readyMade(t types.Type) string {
 	return ""
 }
 
-// isPuppet recognises a mock or a fake clock, which does nothing unless a test drives it.
-func isPuppet(t *types.Named) bool {
-	return matches("(fake|mock|manual|test|stub).*(clock|time|tick).*", typeNameOf(t)) ||
-		firstOf(fieldsIn(t), func(f *types.Var) bool {
-			return matches(`.*mock\.(Controller|Mock)`, f.Type().String())
-		}) != nil
-}
-
 // fitnessAsPart scores a struct as the implementation of an interface. A store on files is probably
 // the one used in production, so it wins if its constructor needs at most a path.
 func (d *drafter) fitnessAsPart(t *types.Named) int {
 	makers, name := d.constructors(t), typeNameOf(t)
 	isSimple := firstOf(makers, func(f *types.Func) bool { return len(neededParameters(f)) < 2 })
 	return pointsIf(makers != nil, 99-len(name)+pointsIf(matches(".*(mem|map|static).*", name), 100)+
-		pointsIf(isSimple != nil && d.usesFiles(t), 200)+
-		pointsIf(!matches(fakeNames, name), 400))
+		pointsIf(isSimple != nil && d.usesFiles(t), 200))
 }
 
 func (d *drafter) usesFiles(t *types.Named) bool {
@@ -170,10 +160,7 @@ func (d *drafter) usesFiles(t *types.Named) bool {
 // points to the result, or "" if it finds no way to make one.
 func (d *drafter) constructed(name string, t *types.Named, who string) string {
 	f := best(d.constructors(t), func(f *types.Func) int {
-		// A store on files must also start after a crash, so one that opens or creates it wins.
-		own, prefix := d.reachOf(f), regexp.QuoteMeta(f.Pkg().Path())
-		return pointsIf(matches("(new|make|open|create).*", f.Name()), 99-len(neededParameters(f))) +
-			pointsIf(own.calls(prefix+`\.Open`) && own.calls(prefix+`\.Create`), 100)
+		return pointsIf(matches("(new|make|open|create).*", f.Name()), 99-len(neededParameters(f)))
 	})
 	isDisk := (matches(storeNames, name+" "+typeNameOf(t)) || matches(".*log", typeNameOf(t))) &&
 		!d.usesFiles(t) && who == self && !d.shares

@@ -9,6 +9,7 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"strconv"
 	"strings"
 
 	"scrutineer/lists"
@@ -33,20 +34,6 @@ var (
 )
 
 func isPostgres(c *patch.Client) bool { return c != nil && c.Name == "Postgres" }
-
-// speaksPostgres tells PostgreSQL from the other servers behind database/sql. A library may leave
-// the driver to its callers, and then only its statements show the dialect.
-func (o *outline) speaksPostgres() bool {
-	if o.project.ImportsAny(func(path string) bool { return matches(postgresDrivers, path) }) {
-		return true
-	}
-	hasDialect := false
-	eachNode(o, func(e *ast.BasicLit) {
-		hasDialect = hasDialect || matches(`(?s:.*(select|insert|update)\s.*(\$1|pg_\w+\().*)`, e.Value)
-	})
-	return hasDialect &&
-		!o.project.ImportsAny(func(path string) bool { return matches(".*(sqlite|pgx).*", path) })
-}
 
 func (o *outline) callsPostgres(f types.Object) bool {
 	return query.Contains(o.bodies[f], func(call *ast.CallExpr) bool {
@@ -84,15 +71,10 @@ func leaseStatementsIn(texts []string) (all []string) {
 	return all
 }
 
-func (d *drafter) postgresText(name string) string {
-	switch {
-	case !isPostgres(d.client):
-	case matches(dsnNames+"|ur[li]", name):
-		return fmt.Sprintf("%q", usualDSN)
-	case !matches("(db|sql)?_?driver_?(name)?", name):
-	case d.library(patch.PGX+"/stdlib") != nil && d.library(patch.LibPQ) == nil:
-		return `"pgx"`
-	default:
+func postgresText(name string) string {
+	if matches(dsnNames+"|ur[li]", name) {
+		return strconv.Quote(usualDSN)
+	} else if matches("(db|sql)?_?driver_?(name)?", name) {
 		return `"postgres"`
 	}
 	return ""
@@ -114,8 +96,6 @@ func (d *drafter) schemaOptions() (options []string) {
 		return nil
 	} else if path := d.migrationsOf(names); path != "" {
 		return []string{fmt.Sprintf("Migrations: %q", path)}
-	} else if sql := d.definitionsOf(names); sql != "" {
-		return []string{fmt.Sprintf("Schema: %q", sql)}
 	} else if ownDDL.MatchString(all) {
 		return nil
 	}
@@ -123,37 +103,14 @@ func (d *drafter) schemaOptions() (options []string) {
 		"the SQL that creates "+strings.ReplaceAll(names, "|", " and "))}
 }
 
-func definitionPattern(tables string) string {
-	return `(?is)\bcreate\s+(?:unlogged\s+)?table\s+(?:if\s+not\s+exists\s+)?` +
-		`(?:\w+\.)?"?(` + tables + `)\b"?\s*`
-}
-
 // migrationsOf returns the first file that creates a table. Scrutineer takes its folder if need be.
 func (d *drafter) migrationsOf(tables string) string {
-	creates := regexp.MustCompile(definitionPattern(tables))
+	creates := regexp.MustCompile(`(?is)\bcreate\s+(unlogged\s+)?table\s+(if\s+not\s+exists\s+)?` +
+		`(\w+\.)?"?(` + tables + `)\b`)
 	for _, name := range d.project.FilesWith(".sql") {
 		if text, _ := os.ReadFile(name); creates.Match(text) { // An unreadable file creates nothing.
 			return try.Must(filepath.Rel(d.Root.Dir, name))
 		}
 	}
 	return ""
-}
-
-// definitionsOf finds CREATE TABLE in the project's code, in its tests or in its documents.
-func (d *drafter) definitionsOf(tables string) string {
-	const columns = `\((?:[^()%{]|\((?:[^()]|\([^()]*\))*\))*\)`
-	creates := regexp.MustCompile(definitionPattern(tables) + columns)
-	comment := regexp.MustCompile(`--.*`)
-	var all []string
-	isDefined := map[string]bool{}
-	for _, name := range append(d.project.FilesWith(".go"), d.project.FilesWith(".md")...) {
-		text, _ := os.ReadFile(name)
-		for _, match := range creates.FindAllStringSubmatch(string(text), -1) {
-			if table := strings.ToLower(match[1]); !isDefined[table] {
-				isDefined[table] = true
-				all = append(all, strings.Join(strings.Fields(comment.ReplaceAllString(match[0], "")), " "))
-			}
-		}
-	}
-	return strings.Join(all, "; ")
 }

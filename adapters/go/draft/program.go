@@ -47,12 +47,9 @@ func (d *drafter) replace(f *types.Func, text string) {
 	}
 }
 
-// wrap lets some statements run before each call of a function.
+// wrap lets some statements run before each call of a method.
 func (d *drafter) wrap(f *types.Func, first string) {
-	s, call := signatureOf(f), d.nameText(f)
-	if query.ReceiverOf(f) != nil {
-		call = "$t." + f.Name()
-	}
+	s, call := signatureOf(f), "$t."+f.Name()
 	if s.Results().Len() > 0 {
 		call = "return " + call
 	}
@@ -73,8 +70,8 @@ func (d *drafter) catchNode(entry *types.Func) {
 	d.isCaught = true
 	d.addLine("var $node %s", d.typeText(pointer))
 	f := best(d.constructors(d.node), func(f *types.Func) int {
-		isCopy := query.Is[*types.Struct](signatureOf(f).Results().At(0).Type())
-		return pointsIf(reached[f] && !isCopy, 1+pointsIf(f.Pkg() == d.node.Obj().Pkg(), 1))
+		return pointsIf(reached[f] && types.Identical(signatureOf(f).Results().At(0).Type(), pointer),
+			1+pointsIf(f.Pkg() == d.node.Obj().Pkg(), 1))
 	})
 	m := best(d.methodsNamed(d.node, ".*"), func(m *types.Func) int {
 		return pointsIf(reached[m] && types.Identical(query.ReceiverOf(m), pointer),
@@ -86,22 +83,24 @@ func (d *drafter) catchNode(entry *types.Func) {
 	case f == nil:
 		d.wrap(m, "$node = $t")
 	default:
-		s, values, caught := signatureOf(f), "$result", "$node = $result"
-		for i := 1; i < s.Results().Len(); i++ {
-			values += fmt.Sprint(", $result", i+1)
-		}
-		if types.IsInterface(s.Results().At(0).Type()) {
-			caught = "$node, _ = $result.(" + d.typeText(pointer) + ")"
-		}
-		names := d.parameterNames(s)
-		d.replace(f, fmt.Sprintf("%s {\n%s := %s(%s)\n%s\nreturn %[2]s\n}", d.header(s, names), values,
-			d.nameText(f), forwarded(s, names), caught))
+		d.catchResult(f)
 	}
+}
+
+// catchResult wraps a constructor, so that $node gets what it makes.
+func (d *drafter) catchResult(f *types.Func) {
+	s, values := signatureOf(f), "$result"
+	for i := 1; i < s.Results().Len(); i++ {
+		values += fmt.Sprint(", $result", i+1)
+	}
+	names := d.parameterNames(s)
+	d.replace(f, fmt.Sprintf("%s {\n%s := %s(%s)\n$node = $result\nreturn %[2]s\n}",
+		d.header(s, names), values, d.nameText(f), forwarded(s, names)))
 }
 
 func (d *drafter) runFunction() {
 	d.setEnvironment()
-	if d.setGlobals(); d.shares {
+	if d.shares {
 		d.runClient(nil)
 	} else {
 		d.run([]*types.Func{d.entry})

@@ -12,7 +12,6 @@ import (
 
 	"scrutineer/lists"
 	"scrutineer/rewriter/patch"
-	"scrutineer/rewriter/query"
 )
 
 const (
@@ -112,8 +111,7 @@ func (d *drafter) allowFailedJoins() {
 type raftCluster struct {
 	*drafter
 	options    []*option
-	sharesHost bool   // The nodes differ only in their ports.
-	separator  string // In the list of peers, this text stands between an id and its address.
+	sharesHost bool // The nodes differ only in their ports.
 }
 
 func (d *drafter) newRaftCluster() *raftCluster {
@@ -122,15 +120,6 @@ func (d *drafter) newRaftCluster() *raftCluster {
 	c.sharesHost = d.decide(whetherNodesShareHost, c.find(ownPort, ofRaft) != nil &&
 		c.find(ownHost, ofRaft) == nil && c.find(ownHost, ofAny) == nil &&
 		c.find(ownAddress, ofRaft) == nil)
-	eachNode(d.outline, func(call *ast.CallExpr) {
-		if isFunctionOf(`strings\.(SplitN?|Cut)`, d.objectOf(call.Fun)) && len(call.Args) > 1 {
-			text, _ := d.textOf(call.Args[1])
-			if matches("[=@|#]", text) || text == "/" && c.has(peerList) &&
-				matches(`\w+/.*`, c.find(peerList, ofAny).usual) {
-				c.separator = text
-			}
-		}
-	})
 	return c
 }
 
@@ -146,14 +135,14 @@ func (c *raftCluster) serves(s server) bool {
 	return c.find(ownAddress, s) != nil || c.find(ownPort, s) != nil
 }
 
-var firstPorts = map[server]int{ofRaft: 7000, ofHTTP: 8000, ofGRPC: 9000}
+var firstPorts = map[server]int{ofRaft: 7000, ofHTTP: 8000}
 
 func (c *raftCluster) setAddresses() {
 	if !c.sharesHost {
 		return
 	}
 	functions := ""
-	for _, s := range []server{ofRaft, ofHTTP, ofGRPC} {
+	for _, s := range []server{ofRaft, ofHTTP} {
 		if s == ofRaft || c.serves(s) {
 			functions += fmt.Sprintf("func($i int) string { return %s },\n", c.loopback(s, "$i"))
 		}
@@ -193,101 +182,59 @@ func (c *raftCluster) addressOf(s server, who string) string {
 	return c.nameOf(who, fmt.Sprint(":", firstPorts[s]))
 }
 
-// idOf returns a text. If the list of peers has no ids, the code takes the addresses for them.
+// idOf returns a text. If there is a list of peers, the code takes its addresses for ids.
 func (c *raftCluster) idOf(who string) string {
-	switch id := c.find(ownID, ofAny); {
-	case id != nil && (id.isNumber || matches(`\d+`, id.usual)):
-		return c.standard("fmt") + ".Sprint(" + who + "+1)"
-	case id == nil || c.has(peerList) && c.separator == "" && c.find(peerList, ofAny).parts == nil:
+	if !c.has(ownID) || c.has(peerList) && c.pairSeparator() == "" {
 		return "sim.Address(" + who + ")"
 	}
 	return c.nameOf(who, "")
 }
 
 // joinTarget returns the address at which the first node takes joins.
-func (c *raftCluster) joinTarget(o *option) string {
-	s := ofRaft
-	if c.serves(ofGRPC) && (!c.serves(ofHTTP) || !c.mentions(sendingHTTP)) {
-		s = ofGRPC
-	} else if c.serves(ofHTTP) {
-		s = ofHTTP
-	}
-	if o.isNumber || matches(".*port", o.name) {
-		return c.standard("fmt") + ".Sprint(" + c.portOf(s, "0") + ")"
+func (c *raftCluster) joinTarget() string {
+	if !c.serves(ofHTTP) {
+		return c.addressOf(ofRaft, "0")
 	}
 	addsScheme := false
 	eachNode(c.outline, func(text *ast.BasicLit) {
 		addsScheme = addsScheme || matches(`"https?(://(%.*)?)?"`, text.Value)
 	})
-	if address := c.addressOf(s, "0"); s != ofHTTP || !c.decide(whetherPeersAreURLs, !addsScheme) {
-		return address
+	if c.decide(whetherPeersAreURLs, !addsScheme) {
+		return `"http://` + c.addressOf(ofHTTP, "0")[1:]
 	}
-	return `"http://` + c.addressOf(s, "0")[1:]
+	return c.addressOf(ofHTTP, "0")
 }
 
-const sendingHTTP = `net/http\.(Get|Post.*|NewRequest.*)`
-
 // value returns an expression for a text, or "" to keep the option's default.
-func (c *raftCluster) value(o *option, who string) string {
+func (c *raftCluster) value(o *option) string {
 	switch o.meaning {
 	case ownID:
-		return c.idOf(who)
+		return c.idOf(self)
 	case ownAddress:
-		return c.addressOf(o.server, who)
+		return c.addressOf(o.server, self)
 	case ownPort:
 		if !c.sharesHost {
-			return strconv.Quote(c.portOf(o.server, who))
+			return strconv.Quote(c.portOf(o.server, self))
 		}
-		return c.standard("fmt") + ".Sprint(" + c.portOf(o.server, who) + ")"
+		return c.standard("fmt") + ".Sprint(" + c.portOf(o.server, self) + ")"
 	case ownHost:
 		if c.sharesHost {
 			return `"127.0.0.1"`
 		}
-		return "sim.TCPAddress(" + who + ").IP.String()"
+		return "sim.TCPAddress(h.Me).IP.String()"
 	case bootstraps:
-		return c.standard("fmt") + ".Sprint(" + who + " == 0)"
-	case joins:
-		return c.standard("fmt") + ".Sprint(" + who + " > 0)"
+		return c.standard("fmt") + ".Sprint(h.Me == 0)"
 	case joinAddress:
 		name := c.fresh("join")
 		c.addLine("%s := \"\" // The first node bootstraps the cluster.\nif h.Me > 0 {\n%[1]s = %s\n}",
-			name, c.joinTarget(o))
+			name, c.joinTarget())
 		return name
 	case peerList:
-		return c.standard("strings") + ".Join(" + c.peers(o) + `, ",")`
+		return c.standard("strings") + ".Join(" + c.peerTexts(o.name, !matches(".*other.*", o.name+o.usage)) + `, ",")`
 	case folder:
 		path := strconv.Quote(strings.ReplaceAll(o.words, "_", "-"))
 		c.noteOnce(fmt.Sprintf("_ = %s.MkdirAll(%s, 0o700)", c.standard("os"), path))
 		return path
 	}
 	return ""
-}
-
-// peers returns a list of texts.
-func (c *raftCluster) peers(o *option) string {
-	list := "h.PeerAddresses()"
-	if c.decide(whetherPeersHaveSelf, !matches(".*other.*", o.name+o.usage) && !c.addsSelf()) {
-		list = "h.Addresses()"
-	}
-	if c.separator == "" {
-		return list
-	}
-	all := c.fresh("cluster")
-	c.addLine("var %s []string\nfor _, $address := range %s {\n"+
-		"%[1]s = append(%[1]s, %[3]s+%[4]q+$address)\n}", all, list, c.idOf("sim.Number($address)"),
-		c.separator)
-	return all
-}
-
-// addsSelf reports whether the code makes a raft.Server both inside and outside a loop.
-func (c *raftCluster) addsSelf() bool {
-	count, inLoops := 0, 0
-	isServer := func(l *ast.CompositeLit) bool {
-		return c.Info.TypeOf(l).String() == patch.RaftPath+".Server"
-	}
-	eachNode(c.outline, func(l *ast.CompositeLit) { count += pointsIf(isServer(l), 1) })
-	eachNode(c.outline, func(loop *ast.RangeStmt) {
-		inLoops += pointsIf(query.Contains(loop, isServer), 1)
-	})
-	return inLoops > 0 && count > inLoops
 }

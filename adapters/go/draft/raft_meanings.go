@@ -16,12 +16,10 @@ const (
 	ownAddress
 	ownHost
 	ownPort
-	bootstraps  // This switch is on at the first node,
-	joins       // and this one at the others.
+	bootstraps  // This switch is on at the first node.
 	joinAddress // The other nodes ask here to be added.
 	peerList
 	folder
-	settingsFile
 )
 
 // A server is one of the ports of a node.
@@ -30,8 +28,7 @@ type server int
 const (
 	ofAny server = iota
 	ofRaft
-	ofHTTP
-	ofGRPC
+	ofHTTP // This port is for clients, and may also speak gRPC.
 )
 
 var (
@@ -53,14 +50,10 @@ func (o *option) guessMeaning() meaning {
 	switch {
 	case o.hasWord("metrics?|debug|pprof|prometheus|gateway|gw|grpcgw|tls|cert|level|timeout|" +
 		"interval|delay|attempts|max|retries|expect|redis|serf|gossip"):
-	case o.isBool && o.hasWord("join"):
-		return joins
 	case o.isBool && o.hasWord(first) || o.endsWith("bootstrap|is_(leader|master|first)") &&
 		!o.isNumber && !matches(".*addr.*", o.usage):
 		return bootstraps
-	case o.isBool:
-	case o.endsWith("(conf|config|cfg)(_?(file|path))?"):
-		return settingsFile
+	case o.isBool, o.endsWith("(conf|config|cfg)(_?(file|path))?"):
 	case o.hasWord("(join|seed|leader|master|bootstrap)(addr(ess)?|url)?") && !o.endsWith("id"):
 		return joinAddress
 	case o.endsWith("peers?|members|cluster|nodes|servers|voters|(peer|cluster)_?(addrs|list)|"+
@@ -89,9 +82,7 @@ func (o *option) guessMeaning() meaning {
 func (o *option) guessServer() server {
 	for k, text := range []string{o.words, o.usage} {
 		switch {
-		case matches(".*grpc.*", text):
-			return ofGRPC
-		case matches(`.*(http|api|\brest|web|client).*|h_?(addr|port)`, text):
+		case matches(`.*(http|grpc|api|\brest|web|client).*|h_?(addr|port)`, text):
 			return ofHTTP
 		case matches(".*(raft|cluster|peer|tcp|transport|advertise|internal).*|r_?(addr|port)", text):
 			return ofRaft
@@ -108,7 +99,6 @@ func assignMeanings(all []*option) {
 		if o.meaning = o.guessMeaning(); o.isOfServer() {
 			o.server = o.guessServer()
 		}
-		assignMeanings(o.parts)
 	}
 	has := func(s server, m meaning) bool {
 		return firstOf(all, func(o *option) bool { return o.server == s && o.meaning == m }) != nil

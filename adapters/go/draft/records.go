@@ -33,9 +33,7 @@ func (d *drafter) recordMethod(m *types.Func) string {
 	var zeros, values []string
 	for _, r := range out {
 		value := d.fillIn(r.Type(), "what "+m.Name()+" returns")
-		if r == read && written != nil {
-			value = pointerAs(r.Type(), written.Type(), names[written])
-		} else if r == read {
+		if r == read && written == nil {
 			value = pointerAs(r.Type(), query.Pointee(r.Type()), "$stored")
 		} else if isBytes(r.Type()) {
 			value = "[]byte($seen)"

@@ -15,17 +15,6 @@ func isFlag(t types.Type) bool {
 	return query.IsBasic(t, types.IsBoolean) || matches("u?int32", t.String())
 }
 
-// leaderConstant returns the value of an enumeration that means "leads", or nil.
-func (o *outline) leaderConstant(t types.Type) types.Object {
-	for _, x := range o.visible {
-		if _, ok := x.(*types.Const); ok && x.Type() == t && typeNameOf(t) != "" &&
-			matches(leaderNames, x.Name()) {
-			return x
-		}
-	}
-	return nil
-}
-
 // panicsOnSomeRole reports whether the type's String method omits one of its constants and may
 // panic.
 func (d *drafter) panicsOnSomeRole(t *types.Named) bool {
@@ -57,14 +46,6 @@ func (d *drafter) roleIn(m *member) string {
 			return d.memberText(m)
 		case d.isVisible(c) && types.AssignableTo(c.Type(), m.kind):
 			return fmt.Sprintf("sim.Role(%s == %s)", d.typedText(m), d.nameText(c))
-		case d.isVisible(c):
-			return fmt.Sprintf("sim.Role(%s == %s(%s))", d.typedText(m), d.typeText(m.kind),
-				d.nameText(c))
-		}
-	}
-	for _, value := range d.assigned[m.Object] {
-		if text, _ := d.textOf(value); matches(leaderNames, text) && !matches("leader", text) {
-			return fmt.Sprintf("sim.Role(%s == %q)", d.typedText(m), text)
 		}
 	}
 	if query.IsBasic(m.kind, types.IsString) &&
@@ -122,17 +103,12 @@ func (d *drafter) flags() (all []string) {
 // roleOfPart asks a part of the node, for a service that wraps its election.
 func (d *drafter) roleOfPart() string {
 	for _, f := range fieldsIn(d.node) {
-		m := d.getter(f.Type(), leadsNames, func(t types.Type) bool {
-			return query.IsBasic(t, types.IsBoolean) || t.String() == "[]string"
-		})
+		m := d.getter(f.Type(), leadsNames, ofKind(types.IsBoolean))
 		if m == nil || !d.isVisible(f) || d.mayWait(m) || d.leaseCalls[m.Object] != nil ||
 			d.typeNames[f.Type().String()] != "" {
 			continue
 		}
 		test := "$node." + f.Name() + "." + m.Name() + "()"
-		if query.Is[*types.Slice](m.kind) { // It lists the resources that the node holds.
-			test = "len(" + test + ") > 0"
-		}
 		if d.zero(f.Type()) == "nil" {
 			return "$node." + f.Name() + " != nil && " + test
 		}

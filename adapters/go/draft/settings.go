@@ -114,9 +114,6 @@ func (d *drafter) choose(s slot, who string) (value, comment string) {
 			return "", ""
 		}
 		return d.zero(t), "// the default of " + s.name
-	} else if d.leaseCalls[s.Var] != nil && d.shares && d.client == nil {
-		d.noteOnce(replacedStore)
-		return "func" + d.leaseFunction(s.Var, d.hostName(self), ""), ""
 	}
 	if kind := d.firstCase(s.Var); kind != "" && isPlain {
 		return kind, ofStart.guess("%s is %s in your service", s.name, kind)
@@ -139,15 +136,7 @@ func (d *drafter) argument(f *types.Func, index int, who string) (value, comment
 	if subject := optionName(f); len(all) == 1 && subject != f.Name() {
 		s.name = subject
 	}
-	isUnused := d.live[f] && d.bodies[f] != nil && d.isUnused(s.Var, reach{})
-	if !isUnused || !query.Is[*types.Pointer](s.Type()) || !d.isOurs(s.Type()) {
-		if value, comment = d.fill(s, who); value == "" && s.name != s.Name() {
-			value = d.value(s.Name(), s.Type(), who)
-		}
-	}
-	if value == "" && isUnused {
-		return d.zero(s.Type()), "// The election does not use " + nameOr(s.Var, "this") + "."
-	} else if value == "" {
+	if value, comment = d.fill(s, who); value == "" {
 		return d.unknown(s.Var, "the argument"), ""
 	} else if comment == "" {
 		comment = "// " + nameOr(s.Var, typeNameOf(s.Type()))

@@ -5,6 +5,7 @@ package draft
 import (
 	"go/types"
 
+	"scrutineer/lists"
 	"scrutineer/rewriter/query"
 )
 
@@ -37,7 +38,7 @@ func (d *drafter) construct(variable string, t *types.Named, f *types.Func, argu
 		name := "_"
 		if c, ok := r.Type().Underlying().(*types.Chan); ok && c.Dir() != types.SendOnly {
 			name = d.fresh("events")
-			loops = append(loops, d.draining(r.Name(), name, c.Elem()))
+			loops = append(loops, draining(name))
 		}
 		results = append(results, name)
 	}
@@ -87,7 +88,6 @@ func (d *drafter) makeNodeFromFields() {
 func (d *drafter) makeAndStartNode() {
 	var running []*types.Func
 	d.setEnvironment()
-	d.setGlobals()
 	f := d.nodeConstructor()
 	if f != nil {
 		d.findSavedState(neededParameters(f))
@@ -134,12 +134,13 @@ func (d *drafter) runPeer(constructor *types.Func, running []*types.Func) {
 	d.run(starters)
 }
 
-// isForStart reports whether a method that starts the node might have this parameter. For example,
+// isStarter reports whether a method that starts the node might have these parameters. For example,
 // Start(command) submits a client's write instead.
-func isForStart(p *types.Var) bool {
-	return isContext(p.Type()) || query.Is[*types.Chan](p.Type()) ||
-		matches(`net\.Listener|\*sync\.WaitGroup|time\.Duration`, p.Type().String()) ||
-		matches(addressNames+"|port|"+clusterNames, p.Name())
+func isStarter(m *types.Func) bool {
+	return firstOf(neededParameters(m), func(p *types.Var) bool {
+		return !isContext(p.Type()) && !query.Is[*types.Chan](p.Type()) &&
+			!matches(addressNames+"|port|"+clusterNames, p.Name())
+	}) == nil
 }
 
 // starters returns the methods that the adapter must call to start the node. It omits any method
@@ -148,7 +149,7 @@ func (d *drafter) starters(running ...*types.Func) (chosen []*types.Func) {
 	var all []*types.Func
 	for _, m := range append(d.methodsNamed(d.node, runNames),
 		d.methodsNamed(d.node, furtherRunNames)...) {
-		if firstOf(neededParameters(m), func(p *types.Var) bool { return !isForStart(p) }) == nil {
+		if isStarter(m) {
 			all = append(all, m)
 		}
 	}
@@ -168,22 +169,14 @@ func (d *drafter) starters(running ...*types.Func) (chosen []*types.Func) {
 }
 
 // furtherStarters returns the other methods that begin an election or watch the leader. The project
-// calls them where it makes the node, or they are loops that nothing else starts.
+// calls them where it makes the node.
 func (d *drafter) furtherStarters(constructor *types.Func, running []*types.Func,
 ) (all []*types.Func) {
 	names := electionNames + "|(start|run|monitor|watch|listen|receive).*|.*(heartbeat|ping|check).*"
 	for _, m := range d.methodsNamed(d.node, names) {
-		if len(valueResults(signatureOf(m))) > 0 ||
-			matches(lossNames+"|(wait|handle|on).*", m.Name()) ||
-			firstOf(neededParameters(m), func(p *types.Var) bool { return !isForStart(p) }) != nil ||
-			firstOf(running, func(f *types.Func) bool { return f == m }) != nil {
-			continue
-		}
-		isInner := firstOf(append(methodsIn(d.node), running...), func(other *types.Func) bool {
-			return other != m && d.reachOf(other)[m]
-		}) != nil
-		if constructor != nil && d.project.AreCalledTogether(constructor, m) ||
-			!isInner && !d.hasTerms() && !matches(runNames, m.Name()) && d.blocks(m) {
+		if constructor != nil && len(valueResults(signatureOf(m))) == 0 && isStarter(m) &&
+			!matches(lossNames+"|(wait|handle|on).*", m.Name()) && !lists.Has(running, m) &&
+			d.project.AreCalledTogether(constructor, m) {
 			all = append(all, m)
 		}
 	}

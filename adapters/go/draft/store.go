@@ -4,7 +4,6 @@ package draft
 
 import (
 	"fmt"
-	"go/ast"
 	"go/types"
 	"path"
 	"strconv"
@@ -66,7 +65,7 @@ func (o *outline) storeOf(code reach) (client *patch.Client, shares bool) {
 		hasLease = hasLease || o.bodies[x] != nil && (matches(acquireNames, x.Name()) ||
 			matches(electionNames, x.Name()) && (o.callsOtherStore(x) || o.callsPostgres(x)))
 		if t := o.leaseCalls[x]; t != nil {
-			shares = shares || takesLease(x)
+			shares = shares || takesLease(x.(*types.Func))
 			for y := range o.codeBehind(t) {
 				count(y)
 			}
@@ -157,9 +156,7 @@ func (d *drafter) connection(t types.Type) string {
 	if d.client == nil || isAny(t) {
 		return ""
 	}
-	if f := d.ownMaker(t); f != nil {
-		return d.callOfMaker(f)
-	} else if options := d.clientOptions(t); options != "" {
+	if options := d.clientOptions(t); options != "" {
 		return pointerAs(t, query.Pointee(t), options)
 	}
 	for _, one := range connections {
@@ -173,26 +170,6 @@ func (d *drafter) connection(t types.Type) string {
 		}
 	}
 	return ""
-}
-
-// ownMaker returns the function of a client's library by which the project itself gets this type.
-func (d *drafter) ownMaker(t types.Type) *types.Func {
-	named, _ := query.Pointee(t).(*types.Named)
-	if named == nil || d.clientOf(named.Obj()) != d.client {
-		return nil
-	}
-	library, pattern := named.Obj().Pkg(), "ParseURL"
-	if matches(otherStores, library.Path()) && d.client == d.ofOthers {
-		pattern = "new.*|dial|open|connect|(must)?parse.*"
-	}
-	for _, name := range library.Scope().Names() {
-		f, ok := library.Scope().Lookup(name).(*types.Func)
-		if ok && f.Exported() && matches(pattern, name) && signatureOf(f).Results().Len() > 0 &&
-			types.AssignableTo(signatureOf(f).Results().At(0).Type(), t) && d.project.IsCalled(f) {
-			return f
-		}
-	}
-	return nil
 }
 
 func (d *drafter) callOfMaker(f *types.Func) string {
@@ -213,8 +190,7 @@ func (d *drafter) clientOptions(t types.Type) string {
 		return ""
 	}
 	isPool := matches(`.*/redigo/redis\.Pool`, named.String())
-	if !isPool && !matches("("+goRedis+`)\.Options|`+etcd+`\.Config`, named.String()) &&
-		(d.client != d.ofOthers || !matches(".*(options?|config)", named.Obj().Name())) {
+	if !isPool && !matches("("+goRedis+`)\.Options|`+etcd+`\.Config`, named.String()) {
 		return ""
 	}
 	var all []setting
@@ -228,7 +204,7 @@ func (d *drafter) clientOptions(t types.Type) string {
 		if s.used != nil && s.used.Purpose == survey.Production && !matches(".*password", s.name) {
 			value = d.constantText(s)
 		}
-		if value == "" && matches("(init)?addr(ess)?|endpoints", s.name) && f.Exported() {
+		if value == "" && matches("addr|endpoints", s.name) && f.Exported() {
 			if value = strconv.Quote(d.storeAddress("")); f.Type().String() == "[]string" {
 				value = "[]string{" + value + "}"
 			}
@@ -279,14 +255,12 @@ func (d *drafter) storeText(name string) string {
 	case isIdentity(name):
 		d.knowsSelf = true
 		return d.hostName(self)
-	case d.postgresText(name) != "":
-		return d.postgresText(name)
+	case isPostgres(d.client) && postgresText(name) != "":
+		return postgresText(name)
 	case d.client != nil && matches(serverNames+"|addr(ess)?(e?s)?|ur[li]|hosts?|port", name):
 		return fmt.Sprintf("%q", d.storeAddress(name))
 	case matches(".*namespace|ns", name):
 		return `"default"`
-	case matches(".*locktype", name):
-		return `"leases"`
 	case d.client != nil && d.client.Name == "ZooKeeper" && matches(".*(path|znode|key|root)", name):
 		return `"/leader"`
 	case matches(sharedNames+"|name", name):
@@ -331,19 +305,4 @@ func (d *drafter) declareTTL() {
 		d.ttl, comment = "sim.FillIn["+kind+`]("how long the lease lasts")`, ""
 	}
 	d.declare("%s\nfunc $simTTL() %s { return %s }", comment, kind, d.ttl)
-}
-
-// setGlobals gives a value to each client and logger that main would have put into a global.
-func (d *drafter) setGlobals() {
-	eachNode(d.outline, func(s *ast.ValueSpec) {
-		v, ok := d.Info.Defs[s.Names[0]].(*types.Var)
-		if !ok || s.Values != nil || query.IsLocalVariable(v) || !d.code[v] || !d.isVisible(v) ||
-			d.isOurs(v.Type()) || d.zero(v.Type()) != "nil" || !matches(
-			".*(client|clientset|logger)|cmdable|interface|entry", typeNameOf(v.Type())) {
-			return
-		}
-		if value := d.value(v.Name(), v.Type(), self); value != "" {
-			d.addLine("%s = %s", d.nameText(v), value)
-		}
-	})
 }

@@ -3,7 +3,6 @@
 package draft
 
 import (
-	"go/ast"
 	"go/types"
 	"sort"
 	"strings"
@@ -127,19 +126,6 @@ func (o *outline) functionSubject(f *types.Func, structs []*subject) *subject {
 		firstOf(structs, func(one *subject) bool { return one.code[f] }) == nil {
 		s.score = 50 + pointsIf(f.Exported(), 15) + pointsIf(o.main() == nil, 30) -
 			pointsIf(matches(".*ordie|must.*", f.Name()), 1)
-		// The caller of a function has the real arguments, and decides what follows a lost lease.
-		if s.client != nil && o.divide(s, f).isStuck {
-			s.score -= 4
-		} else if s.code.calls(campaigning) && !query.Contains(o.bodies[f], func(c *ast.CallExpr) bool {
-			return isFunctionOf(campaigning, o.objectOf(c.Fun))
-		}) {
-			s.score += 3
-		}
-		// Users cannot make a private struct, so this function is their way in.
-		if inner != nil && f.Exported() && !inner.object.Exported() &&
-			firstOf(o.constructors(s.node), (*types.Func).Exported) == nil {
-			s.score += inner.score
-		}
 	}
 	if f == o.main() && inner != nil {
 		s.score = inner.score - 1 // The struct's variants include one that runs main.
@@ -228,10 +214,6 @@ func (o *outline) subjectNamed(name string, likely []*subject) *subject {
 		}
 		if isFunction && signatureOf(f).TypeParams() == nil {
 			return o.functionSubject(f, likely)
-		} else if types.IsInterface(x.Type()) {
-			return firstOf(likely, func(s *subject) bool {
-				return types.AssignableTo(types.NewPointer(s.node), x.Type())
-			})
 		}
 	}
 	return nil

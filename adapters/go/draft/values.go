@@ -139,8 +139,6 @@ func (d *drafter) foreignValue(name string, t types.Type) string {
 	if d.isOfOtherStore(object) && d.callsStore && query.Is[*types.Pointer](t) &&
 		matches("db|client|conn|pool|collection|database|session", object.Name()) {
 		return "new(" + d.nameText(object) + ")" // The draft has replaced the functions that use it.
-	} else if d.shares && d.client == nil && d.isLeaseStore(t) {
-		return d.leaseStore(t, d.hostName(self))
 	} else if types.IsInterface(t) && matches("clock|writer", object.Name()) {
 		return d.readyMade(t)
 	} else if library == nil || !loggers.Has(library.Path(), false) {
@@ -210,7 +208,7 @@ func (d *drafter) listsSelf(name string) (has bool) {
 			})
 		}
 	})
-	return d.decide(whetherPeersHaveSelf, has || !matches(".*(peer|other|neighbo|client).*", name))
+	return has || !matches(".*(peer|other|neighbo|client).*", name)
 }
 
 // cluster drafts a slice or a map with one element per node.
@@ -231,7 +229,7 @@ func (d *drafter) cluster(name string, t types.Type, who string) string {
 		return ""
 	}
 	d.inbox.knowsPeers = true
-	hasSelf := d.listsSelf(name)
+	hasSelf := d.decide(whetherPeersHaveSelf, d.listsSelf(name))
 	part, loop, mark := "id", "_, $i := range h.Peers", ofPeers.guess("%s lacks this node", name)
 	if hasSelf {
 		loop, mark = "$i := 0; $i < h.N; $i++", ofPeers.guess("%s has this node too", name)
@@ -285,7 +283,7 @@ func (d *drafter) record(name string, t types.Type, who string) string {
 	}
 	isSettings := who != self || matches(settingsNames, typeNameOf(t))
 	isClosed := firstOf(fieldsIn(t), (*types.Var).Exported) == nil
-	if d.isLeaseStore(t) && d.client == nil || d.isListener(name, t) && !isClosed {
+	if d.isListener(name, t) && !isClosed {
 		isSettings = true
 	} else if !isSettings || d.constructors(named) != nil && (who != self || isClosed) {
 		if made := d.constructed(name, named, who); made != "" {
@@ -322,6 +320,6 @@ func (d *drafter) channel(name string, t *types.Chan) string {
 	// Without a buffer, the node might drop the events that it cannot send at once.
 	events := d.fresh("events")
 	d.addLine("%s := %s, 16)", events, plain)
-	d.spawn(d.draining(name, events, t.Elem()), "// The owner reads "+name+".")
+	d.spawn(draining(events), "// The owner reads "+name+".")
 	return events
 }

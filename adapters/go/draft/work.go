@@ -1,11 +1,9 @@
 // This file separates an election from the rest of its service. That other work calls databases,
-// processes and servers which no run can reach, so the draft replaces it, and passes nil for the
-// parts that only it needs.
+// processes and servers which no run can reach, so the draft replaces it.
 
 package draft
 
 import (
-	"go/ast"
 	"go/types"
 	"strings"
 
@@ -143,45 +141,4 @@ func (d *drafter) replaceWork() {
 		})
 	}
 	d.lines = append(d.lines, start...)
-}
-
-// isUnused reports whether the live code only hands a parameter on: to replaced work, or to a field
-// of the node that it never reads.
-func (d *drafter) isUnused(v types.Object, seen reach) bool {
-	if seen[v] {
-		return true
-	}
-	seen[v] = true
-	uses := 0
-	assigns := func(target, value ast.Expr) {
-		field := firstOf(fieldsIn(d.node), func(f *types.Var) bool { return f == d.objectOf(target) })
-		uses -= pointsIf(d.objectOf(target) == v, 1) + pointsIf(d.objectOf(value) == v &&
-			field != nil && !field.Embedded() && d.isUnused(field, seen), 1)
-	}
-	for f := range d.live {
-		if d.bodies[f] == nil || d.replaced[f] {
-			continue
-		}
-		eachBelow(d.bodies[f], func(n ast.Node) {
-			switch n := n.(type) {
-			case *ast.Ident:
-				uses += pointsIf(d.Info.Uses[n] == v, 1)
-			case *ast.KeyValueExpr:
-				assigns(n.Key, n.Value)
-			case *ast.AssignStmt:
-				assigns(n.Lhs[0], n.Rhs[0])
-			case *ast.CallExpr:
-				callee, given := d.objectOf(n.Fun), n.Args
-				if method, ok := n.Fun.(*ast.SelectorExpr); ok && d.replaced[callee] &&
-					query.Is[*types.Pointer](v.Type()) && query.ReceiverOf(callee) != nil &&
-					types.Identical(query.ReceiverOf(callee), v.Type()) {
-					given = append([]ast.Expr{method.X}, given...)
-				}
-				for _, one := range given {
-					uses -= pointsIf(d.replaced[callee] && d.objectOf(one) == v, 1)
-				}
-			}
-		})
-	}
-	return uses == 0
 }

@@ -26,7 +26,7 @@ func New(id int, peers []int, network Network, options Options) *Process {
 
 func (p *Process) HandlePing(ping Ping) Ping { return ping }
 
-func (p *Process) MonitorLeader() {
+func (p *Process) Run() {
 	for range time.Tick(p.options.Interval) {
 		if p.coordinator == p.id { // the bug: it never yields
 			continue

@@ -26,11 +26,9 @@ type Elector struct {
 	isLeader bool
 }
 
-func NewElector(id string, locker Locker, backups *Backups) *Elector {
-	return &Elector{id: id, locker: locker, backups: backups}
+func NewElector(id string, locker Locker) *Elector {
+	return &Elector{id: id, locker: locker, backups: &Backups{}}
 }
-
-func background(f func()) { go f() }
 
 func (e *Elector) Start(ctx context.Context) {
 	go e.backups.Run(ctx)
@@ -38,12 +36,12 @@ func (e *Elector) Start(ctx context.Context) {
 }
 
 func (e *Elector) Run(ctx context.Context) {
-	background(func() {
+	go func() {
 		for ; ctx.Err() == nil; time.Sleep(time.Second) {
 			ok, _ := e.locker.TryAcquire(ctx, "lock", e.id, 3*time.Second)
 			e.announce(ok)
 		}
-	})
+	}()
 }
 
 func (e *Elector) announce(leads bool) {

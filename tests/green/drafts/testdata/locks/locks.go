@@ -10,11 +10,9 @@ import (
 
 const DefaultTTL = 4 * time.Second
 
-var ErrTaken = errors.New("taken")
-
-type Commands struct {
-	SetNX  func(ctx context.Context, key, value string, ttl time.Duration) (bool, error)
-	Expire func(ctx context.Context, key string, ttl time.Duration) (bool, error)
+type Commands interface {
+	SetNX(ctx context.Context, key, owner string, ttl time.Duration) (bool, error)
+	Refresh(ctx context.Context, key, owner string, ttl time.Duration) (bool, error)
 }
 
 // A Mutex leaves the loop to its caller.
@@ -30,7 +28,7 @@ func (m *Mutex) TryLock(ctx context.Context) (bool, error) {
 }
 
 func (m *Mutex) Extend(ctx context.Context) (bool, error) {
-	return m.commands.Expire(ctx, "lock", DefaultTTL)
+	return m.commands.Refresh(ctx, "lock", m.owner, DefaultTTL)
 }
 
 type Backend interface {
@@ -84,14 +82,15 @@ func RunElection(ctx context.Context, c Config) {
 	}
 }
 
-// A Row talks to MySQL, and reports through a channel.
+// A Row talks to MySQL, and waits until its owner has heard of each attempt.
 type Row struct {
 	db      *sql.DB
 	ttl     time.Duration
 	changes chan bool
+	leads   bool
 }
 
-func NewRow(db *sql.DB) *Row { return &Row{db, DefaultTTL, make(chan bool)} }
+func NewRow(db *sql.DB) *Row { return &Row{db, DefaultTTL, make(chan bool), false} }
 
 func (r *Row) Changes() <-chan bool { return r.changes }
 
@@ -103,65 +102,13 @@ func (r *Row) tryAcquire(ctx context.Context) (has bool) {
 func (r *Row) Start(ctx context.Context) {
 	go func() {
 		for range time.Tick(time.Second) {
-			r.changes <- r.tryAcquire(ctx)
+			r.leads = r.tryAcquire(ctx)
+			r.changes <- true
 		}
 	}()
 }
 
-type Record struct{ Holder string }
-
 var ErrNotFound = errors.New("not found")
-
-type Records interface {
-	Get(context.Context) (*Record, error)
-	Create(context.Context, Record) error
-}
-
-// A Founder leads if it has made the record.
-type Founder struct {
-	records Records
-	id      string
-	won     chan struct{}
-}
-
-func NewFounder(records Records, id string) (f *Founder, elected, deposed <-chan struct{}) {
-	f = &Founder{records, id, make(chan struct{})}
-	return f, f.won, nil
-}
-
-func (f *Founder) Run(ctx context.Context) {
-	for range time.Tick(time.Second) {
-		if r, err := f.records.Get(ctx); err == ErrNotFound {
-			f.records.Create(ctx, Record{f.id})
-		} else if err == nil && r.Holder == f.id {
-			f.won <- struct{}{}
-		}
-	}
-}
-
-type Grant interface {
-	Refresh(context.Context) error
-	Release(context.Context) error
-}
-
-type Grantor interface {
-	Obtain(ctx context.Context, key string, ttl time.Duration) (Grant, error)
-}
-
-// A Tenant renews its lease through the value that the store returns.
-type Tenant struct {
-	Grantor Grantor
-	leads   bool
-}
-
-func (t *Tenant) Run(ctx context.Context) {
-	for range time.Tick(time.Second) {
-		grant, err := t.Grantor.Obtain(ctx, "lock", DefaultTTL)
-		for t.leads = err == nil; t.leads; t.leads = grant.Refresh(ctx) == nil {
-			time.Sleep(time.Second)
-		}
-	}
-}
 
 type LeaseEntry struct{ LeaderID string }
 
