@@ -189,6 +189,15 @@ class Drafts(unittest.TestCase):
                     self.assertIn(part, text)
                 self.assertNotIn("FillIn", text)
 
+    def test_the_role_ends_when_the_lock_says_that_it_is_lost(self):
+        self.project("locks")
+        self.draft("--from", "Client")
+        check = ["check", "--go", self.folder, "--servers", 2, "--threads", 1,
+                 *sets(max_delay=0, max_failures=1)]
+        expect(run(*check), 0, "HOLDS")
+        self.change("locks.go", "g.isReleased = true", "")
+        expect(run(*check), 1, "VIOLATED: single_leader")
+
     def test_an_election_without_terms_is_simulated(self):
         self.project("bully")
         self.assertNotIn('"term"', self.elects())

@@ -44,6 +44,7 @@ type drafter struct {
 	operations string          // The sim.Node has this member.
 	isCaught   bool            // The variable $node is nil until the user's code has made the node.
 	lease      types.Type      // The variable $lease has this type.
+	stillHolds string          // This test is false once the lock knows that it is lost.
 	lengths    []time.Duration // The draft passes these times.
 
 	called, wrapped reach // The draft calls the former functions, and replaces the latter.
@@ -174,7 +175,7 @@ func (d *drafter) withFinalNames(text string) string {
 // package's other files.
 func (d *drafter) isImportedAs(name string) bool {
 	scope := d.Root.Types.Scope()
-	for i := 0; i < scope.NumChildren() && matches("store|leads|work|seen", name); i++ {
+	for i := 0; i < scope.NumChildren() && matches("store|leads|work|seen|grant", name); i++ {
 		if scope.Child(i).Lookup(name) != nil {
 			return true
 		}

@@ -113,7 +113,8 @@ func (d *drafter) heardRole() string {
 	if !d.hasGain || !d.hasLoss {
 		return ""
 	}
-	return "$leads" + strings.Repeat(" && $work.Err() == nil", pointsIf(d.hasContext, 1))
+	role := "$leads" + strings.Repeat(" && $work.Err() == nil", pointsIf(d.hasContext, 1))
+	return strings.TrimSuffix(role+" && "+d.stillHolds, " && ")
 }
 
 // declareNews uses globals, which each start of a node gets afresh, so that methods can set them.

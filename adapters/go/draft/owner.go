@@ -204,8 +204,9 @@ func (d *drafter) takeAndKeep(take *types.Func) {
 	} else {
 		d.hasGain, d.hasLoss = true, true
 	}
+	first := statements(d.watchLoss(holder), set("true"))
 	if keep := d.keeping(take, receiver, holder, isAlive, pause); keep != "" {
-		body = "if " + head + " {\n" + statements(set("true"), keep, set("false"), release) + "\n}"
+		body = "if " + head + " {\n" + statements(first, keep, set("false"), release) + "\n}"
 		release = ""
 	} else if set("") == "" {
 		body = d.call("$node", take)
@@ -222,25 +223,54 @@ func (d *drafter) takeAndKeep(take *types.Func) {
 		ofStart.guess("your service uses %s like this; its own loop is not checked", take.Name()))
 }
 
+// watchLoss looks for a getter by which the lock says that it is lost. The view calls it too, since
+// a service would ask before each piece of work. The result lets the view see the latest lease.
+func (d *drafter) watchLoss(holder types.Type) (statement string) {
+	const lost = "(is|has|was)?(released|lost|expired|revoked|closed|done)"
+	variable := "$node"
+	if d.lease != nil {
+		variable, holder = "$grant", d.lease
+	}
+	m := d.getter(holder, lost+"|(is|still)(valid|alive|held|locked)", ofKind(types.IsBoolean))
+	if m == nil || d.mayWait(m) {
+		return ""
+	}
+	if d.stillHolds = variable + "." + m.Name() + "()"; matches("(get)?"+lost, m.Name()) {
+		d.stillHolds = "!" + d.stillHolds
+	}
+	if d.lease == nil {
+		return ""
+	}
+	d.declare("// $grant is the node's latest lease.\nvar $grant %s", d.typeText(d.lease))
+	return "$grant = $lease"
+}
+
+// lossChannel returns the channel that closes when the lock is lost, or "".
+func (d *drafter) lossChannel(holder types.Type) string {
+	variable := "$node"
+	if d.lease != nil {
+		variable, holder = "$lease", d.lease
+	}
+	if query.Is[*types.Chan](holder) {
+		return variable
+	} else if m := d.getter(holder, "done|.*(lost|loss|expired).*", query.Is[*types.Chan]); m != nil {
+		return variable + "." + m.Name() + "()"
+	} else if isContext(holder) {
+		return variable + ".Done()"
+	}
+	return ""
+}
+
 // keeping returns the statements that last while the node holds the lease. It returns "" if the
 // node keeps the lease by taking it again.
 func (d *drafter) keeping(take *types.Func, receiver string, holder types.Type,
 	isAlive, pause string) string {
-	isChannel, lost := query.Is[*types.Chan], ""
-	if d.lease != nil && isContext(d.lease) {
-		lost = "$lease.Done()"
-	} else if isChannel(d.lease) {
-		lost = "$lease"
-	} else if m := d.getter(holder, "done|.*(lost|loss|expired).*", isChannel); m != nil {
-		lost = receiver + "." + m.Name() + "()"
-	}
+	lost := d.lossChannel(holder)
 	renew := best(d.methodsNamed(holder, renewNames), func(m *types.Func) int {
 		return pointsIf(!d.reachOf(take)[m] && (d.asksStore(m) || query.IsOfInterface(m)),
-			1+pointsIf(d.blocks(m), 1)+pointsIf(m.Exported(), 2))
+			1+pointsIf(m.Exported(), 1))
 	})
 	switch {
-	case renew != nil && d.blocks(renew):
-		return d.call(receiver, renew)
 	case renew != nil:
 		head, _ := d.attempt(receiver, renew, false)
 		at := strings.LastIndex(head, "; ") + 2
@@ -250,6 +280,8 @@ func (d *drafter) keeping(take *types.Func, receiver string, holder types.Type,
 		return "select {\ncase <-" + lost + ":\ncase <-" + d.lifetime() + ".Done():\n}"
 	case !d.loops(d.reachOf(take)) && d.lease == nil:
 		return ""
+	case d.stillHolds != "":
+		return "for " + d.stillHolds + " && " + isAlive + " {\n" + pause + "\n}"
 	case d.flags() != nil && !strings.HasPrefix(d.flags()[0], "sim."):
 		return "for " + d.flags()[0] + " && " + isAlive + " {\n" + pause + "\n}"
 	}

@@ -131,3 +131,27 @@ func (w *Writer) Run(ctx context.Context) {
 		}
 	}
 }
+
+// A Client hands out grants that renew themselves.
+type Client struct {
+	Commands Commands
+	Owner    string
+}
+
+type Grant struct{ isReleased bool }
+
+func (g *Grant) IsReleased() bool { return g.isReleased }
+
+func (c *Client) Acquire(ctx context.Context) (*Grant, error) {
+	if ok, err := c.Commands.SetNX(ctx, "lock", c.Owner, 2*time.Second); !ok {
+		return nil, err
+	}
+	g := &Grant{}
+	go func() {
+		for ok := true; ok; ok, _ = c.Commands.Refresh(ctx, "lock", c.Owner, 2*time.Second) {
+			time.Sleep(time.Second)
+		}
+		g.isReleased = true
+	}()
+	return g, nil
+}
