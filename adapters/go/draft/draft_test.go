@@ -1,6 +1,10 @@
 package draft
 
 import (
+	"go/ast"
+	"go/parser"
+	"go/token"
+	"go/types"
 	"os"
 	"path/filepath"
 	"strings"
@@ -12,14 +16,32 @@ import (
 	"scrutineer/rewriter/workspace"
 )
 
-// draftFor returns the draft for a package of one file without imports.
+// libraries has the parts of other modules that the tests import.
+var libraries = map[string]string{
+	"github.com/redis/go-redis/v9": `package redis
+		type Client struct{}; func (*Client) Get() {}; func (*Client) Set() {}; func (*Client) Del() {}`,
+	"github.com/go-zookeeper/zk": "package zk; type Conn struct{}; func (*Conn) Create() {}",
+}
+
+type importer struct{}
+
+func (importer) Import(path string) (*types.Package, error) {
+	files := token.NewFileSet()
+	file := try.Must(parser.ParseFile(files, path, libraries[path], 0))
+	return new(types.Config).Check(path, files, []*ast.File{file}, nil)
+}
+
+// draftFor returns the draft for a package of one file.
 func draftFor(t *testing.T, code string) string {
-	folder := t.TempDir()
-	try.Check(os.WriteFile(filepath.Join(folder, "node.go"), []byte("package p\n"+code), 0o666))
+	folder, name := t.TempDir(), "p"
+	if strings.Contains(code, "func main()") {
+		name = "main"
+	}
+	try.Check(os.WriteFile(filepath.Join(folder, "node.go"), []byte("package "+name+"\n"+code), 0o666))
 	p := load.NewProject(&workspace.Workspace{UserDir: folder})
 	p.ReadPackages([]*load.ListedPackage{
-		{Dir: folder, ImportPath: "p", Name: "p", GoFiles: []string{"node.go"}}})
-	p.TypeCheckWith(nil)
+		{Dir: folder, ImportPath: "p", Name: name, GoFiles: []string{"node.go"}}})
+	p.TypeCheckWith(importer{})
 	o := newOutline(p, survey.Read(folder), "")
 	return o.newDrafter(o.subjects()[0], noDoubt, nil).text()
 }
@@ -100,4 +122,22 @@ func TestTheRoleCountsTheCallbacksAndWhatAServiceCanAsk(t *testing.T) {
 		strings.ReplaceAll(elector, "FLAG", "held") + getter: `"role": node.IsLeader() || leads}`,
 		strings.ReplaceAll(elector, "FLAG", "IsLeader"):      `"role": node.IsLeader || leads}`,
 	})
+}
+
+func TestTheStoreIsThatOfTheBackEndWhichElects(t *testing.T) {
+	got := draftFor(t, `import ("github.com/go-zookeeper/zk"; "github.com/redis/go-redis/v9")
+		type Engine interface{ Leader() string }
+		type Local struct{}; func NewLocal() *Local { return nil }
+		func (*Local) Leader() string { return "" }
+		type Zookeeper struct{ conn *zk.Conn }; func NewZookeeper() *Zookeeper { return nil }
+		func (z *Zookeeper) Leader() string { z.conn.Create(); return "" }
+
+		type Controller struct{ engine Engine; data *redis.Client; isLeader bool }
+		func New(engine Engine) *Controller { return &Controller{engine: engine} }
+		func (c *Controller) Run() { for {
+			if c.isLeader = c.engine.Leader() == "me"; c.isLeader { c.data.Get(); c.data.Set(); c.data.Del() }
+		} }`)
+	if !strings.Contains(got, "sim.UseZooKeeper(") || !strings.Contains(got, "NewZookeeper()") {
+		t.Errorf("the draft does not elect in ZooKeeper:\n%s", got)
+	}
 }

@@ -92,6 +92,7 @@ func (d *drafter) implementation(name string, t types.Type) string {
 	}
 	// A copy of a lock or a lease at each node would let them all lead.
 	isShared = isShared || d.shares && matches(storeNames, both) ||
+		d.client != nil && hasMethod(t, backEndNames) ||
 		d.methodsNamed(t, ".*(acquire|ifabsent|compareand|setnx|trylock|lease).*") != nil
 	if ready := d.readyMade(t); ready != "" && !isShared && !matches(storeNames, both) {
 		return ready

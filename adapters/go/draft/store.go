@@ -59,8 +59,14 @@ func (o *outline) storeOf(code reach) (client *patch.Client, shares bool) {
 			points[c] += 1 + pointsIf(x.Pkg().Name() == path.Base(c.ElectionPackage), 100)
 		}
 	}
-	for x := range code {
+	counted := o.backEnds(code)
+	if len(counted) == 0 {
+		counted = code
+	}
+	for x := range counted {
 		count(x)
+	}
+	for x := range code {
 		hasOther = hasOther || o.isOfOtherStore(x)
 		hasLease = hasLease || o.bodies[x] != nil && (matches(acquireNames, x.Name()) ||
 			matches(electionNames, x.Name()) && (o.callsOtherStore(x) || o.callsPostgres(x)))
@@ -73,13 +79,36 @@ func (o *outline) storeOf(code reach) (client *patch.Client, shares bool) {
 	}
 	// Most services keep their data in PostgreSQL, wherever they elect.
 	c := firstOf(patch.Clients, isPostgres)
-	if points[c] > 0 && leaseStatementsIn(o.textsIn(code)) != nil {
+	if points[c] > 0 && leaseStatementsIn(o.textsIn(counted)) != nil {
 		points[c] += 50
 	} else if len(points) > 1 || hasOther || !hasLease && !shares {
 		points[c] = 0
 	}
 	client = best(patch.Clients, func(c *patch.Client) int { return points[c] })
 	return client, client != nil || shares || hasOther && hasLease
+}
+
+// An interface with such a method hides the election itself.
+const backEndNames = leadsNames + "|(get)?(" + holderNames + ")"
+
+// backEnds returns the implementations of each interface that this code asks who leads, if they
+// have a client. Any other client in the code then only keeps data.
+func (o *outline) backEnds(code reach) reach {
+	all, hasClient := reach{}, false
+	for x := range code {
+		f, ok := x.(*types.Func)
+		if !ok || !query.IsOfInterface(f) || !matches(backEndNames, f.Name()) {
+			continue
+		} else if t, ok := query.ReceiverOf(f).(*types.Named); ok {
+			for y := range o.codeBehind(t) {
+				all[y], hasClient = true, hasClient || o.clientOf(y) != nil
+			}
+		}
+	}
+	if !hasClient {
+		return nil
+	}
+	return all
 }
 
 // codeBehind returns the project's own implementations of a store.
