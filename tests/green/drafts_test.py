@@ -198,6 +198,15 @@ class Drafts(unittest.TestCase):
         self.change("locks.go", "g.isReleased = true", "")
         expect(run(*check), 1, "VIOLATED: single_leader")
 
+    def test_a_draft_does_not_restart_an_election_that_the_service_lets_end(self):
+        self.project("providers")
+        self.elects("--from", "Provider")
+        simulate = ["simulate", "--go", self.folder / "lease", "--property", "recovers",
+                    "--servers", 2, "--seed", 1, "--walks", 100, "--threads", 1]
+        expect(run(*simulate), 1, "VIOLATED: no recovery")
+        self.change("lease/lease.go", "if hasLed &&", "if false && hasLed &&")
+        expect(run(*simulate), 0, "no violation")
+
     def test_an_election_without_terms_is_simulated(self):
         self.project("bully")
         self.assertNotIn('"term"', self.elects())

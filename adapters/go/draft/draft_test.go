@@ -32,7 +32,9 @@ func (importer) Import(path string) (*types.Package, error) {
 }
 
 // draftFor returns the draft for a package of one file.
-func draftFor(t *testing.T, code string) string {
+func draftFor(t *testing.T, code string) string { return variantFor(t, code, noDoubt) }
+
+func variantFor(t *testing.T, code string, reversed doubt) string {
 	folder, name := t.TempDir(), "p"
 	if strings.Contains(code, "func main()") {
 		name = "main"
@@ -43,7 +45,7 @@ func draftFor(t *testing.T, code string) string {
 		{Dir: folder, ImportPath: "p", Name: name, GoFiles: []string{"node.go"}}})
 	p.TypeCheckWith(importer{})
 	o := newOutline(p, survey.Read(folder), "")
-	return o.newDrafter(o.subjects()[0], noDoubt, nil).text()
+	return o.newDrafter(o.subjects()[0], reversed, nil).text()
 }
 
 func expectParts(t *testing.T, parts map[string]string) {
@@ -139,5 +141,27 @@ func TestTheStoreIsThatOfTheBackEndWhichElects(t *testing.T) {
 		} }`)
 	if !strings.Contains(got, "sim.UseZooKeeper(") || !strings.Contains(got, "NewZookeeper()") {
 		t.Errorf("the draft does not elect in ZooKeeper:\n%s", got)
+	}
+}
+
+func TestOnlyAnAttemptThatTheServiceRepeatsGetsALoop(t *testing.T) {
+	const elector = `type Store interface{ TryAcquire(key, holder string) (bool, error) }
+		type Elector struct{ Store Store; ID string; leads bool }
+		func (e *Elector) try() (err error) { e.leads, err = e.Store.TryAcquire("k", e.ID); return }
+		`
+	const lock = elector + "func (e *Elector) Lock() error { return e.try() }\n"
+	for code, hasLoop := range map[string]bool{
+		elector + "func (e *Elector) Run() { e.try() }":                                 false,
+		elector + "func (e *Elector) Run() error { for e.try() == nil {}; return nil }": false,
+
+		lock: true,
+		lock + "func main() { new(Elector).Lock() }":                                 false,
+		lock + "func once() { new(Elector).Lock() }; func main() { for { once() } }": true,
+	} {
+		for _, reversed := range []doubt{noDoubt, whetherOwnerRetries} {
+			if got := variantFor(t, code, reversed); strings.Contains(got, "for ; ") != hasLoop {
+				t.Errorf("the draft for %s should have a loop: %t\n%s", code, hasLoop, got)
+			}
+		}
 	}
 }

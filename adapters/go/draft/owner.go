@@ -5,6 +5,7 @@ package draft
 
 import (
 	"fmt"
+	"go/ast"
 	"go/types"
 	"strings"
 
@@ -84,7 +85,7 @@ func (d *drafter) starting(f *types.Func) string {
 			name = d.fresh("events")
 			after = append(after, "go func() {\n"+draining(name)+"\n}()")
 		} else if isError(r.Type()) && (d.shares || matches("start.*", f.Name())) &&
-			!(d.blocks(f) && d.project.IsLeftAlone(f)) {
+			(!d.blocks(f) || d.endsProcess(f)) {
 			name, after = "$err", append([]string{panicOnError}, after...)
 		}
 		names = append(names, name)
@@ -114,14 +115,40 @@ func (d *drafter) run(starters []*types.Func) {
 		case k > 0:
 		case d.blocks(f) && !hearsSignal && d.ending(true) != "":
 			d.spawn(d.ending(true), "")
-		case d.blocks(f) && d.shares && !d.project.IsLeftAlone(f) &&
-			d.decide(whetherStartLasts, true):
+		case d.blocks(f) && d.shares && d.endsProcess(f) && d.decide(whetherStartLasts, true):
 			body = statements(body, d.exit()+" "+ofStart.guess("the process ends with %s", f.Name()))
 		default:
 			body = statements(body, d.ending(!d.blocks(f)))
 		}
+		if k == 0 && d.blocks(f) && d.shares && !d.endsProcess(f) {
+			d.note(ofStart.guess("your process goes on if %s returns; else add os.Exit", f.Name()))
+		}
 		d.spawn(body, comment)
 	}
+}
+
+// endsProcess reports whether the process ends when the function returns, as it would in most
+// programs that use a library. For a service, the draft must have seen such a call. An exit leads
+// to a restart, which would hide that the service never stands again.
+func (d *drafter) endsProcess(f *types.Func) bool {
+	return !d.project.IsLeftAlone(f) && (!d.project.HasProgram() || d.isCalledByService(f))
+}
+
+// isCalledByService goes by the types where it can, since many methods share a name such as Run.
+func (d *drafter) isCalledByService(f *types.Func) (is bool) {
+	eachNode(d.outline, func(name *ast.Ident) { is = is || d.Info.Uses[name] == f })
+	return is || d.project.IsCalledByImporter(f)
+}
+
+// isAttempt reports whether a function only tries to get the lease, and leaves the loop to its
+// caller. One that runs the election gets no loop, even if it returns.
+func (d *drafter) isAttempt(f *types.Func) bool {
+	if matches(runNames, f.Name()) || d.leaderTest() != "" {
+		return false
+	}
+	return !d.loops(d.reachOf(f)) || matches(acquireNames+"|a?wait.*", f.Name()) &&
+		signatureOf(f).Results().Len() > 0 && d.asksStore(f) &&
+		d.decide(whetherOwnerRetries, !d.hasContext)
 }
 
 // runClient starts a client of a store. The constructor has run this code already.
@@ -152,13 +179,14 @@ func (d *drafter) runClient(running reach) {
 	switch {
 	case first == nil:
 		d.addLine("go sim.FillIn[func()](%q)()", "the function that runs your election")
-	case !d.loops(d.reachOf(first)), signatureOf(first).Results().Len() > 0 && d.asksStore(first) &&
-		d.decide(whetherOwnerRetries, !d.hasContext &&
-			matches(acquireNames+"|a?wait.*", first.Name())):
-		d.takeAndKeep(first)
-	default:
+	case !d.isAttempt(first):
 		d.run([]*types.Func{first})
 		d.offerOperations()
+	case d.project.HasProgram() && d.isCalledByService(first) && !d.project.IsRepeated(first):
+		d.addLine("go sim.FillIn[func()](%q)()",
+			"what your service does around "+first.Name()+", which no loop seems to repeat")
+	default:
+		d.takeAndKeep(first)
 	}
 }
 

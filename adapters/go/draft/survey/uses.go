@@ -111,7 +111,7 @@ func (p *Project) callsOf(pkg, name string, isMethod bool) (all []call) {
 		f := p.fileOf(c)
 		sees := f.Name.Name == pkg
 		for _, spec := range f.Imports {
-			sees = sees || strings.HasSuffix(spec.Path.Value, pkg+`"`)
+			sees = sees || strings.HasSuffix(spec.Path.Value, pkg+`"`) && spec.Name.String() != "_"
 		}
 		if isMethod && sees || !isMethod && f.means(types.ExprString(c.Fun), pkg, name) {
 			all = append(all, c)
@@ -130,6 +130,42 @@ func (p *Project) IsCalled(f types.Object) bool {
 		if p.fileOf(c).purpose == Production {
 			return true
 		}
+	}
+	return false
+}
+
+// IsCalledByImporter reports whether production code in another package calls the function.
+func (p *Project) IsCalledByImporter(f types.Object) bool {
+	for _, c := range p.callsTo(f) {
+		if file := p.fileOf(c); file.purpose == Production && file.Name.Name != f.Pkg().Name() {
+			return true
+		}
+	}
+	return false
+}
+
+// IsRepeated reports whether a loop in production code leads to a function of this one's name.
+func (p *Project) IsRepeated(f types.Object) bool {
+	isSeen := map[string]bool{}
+	for queue := []string{f.Name()}; len(queue) > 0; queue = queue[1:] {
+		for _, c := range p.calls[queue[0]] {
+			caller, isFunction := c.in.(*ast.FuncDecl)
+			if !isFunction || p.fileOf(c).purpose != Production {
+				continue
+			} else if query.Contains(caller, c.isInLoop) {
+				return true
+			} else if name := caller.Name.Name; !isSeen[name] {
+				isSeen[name], queue = true, append(queue, name)
+			}
+		}
+	}
+	return false
+}
+
+func (c call) isInLoop(n ast.Node) bool {
+	switch n.(type) {
+	case *ast.ForStmt, *ast.RangeStmt:
+		return n.Pos() < c.Pos() && c.End() <= n.End()
 	}
 	return false
 }
