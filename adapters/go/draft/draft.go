@@ -257,10 +257,10 @@ func (d *drafter) start() string {
 	}
 	d.replaceWork()
 	if d.code.calls(makingRaft) {
-		if strings.Contains(commas(d.lines), "$node") {
+		if strings.Contains(commas(d.lines), "$node") && d.operations == "" {
 			d.addLine("_ = $node")
 		}
-		return raftMembers
+		return raftMembers + d.operations
 	}
 	return d.viewAndWrite() + d.workMember() + d.operations + d.diskMember()
 }

@@ -21,6 +21,8 @@ var libraries = map[string]string{
 	"github.com/redis/go-redis/v9": `package redis
 		type Client struct{}; func (*Client) Get() {}; func (*Client) Set() {}; func (*Client) Del() {}`,
 	"github.com/go-zookeeper/zk": "package zk; type Conn struct{}; func (*Conn) Create() {}",
+	"github.com/hashicorp/raft": `package raft
+		type Raft struct{}; func NewRaft() *Raft { return nil }; func (*Raft) Shutdown() {}`,
 }
 
 type importer struct{}
@@ -162,6 +164,32 @@ func TestOnlyAnAttemptThatTheServiceRepeatsGetsALoop(t *testing.T) {
 			if got := variantFor(t, code, reversed); strings.Contains(got, "for ; ") != hasLoop {
 				t.Errorf("the draft for %s should have a loop: %t\n%s", code, hasLoop, got)
 			}
+		}
+	}
+}
+
+func TestAServiceOnRaftGetsItsStopAsTheOnlyOperation(t *testing.T) {
+	const service = `import "github.com/hashicorp/raft"
+		type Service struct{ raft *raft.Raft }
+		func (s *Service) StepDown() {}
+		`
+	const made = service + "func New() *Service { return &Service{raft.NewRaft()} }\n"
+	const stop = "func (s *Service) Close() { s.raft.Shutdown() }\n"
+	const opened = service + stop + "func (s *Service) Open() { s.raft = raft.NewRaft() }\n"
+	expectParts(t, map[string]string{
+		made + stop:                                    "node.Close()",
+		made + stop + "func main() { New() }":          "node = result",
+		opened + "func main() { new(Service).Open() }": "defer func() { node = t }()",
+	})
+	for code, count := range map[string]int{
+		made + stop:                           1,
+		made + stop + "func main() { New() }": 1,
+		// The node would still lead after this Close, which is for something else.
+		made + "func (s *Service) Close() {}; func main() { New() }": 0,
+	} {
+		got := draftFor(t, code)
+		if strings.Count(got, `": func(`) != count || strings.Count(got, `"stop": func(`) != count {
+			t.Errorf("the draft for %s should have %d operations:\n%s", code, count, got)
 		}
 	}
 }

@@ -12,17 +12,25 @@ const memberNames = "(peer|member|node|server|voter)"
 func (d *drafter) offerOperations() {
 	if d.isFunction() {
 		return
+	} else if d.code.calls(makingRaft) {
+		d.offerRaftStop("")
+		return
 	}
 	stop := d.methodNamed(d.node, stopNames)
 	all := d.resignation(stop) + d.changesOfMembers()
 	// Otherwise the draft calls it at SIGTERM.
 	if !d.shares && !d.hasSignal && stop != nil && stop.Exported() && takesNothing(stop) {
-		all += operation("stop", "", d.lastCall("$node", stop),
-			ofStart.guess("an operator may call %s", stop.Name()))
+		all += stopOperation(stop, d.lastCall("$node", stop))
 	}
 	if all != "" {
-		d.operations = "Operations: map[string]any{\n" + all + "},\n"
+		d.operations = operationsMember(all)
 	}
+}
+
+func operationsMember(all string) string { return "Operations: map[string]any{\n" + all + "},\n" }
+
+func stopOperation(stop *types.Func, call string) string {
+	return operation("stop", "", call, ofStart.guess("an operator may call %s", stop.Name()))
 }
 
 func operation(name, parameter, call, comment string) string {

@@ -12,10 +12,12 @@ import (
 
 	"scrutineer/lists"
 	"scrutineer/rewriter/patch"
+	"scrutineer/rewriter/query"
 )
 
 const (
 	makingRaft = `github\.com/hashicorp/raft\.NewRaft`
+	endingRaft = `github\.com/hashicorp/raft\.Shutdown`
 	addingNode = `github\.com/hashicorp/raft\.AddVoter`
 )
 
@@ -43,6 +45,7 @@ func (d *drafter) startRaftService() string {
 	// Many services parse their flags in an init function.
 	d.before += "sim.BeforeInit(func(h sim.Host) {\n" + strings.Join(d.lines, "\n") + "\n})\n"
 	d.lines = nil
+	d.catchRaftService()
 	if !c.has(joinAddress) && !c.has(peerList) && d.mentions(addingNode) {
 		c.addVoters()
 	}
@@ -54,7 +57,7 @@ func (d *drafter) startRaftService() string {
 	} else {
 		d.addLine("go main()")
 	}
-	return raftMembers
+	return raftMembers + d.operations
 }
 
 const raftMembers = `View: sim.RaftView,
@@ -63,6 +66,52 @@ const raftMembers = `View: sim.RaftView,
 // Put: func(value string) error { ... },
 // Get: func() (string, error) { ... },
 `
+
+// raftStop returns the method by which a struct shuts its raft.Raft down, or nil.
+func (d *drafter) raftStop(t *types.Named) *types.Func {
+	return best(d.methodsNamed(t, stopNames), func(m *types.Func) int {
+		return pointsIf(takesNothing(m) && d.reachOf(m).calls(endingRaft), len(d.reachOf(m)))
+	})
+}
+
+// offerRaftStop names no other operation, so that those of sim.RaftView stay.
+func (d *drafter) offerRaftStop(first string) {
+	if stop := d.raftStop(d.node); stop != nil {
+		d.operations = operationsMember(stopOperation(stop, statements(first, d.lastCall("$node", stop))))
+	}
+}
+
+// catchRaftService gets hold of the outermost struct that main starts, and that an operator can
+// stop. That has to wait until the start has returned.
+func (d *drafter) catchRaftService() {
+	starterOf := func(t *types.Named) *types.Func {
+		return best(append(d.methodsNamed(t, ".*"), d.constructors(t)...), func(f *types.Func) int {
+			made := query.ReceiverOf(f)
+			if made == nil {
+				made = signatureOf(f).Results().At(0).Type()
+			}
+			return pointsIf(d.code[f] && types.Identical(made, types.NewPointer(t)) && !d.blocks(f) &&
+				d.reachOf(f).calls(makingRaft), len(d.reachOf(f)))
+		})
+	}
+	t := best(d.structs(), func(t *types.Named) int {
+		if d.raftStop(t) == nil || starterOf(t) == nil {
+			return 0
+		}
+		return len(d.reachOf(d.raftStop(t)))
+	})
+	if t == nil {
+		return
+	}
+	d.node = t
+	d.addLine("var $node *%s", d.typeText(t))
+	if f := starterOf(t); query.ReceiverOf(f) == nil {
+		d.catchResult(f)
+	} else {
+		d.wrap(f, "defer func() { $node = $t }()")
+	}
+	d.offerRaftStop(fmt.Sprintf("for $node == nil {\n%s.Sleep(%[1]s.Second)\n}", d.standard("time")))
+}
 
 // addVoters is for a service whose nodes wait until an operator adds them.
 func (c *raftCluster) addVoters() {
