@@ -12,6 +12,12 @@ SOURCES = HERE / "drafts" / "testdata"
 VOTES_TWICE = ("ballot.go", "if term > b.term {", "if term >= b.term {")
 STILL = "no node ever sends or waits for a timer"
 
+# Each election, with parts of its draft.
+SHAPES = {
+    "interfaces": ["go theNode.Run(context.Background()) // guess (start):", "made.(*node)",
+                   "sim.CallContext(ctx,", "h.Load(disk)", "int(theNode.vote) - 1"],
+    "entries": ["simTransport{inbox}.Send", "sim.Send(", "in.node.Step(request)"],
+}
 PROGRAMS = {
     "globals": ['"--listen", sim.Address(h.Me)', '("the entries of peers")', "isLeader.Load()}"],
     "listed": ["sim.SetAddresses(", "sim.TCPAddress(h.Me).Port), // port"],
@@ -68,16 +74,17 @@ class Drafts(unittest.TestCase):
     def files(self):
         return {one: one.read_bytes() for one in self.folder.parent.rglob("*") if one.is_file()}
 
-    def test_an_election_holds_as_drafted_and_fails_with_a_bug(self):
-        self.package("interfaces")
-        text = self.draft()
-        for part in ("go theNode.Run(context.Background()) // guess (start):", "made.(*node)",
-                     "sim.CallContext(ctx,", "h.Load(disk)", "int(theNode.vote) - 1"):
-            self.assertIn(part, text)
-        self.assertNotIn("FillIn", text)
-        expect(self.check(), 0, "HOLDS")
-        self.change(*VOTES_TWICE)
-        expect(self.check("--property", "election_safety"), 1, "VIOLATED: election_safety")
+    def test_each_shape_holds_as_drafted_and_fails_with_a_bug(self):
+        for shape, parts in SHAPES.items():
+            with self.subTest(shape):
+                self.package(shape)
+                text = self.draft()
+                for part in parts:
+                    self.assertIn(part, text)
+                self.assertNotIn("FillIn", text)
+                expect(self.check("--property", "election_safety"), 0, "HOLDS")
+                self.change(*VOTES_TWICE)
+                expect(self.check("--property", "election_safety"), 1, "VIOLATED: election_safety")
 
     def test_a_transport_has_its_optional_methods(self):
         self.project("optional")

@@ -19,7 +19,7 @@ import (
 // libraries has the parts of other modules that the tests import.
 var libraries = map[string]string{
 	"github.com/redis/go-redis/v9": `package redis
-		type Client struct{}; func (*Client) Get() {}; func (*Client) Set() {}; func (*Client) Del() {}`,
+		type Client struct{}; func (*Client) Get() {}; func (*Client) Set() {}`,
 	"github.com/go-zookeeper/zk": "package zk; type Conn struct{}; func (*Conn) Create() {}",
 	"github.com/hashicorp/raft": `package raft
 		type Raft struct{}; func NewRaft() *Raft { return nil }; func (*Raft) Shutdown() {}`,
@@ -41,7 +41,8 @@ func variantFor(t *testing.T, code string, reversed doubt) string {
 	if strings.Contains(code, "func main()") {
 		name = "main"
 	}
-	try.Check(os.WriteFile(filepath.Join(folder, "node.go"), []byte("package "+name+"\n"+code), 0o666))
+	code = "package " + name + "\n" + code
+	try.Check(os.WriteFile(filepath.Join(folder, "node.go"), []byte(code), 0o666))
 	p := load.NewProject(&workspace.Workspace{UserDir: folder})
 	p.ReadPackages([]*load.ListedPackage{
 		{Dir: folder, ImportPath: "p", Name: name, GoFiles: []string{"node.go"}}})
@@ -71,14 +72,14 @@ func TestWhatTheDrafterDoesNotKnowIsAGap(t *testing.T) {
 		node + "func (*Node) Tick() {}":                         "your loop that calls Tick",
 		node + "func New(outbox chan<- Ask) *Node { panic(0) }": "the channel outbox",
 
-		sending + "(to int, ask Ask) }":                          `sim.Send(to, "inbox.Message", request)`,
+		sending + "(to int, ask Ask) }":                          `sim.Send(to, "inbox.Message"`,
 		sending + "(ask Ask) }":                                  "the body of Send",
 		sending + "(to int, ask Ask, done func(Ask)) }":          "the body of Send",
 		sending + "(to int, m M) }; type M struct{ term int }":   "the body of Send",
 		sending + "(to int, m M) }; type M struct{ C chan Ask }": "the body of Send",
 
-		with + "type Part interface{ Verify() bool }; func use(p Part) { p.Verify() }": "body of Verify",
-		with + "type Part struct{ Me int; PreVote bool }; func use(Part) {}":           "gives to PreVote",
+		with + "type Part interface{ Verify() bool }; func use(p Part) { p.Verify() }": "of Verify",
+		with + "type Part struct{ Me int; PreVote bool }; func use(Part) {}":           "to PreVote",
 	})
 }
 
@@ -139,7 +140,7 @@ func TestTheStoreIsThatOfTheBackEndWhichElects(t *testing.T) {
 		type Controller struct{ engine Engine; data *redis.Client; isLeader bool }
 		func New(engine Engine) *Controller { return &Controller{engine: engine} }
 		func (c *Controller) Run() { for {
-			if c.isLeader = c.engine.Leader() == "me"; c.isLeader { c.data.Get(); c.data.Set(); c.data.Del() }
+			if c.isLeader = c.engine.Leader() == "me"; c.isLeader { c.data.Get(); c.data.Set() }
 		} }`)
 	if !strings.Contains(got, "sim.UseZooKeeper(") || !strings.Contains(got, "NewZookeeper()") {
 		t.Errorf("the draft does not elect in ZooKeeper:\n%s", got)

@@ -231,7 +231,9 @@ func (d *drafter) positionalNames() (names []string) {
 // positionalWords returns "" unless it has a guess for all arguments after the flags.
 func (d *drafter) positionalWords() (words string) {
 	hasRest := false
-	eachNode(d.outline, func(e *ast.SliceExpr) { hasRest = hasRest || types.ExprString(e.X) == "os.Args" })
+	eachNode(d.outline, func(e *ast.SliceExpr) {
+		hasRest = hasRest || types.ExprString(e.X) == "os.Args"
+	})
 	for _, name := range d.positionalNames() {
 		value := d.inputValue(input{name: name})
 		if value == "" || hasRest {

@@ -14,8 +14,11 @@ import (
 const decisiveNames = electionNames + "|" + storeNames + "|" + transportNames + "|" + clusterNames +
 	"|.*(vote|term|quorum|master|lock|lease|timer|ticker|rand|backend|session|discover).*|now|sleep"
 
-// idleMethod does nothing, and returns zeros. The user must write a method whose zero could decide:
-// one that allows something, or names the node.
+// A zero from these methods would forbid something, or give all nodes one id.
+const askingNames = "(grant|allow|accept|can|may|verify).*|(is)?(valid|healthy|ready).*|" +
+	"(get)?(" + ownIDNames + "|identity)"
+
+// idleMethod does nothing, and returns zeros. The user must write a method whose zero could decide.
 func (d *drafter) idleMethod(name string, t types.Type, m *types.Func, isHarmless bool) string {
 	s := signatureOf(m)
 	out := valueResults(s)
@@ -27,11 +30,12 @@ func (d *drafter) idleMethod(name string, t types.Type, m *types.Func, isHarmles
 	case len(out) == 1 && types.Identical(out[0].Type(), t): // For example, a logger has With.
 		return d.header(s, nil) + " {" + d.returning(s, d.idle(name, t, isHarmless)) + "}"
 	case len(out) == 0 && matches("close|stop|start|init", m.Name()):
-	case len(out) > 0 && matches("(grant|allow|accept|can|may|verify).*|(is)?(valid|healthy|ready).*|"+
-		"(get)?("+ownIDNames+"|identity)", m.Name()),
-		len(out) > 0 && d.code[m] && types.IsInterface(out[0].Type()) && !isAny(out[0].Type()),
-		!isHarmless && (matches(decisiveNames, m.Name()) || matches(decisiveNames, name) ||
-			matches(decisiveNames, typeNameOf(t)) || len(out) > 0 && query.Is[*types.Pointer](out[0].Type())):
+	case !isHarmless && (matches(decisiveNames, m.Name()) || matches(decisiveNames, name) ||
+		matches(decisiveNames, typeNameOf(t))):
+		return d.unwrittenMethod(m)
+	case len(out) == 0 || isAny(out[0].Type()):
+	case matches(askingNames, m.Name()), d.code[m] && types.IsInterface(out[0].Type()),
+		!isHarmless && query.Is[*types.Pointer](out[0].Type()):
 		return d.unwrittenMethod(m)
 	}
 	return d.header(s, nil) + " {" + d.returning(s) + "}"

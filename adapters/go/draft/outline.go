@@ -171,7 +171,7 @@ func newOutline(p *load.Project, project *survey.Project, store string) *outline
 			o.methods[f.Name.Name] = append(o.methods[f.Name.Name], p.Info.Defs[f.Name])
 		}
 	})
-	o.hasPostgres = project.ImportsAny(func(path string) bool { return matches(postgresDrivers, path) })
+	o.hasPostgres = project.ImportsAny(isPostgresDriver)
 	eachNode(o, o.noteZeroRule)
 	eachNode(o, o.noteDefault)
 	eachNode(o, o.noteForeignLease)

@@ -115,16 +115,22 @@ func (d *drafter) run(starters []*types.Func) {
 		case k > 0:
 		case d.blocks(f) && !hearsSignal && d.ending(true) != "":
 			d.spawn(d.ending(true), "")
-		case d.blocks(f) && d.shares && d.endsProcess(f) && d.decide(whetherStartLasts, true):
+		case d.blocks(f) && d.shares && d.endsProcess(f) &&
+			d.decide(whetherStartLasts, !d.leavesLoop(f)):
 			body = statements(body, d.exit()+" "+ofStart.guess("the process ends with %s", f.Name()))
 		default:
 			body = statements(body, d.ending(!d.blocks(f)))
 		}
-		if k == 0 && d.blocks(f) && d.shares && !d.endsProcess(f) {
+		if k == 0 && d.blocks(f) && d.shares && !d.endsProcess(f) && !d.project.IsLeftAlone(f) {
 			d.note(ofStart.guess("your process goes on if %s returns; else add os.Exit", f.Name()))
 		}
 		d.spawn(body, comment)
 	}
+}
+
+// leavesLoop recognises a Start that waits for its first result, while a goroutine carries on.
+func (d *drafter) leavesLoop(f *types.Func) bool {
+	return matches("start.*", f.Name()) && query.Contains(d.bodies[f], startsGoroutine)
 }
 
 // endsProcess reports whether the process ends when the function returns, as it would in most

@@ -103,7 +103,7 @@ func (d *drafter) implementation(name string, t types.Type) string {
 			isShared && !d.usesClient(d.reachOf(methodsIn(one)...)) {
 			return 0
 		}
-		return d.fitnessAsPart(one) + pointsIf(isShared, 500)
+		return d.fitnessAsPart(one)
 	})
 	if own != nil {
 		return d.constructed(both, own, self)
@@ -256,7 +256,8 @@ func (d *drafter) pair(store *draftedStore, writer, reader *types.Func) {
 	names := map[*types.Var]string{}
 	for i, one := range in {
 		t, field := one.Type(), unique("saved"+capital(nameOr(one, "value")), store.taken)
-		names[one], store.fields = fmt.Sprint("$value", i+1), append(store.fields, field+" "+d.typeText(t))
+		names[one] = fmt.Sprint("$value", i+1)
+		store.fields = append(store.fields, field+" "+d.typeText(t))
 		// A zero would say that a new node has voted for n1.
 		if matches("saved"+voteNames, field) && query.IsBasic(t, types.IsInteger) && d.firstID == 0 {
 			store.initial = append(store.initial, field+": -1")

@@ -35,6 +35,9 @@ var (
 
 func isPostgres(c *patch.Client) bool { return c != nil && c.Name == "Postgres" }
 
+// isPostgresDriver tells PostgreSQL from the other servers behind database/sql.
+func isPostgresDriver(path string) bool { return matches(postgresDrivers, path) }
+
 func (o *outline) callsPostgres(f types.Object) bool {
 	return query.Contains(o.bodies[f], func(call *ast.CallExpr) bool {
 		return isPostgres(o.clientOf(o.objectOf(call.Fun)))

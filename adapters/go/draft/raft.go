@@ -70,14 +70,16 @@ const raftMembers = `View: sim.RaftView,
 // raftStop returns the method by which a struct shuts its raft.Raft down, or nil.
 func (d *drafter) raftStop(t *types.Named) *types.Func {
 	return best(d.methodsNamed(t, stopNames), func(m *types.Func) int {
-		return pointsIf(takesNothing(m) && d.reachOf(m).calls(endingRaft), len(d.reachOf(m)))
+		return pointsIf(m.Exported() && takesNothing(m) && d.reachOf(m).calls(endingRaft),
+			len(d.reachOf(m)))
 	})
 }
 
 // offerRaftStop names no other operation, so that those of sim.RaftView stay.
 func (d *drafter) offerRaftStop(first string) {
-	if stop := d.raftStop(d.node); stop != nil {
-		d.operations = operationsMember(stopOperation(stop, statements(first, d.lastCall("$node", stop))))
+	if stop := d.raftStop(d.node); stop != nil && !d.hasSignal { // Otherwise SIGTERM calls it.
+		call := statements(first, d.lastCall("$node", stop))
+		d.operations = operationsMember(stopOperation(stop, call))
 	}
 }
 
@@ -279,7 +281,8 @@ func (c *raftCluster) value(o *option) string {
 			name, c.joinTarget())
 		return name
 	case peerList:
-		return c.standard("strings") + ".Join(" + c.peerTexts(o.name, !matches(".*other.*", o.name+o.usage)) + `, ",")`
+		list := c.peerTexts(o.name, !matches(".*other.*", o.name+o.usage))
+		return c.standard("strings") + ".Join(" + list + `, ",")`
 	case folder:
 		path := strconv.Quote(strings.ReplaceAll(o.words, "_", "-"))
 		c.noteOnce(fmt.Sprintf("_ = %s.MkdirAll(%s, 0o700)", c.standard("os"), path))

@@ -18,6 +18,7 @@ const (
 	byFlag channel = iota
 	byPosition
 	byEnvironment
+	byViper // With AutomaticEnv, it reads the variable with the key's name in upper case.
 )
 
 // An option is anything that an operator gives to a node.
@@ -43,7 +44,7 @@ func (d *drafter) raftOptions() (all []*option) {
 		add(byFlag, d.comparedFlags())
 	}
 	add(byEnvironment, d.environment())
-	add(byEnvironment, d.inputsReadBy(readersOfViper))
+	add(byViper, d.inputsReadBy(readersOfViper))
 	for _, name := range d.positionalNames() {
 		all = append(all, &option{input: input{name: name}, channel: byPosition})
 	}
@@ -75,8 +76,10 @@ func (c *raftCluster) passOptions() {
 			words = append(words, fmt.Sprintf("%q, %s", "--"+o.name, value))
 		case o.channel == byPosition:
 			words = append(words, value)
-		default: // By default, viper reads the variable with a key's name in upper case.
+		case o.channel == byViper:
 			c.addLine("%s.Setenv(%q, %s)", c.standard("os"), strings.ToUpper(o.name), value)
+		default:
+			c.addLine("%s.Setenv(%q, %s)", c.standard("os"), o.name, value)
 		}
 	}
 	c.noteDefaults(others)

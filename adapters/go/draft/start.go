@@ -125,7 +125,7 @@ func (d *drafter) runPeer(constructor *types.Func, running []*types.Func) {
 	} else if !reached.calls(listening) {
 		d.serve()
 	}
-	if tick := d.methodNamed(d.node, "(on|handle)?tick"); tick != nil && !reached[tick] {
+	if tick := d.methodNamed(d.node, "tick"); tick != nil && !reached[tick] {
 		d.addLine("go sim.FillIn[func()](%q)()",
 			"your loop that calls "+tick.Name()+", and moves any messages that the node leaves to it")
 	} else if starters == nil && !d.loops(reached) {

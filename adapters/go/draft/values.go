@@ -298,8 +298,8 @@ func (d *drafter) record(name string, t types.Type, who string) string {
 }
 
 // A node would send or receive its messages through a channel with such a name.
-const mailNames = "(in|out)(box|bound|coming|going|put)?_?(msgs?|messages)?_?(c|ch|chan.*|queue)?|" +
-	"(recv|receive|send|[rt]x|mailbox|requests?|rpcs?|messages|msgs?)_?(c|ch|chan.*|queue)?"
+const mailNames = "((in|out)(box|bound|coming|going|put)?_?(msgs?|messages)?|recv|receive|send|" +
+	"[rt]x|mailbox|requests?|rpcs?|messages|msgs?)_?(c|ch|chan|channel|queue)?"
 
 // channel drafts the other end of a channel that the node receives.
 func (d *drafter) channel(name string, t *types.Chan) string {

@@ -35,6 +35,7 @@ func (n *Node) Run() {
 	for range time.Tick(time.Second) {
 		n.stand()
 		n.send(n.id%3+1, Message{n.term, n.id, false})
+		n.send((n.id+1)%3+1, Message{n.term, n.id, false})
 	}
 }
 
