@@ -57,6 +57,14 @@ func TCPAddress(index int) *net.TCPAddr {
 	return address
 }
 
+// InterfaceIP returns the address of the node's network card, which is never a loopback one.
+func InterfaceIP(index int) net.IP {
+	if own := TCPAddress(index).IP; !own.IsLoopback() {
+		return own
+	}
+	return net.IPv4(10, 0, 0, byte(index+1))
+}
+
 // ClientAddress returns the remote address that a server sees when this node calls it.
 func ClientAddress(index int) *net.TCPAddr {
 	return &net.TCPAddr{IP: TCPAddress(index).IP, Port: 50000}
@@ -89,7 +97,8 @@ func numberOf(address string) int {
 	var onHost []int
 	for index, one := range live.addresses {
 		itsHost, itsPort := split(one)
-		if itsHost != host && TCPAddress(index).IP.String() != host {
+		if itsHost != host && TCPAddress(index).IP.String() != host &&
+			InterfaceIP(index).String() != host {
 			continue
 		} else if itsPort == port {
 			return index

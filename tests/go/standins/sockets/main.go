@@ -135,7 +135,17 @@ func datagrams() {
 	show(client.Close())
 }
 
+// interfaces shows only what all machines share.
+func interfaces() {
+	all, err := net.InterfaceAddrs()
+	show(all[0], err)
+	devices, err := net.Interfaces()
+	own, _ := devices[0].Addrs()
+	show(devices[0].Name, devices[0].Flags&(net.FlagUp|net.FlagLoopback), own[0].(*net.IPNet), err)
+}
+
 func main() {
+	interfaces()
 	encodings()
 	endings()
 	deadlines()
