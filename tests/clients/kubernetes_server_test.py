@@ -52,6 +52,17 @@ def first_calls(server):
     })[0] for end in (".000000Z", "Z", ".000Z", ".000000")]
 
 
+def has_all_rights(server):
+    def review(kind, spec):
+        code, body = server.ask("POST", f"/apis/authorization.k8s.io/v1/{kind.lower()}s",
+                                {"kind": kind, "spec": spec})
+        return (code, body["kind"]) == (201, kind) and body["status"]
+
+    rules = review("SelfSubjectRulesReview", {"namespace": "default"})["resourceRules"]
+    access = review("SelfSubjectAccessReview", {"resourceAttributes": {"verb": "update"}})
+    return access["allowed"] and {"verbs": ["*"], "apiGroups": ["*"], "resources": ["*"]} in rules
+
+
 def resources_of(server):
     paths = ["/api/v1", *(f"/apis/{one['preferredVersion']['groupVersion']}"
                           for one in server.ask("GET", "/apis")[1]["groups"])]
@@ -185,6 +196,7 @@ class ApiServer(unittest.TestCase):
         self.assertEqual([line for seed in RECORDED_SEEDS for line in lines_of(self.replies(seed))],
                          recorded.read_text().splitlines())
         self.assertEqual(first_calls(self.n1), FIRST_CALLS)
+        self.assertTrue(has_all_rights(self.n1))
         self.assertEqual(calls_in_protobuf(self.n1), IN_PROTOBUF)
         for notes in 1, 70_000:
             self.assertEqual(watch_on_websocket(self.n1, notes), ON_WEBSOCKET)
@@ -199,6 +211,7 @@ class ApiServer(unittest.TestCase):
                 for ours, theirs in zip(list(self.replies(seed)), Sequence(real, seed).replies()):
                     self.assertEqual((ours[0], ours[2]), (theirs[0], theirs[2]), theirs[1])
         self.assertEqual(first_calls(real), FIRST_CALLS)
+        self.assertTrue(has_all_rights(real))
         self.assertEqual(resources_of(self.n1) - resources_of(real), set())
         self.assertEqual(calls_in_protobuf(real), IN_PROTOBUF)
         for notes in 1, 70_000:

@@ -37,6 +37,24 @@ Output answer_without_objects(const Resources& resources, const std::string& pat
       printable(path)));
 }
 
+// An operator may ask whether it has the right to its Lease. Here each client may do anything.
+Output answer_to_review(const std::string& path) {
+  const json any = {"*"};
+  json review = {{"apiVersion", "authorization.k8s.io/v1"},
+                 {"metadata", json::object()},
+                 {"spec", json::object()}};
+  if (path.ends_with("rulesreviews")) {
+    const json rule = {{"verbs", any}, {"apiGroups", any}, {"resources", any}};
+    review["kind"] = "SelfSubjectRulesReview";
+    review["status"] = {{"resourceRules", json::array({rule})},
+                        {"nonResourceRules", json::array()},
+                        {"incomplete", false}};
+  } else {
+    review.update({{"kind", "SelfSubjectAccessReview"}, {"status", {{"allowed", true}}}});
+  }
+  return {0, http::response(201, "application/json", http::line_of(review)), "201 allowed"};
+}
+
 void require_readable(const json& object, const json& patch) {
   const auto is_in_metadata = [](const json& step) {
     return text_at(step, {"path"}).starts_with("/metadata/");
@@ -167,7 +185,9 @@ void Server::serve(const Call& call, Effects& effects) {
   objects_.caller = call.node;
   Output output;
   try {
-    if (!target) {
+    if (request.path.starts_with("/apis/authorization.k8s.io/v1/selfsubject")) {
+      output = answer_to_review(request.path);
+    } else if (!target) {
       output = answer_without_objects(resources_, request.path);
     } else if (call.is_rejected) {
       output = overload(overloads_++ + static_cast<unsigned>(objects_.now.count()));
