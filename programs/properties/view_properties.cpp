@@ -5,6 +5,7 @@
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
+#include <re2/re2.h>
 
 #include "model/user_text.h"
 #include "properties/ready_premises.h"
@@ -216,9 +217,14 @@ void classify(Cause& cause, const kit::ByFault<int>& faults) {
     }
   }
   if (!cause.symptom.empty()) return;
-  // Code that gives up at one kind of failure mostly does so in many places.
+  // Code that gives up at one kind of failure mostly does so in many places. But a slip, such as a
+  // nil pointer, belongs to its line.
+  static const RE2 slip(
+      "runtime error|closed channel|nil map|NullPointer|ClassCast|OutOfBounds|"
+      "(Attribute|Type|Key|Index|Name|UnboundLocal|Assertion)Error");
   for (const Fault one : {Fault::failed_write, Fault::failed_dial, Fault::failed_call}) {
-    if (cause.harm != Harm::panic || faults[one] == 0) continue;
+    if (cause.harm != Harm::panic || faults[one] == 0 || RE2::PartialMatch(cause.panic, slip))
+      continue;
     cause.symptom = fmt::format("after {}", kit::row_of(one).name);
     cause.ignores_line = true;
     return;
