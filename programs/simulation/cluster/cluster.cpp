@@ -544,7 +544,7 @@ void Cluster::note_status(ServerId i) {
     standing_outsider = i;
   if (!leads(i)) return;
   party.leads_since = now;
-  party.has_led = true;
+  party.succeeds_itself = std::exchange(party.has_led, true) && last_leader_ == i;
   ++elections;
   if (last_leader_ != no_server && last_leader_ != i) ++leader_changes;
   last_leader_ = i;

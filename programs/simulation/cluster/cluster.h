@@ -55,6 +55,7 @@ struct Party {
   Spins spins;
   Time leads_since{}, left_office_at = Time::min();
   Time entered_work_at = Time::min(), worked_at = Time::min();
+  bool succeeds_itself = false;   // This process has also won the election before its latest.
   bool works = false;             // A thread is inside the leader's work.
   bool has_led = false;           // The node has led since its last start.
   std::uint64_t last_change = 0;  // The last step that changed the view had this signature.

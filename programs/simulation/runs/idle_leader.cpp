@@ -28,6 +28,15 @@ std::optional<Habits::Work> watch_next_leader(Driver& driver) {
            .stays = cluster[i].works}};
 }
 
+// Code that polls its role may miss a short loss, and so does a node that is held up meanwhile.
+// Only a lease notes for how long.
+bool may_have_missed_loss(const Cluster& cluster, ServerId i, Time delay) {
+  if (!cluster.setup.is_lease && cluster.has_time_fault()) return true;
+  const Time blind =
+      4 * delay + cluster.longest(Fault::pause, i) + cluster.longest(Fault::slow_call, i);
+  return cluster[i].left_office_at >= cluster[i].leads_since - blind;
+}
+
 }  // namespace
 
 // The first leader may have work that no later one has, and the last may lack the peers for its
@@ -67,10 +76,9 @@ Unfinished missing_work(const Driver& driver, ServerId leader, Time calm_since) 
     return with(node.works ? "it is stuck in its work, which calm leaders do again and again"
                            : "it no longer enters its work, as calm leaders do again and again");
   }
-  // Code that polls its role may miss a short loss, and so does a node that is paused meanwhile.
-  const bool may_not_know =
-      driver.cluster.has_time_fault() ||
-      node.left_office_at > node.leads_since - driver.election - 4 * habit.delay;
+  // Work that prepares a leadership need not run again if no other node has led since.
+  const bool may_not_know = may_have_missed_loss(driver.cluster, leader, habit.delay) ||
+                            (!habit.stays && node.succeeds_itself);
   if (may_not_know || (node.works && driver.cluster.now >= settled)) return {};
   if (!node.works && node.worked_at < node.leads_since)
     return with("it has not begun its work since its election, as each calm leader does");
