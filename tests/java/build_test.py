@@ -84,6 +84,9 @@ class Maven(Project):
                           "rules/pom.xml": pom("rules"), "broken/pom.xml": pom("broken"),
                           "broken/src/main/java/Broken.java": "class {",
                           "node/pom.xml": pom("node", needs=["rules"])})
+        edit(self.root / "node/pom.xml", "</dependencies>", """<dependency><groupId>acme</groupId>
+            <artifactId>rules</artifactId><version>1</version><type>test-jar</type>
+            <scope>test</scope></dependency></dependencies>""")
         self.root /= "node"
         expect(run("init", "java", self.node.parent), REFUSED, f"give init the folder {self.root},")
         self.adapter.rename(self.root / self.adapter.name)

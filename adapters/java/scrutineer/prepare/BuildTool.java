@@ -62,7 +62,9 @@ enum BuildTool {
       words.addAll(
           List.of("--quiet", "--no-daemon", "--init-script", script, "scrutineerClassPath"));
     } else {
-      words.addAll(List.of("--batch-mode", "--quiet", "compile", "dependency:build-classpath"));
+      // No test is compiled. But only after this phase may a module depend on another one's tests.
+      words.addAll(List.of("--batch-mode", "--quiet", "test-compile", "-Dmaven.test.skip"));
+      words.add("dependency:build-classpath");
       words.add("-Dmdep.outputFile=" + LIST);
       SKIPPED.forEach(one -> words.add("-D" + one));
       if (!module.isEmpty()) {
