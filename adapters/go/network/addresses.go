@@ -62,7 +62,7 @@ func InterfaceIP(index int) net.IP {
 	if own := TCPAddress(index).IP; !own.IsLoopback() {
 		return own
 	}
-	return net.IPv4(10, 0, 0, byte(index+1))
+	return net.IPv4(10, 77, 203, byte(index+1)) // Hardly any code has this for its store.
 }
 
 // ClientAddress returns the remote address that a server sees when this node calls it.
