@@ -63,6 +63,27 @@ class Example(unittest.TestCase):
                "remove")
 
     @only_with_all
+    def test_a_worker_must_start_at_each_election(self):
+        adapter = PROJECT.folder / "scrutineer.go"
+        text = adapter.read_text().replace('"log"', '"log"; "time"; "github.com/hashicorp/raft"')
+        text = text.replace("return sim.Node{", "go s.follow(); return sim.Node{Work: []any{bill},")
+        text += """
+            func bill() {}
+
+            func (s *Service) follow() {
+                for leads := range s.raft.LeaderCh() {
+                    for ; leads && s.raft.State() == raft.Leader; time.Sleep(time.Second) {
+                        bill()
+                    }
+                    // The worker has ended.
+                }
+            }"""
+        adapter.write_text(text)
+        expect(simulate(60, "--property", "recovers", reads="barrier"), 0, "SAMPLED")
+        adapter.write_text(text.replace("// The worker has ended.", "return"))
+        expect(simulate(60, "--property", "recovers", reads="barrier"), 1, "the leader stays idle")
+
+    @only_with_all
     def test_a_stale_read_loses_no_write(self):
         for reads in "state", "verify", "barrier":
             done = simulate(200, "--property", "no_lost_write", reads=reads)

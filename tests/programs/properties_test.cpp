@@ -8,6 +8,7 @@
 
 #include "model/contract.h"
 #include "programs/properties/property_list.h"
+#include "programs/properties/view_properties.h"
 #include "programs/simulation/cluster/property_watch.h"
 
 namespace scrutineer::simulation::watched_views {
@@ -78,6 +79,20 @@ TEST_CASE("properties of code: a view that has moved breaks the watch's contract
   const View elsewhere;
   CHECK_THROWS_AS(run.watch.see({1, elsewhere, elsewhere, true, false, false}, true),
                   BrokenContract);
+}
+
+TEST_CASE("properties of code: only giving up after a failed call is one cause at all lines") {
+  const auto cause_at = [](std::size_t line, const char* text) {
+    Cause cause{
+        .property = std::string(node::no_panic), .line = Site{{"node.go", line}}, .panic = text};
+    kit::ByFault<int> faults;
+    faults[kit::Fault::failed_call] = 1;
+    node::classify(cause, faults);
+    return cause;
+  };
+  const Cause gives_up = cause_at(1, "cannot renew: timeout");
+  CHECK(gives_up.is_same(cause_at(2, "cannot release: timeout")));
+  CHECK(!gives_up.is_same(cause_at(2, "runtime error: invalid memory address")));
 }
 
 }  // namespace
