@@ -23,7 +23,7 @@ struct ServedProtocol;
 /// Its views point into itself, or at texts that outlive it. So it can move but not be copied.
 struct Catalogue {
   Catalogue() = default;
-  Catalogue(Catalogue&&) = default;
+  Catalogue(Catalogue&&) noexcept = default;
 
   std::string_view name;       // "raft"
   std::string_view sentence;   // without a full stop
