@@ -79,6 +79,7 @@ void OverlapWatch::note_write(const Cluster& cluster, ServerId writer,
     nodes_[at(writer)].release = call;
     return;
   }
+  nodes_[at(holder_)].displaced_by = writer;
   const Time slack = std::max<Time>(terms_.length / 10, std::chrono::seconds(1));
   if (broken_rule_ || !grant_end_ || *grant_end_ - now_ <= slack || cluster.late_ticks > 0 ||
       cluster.longest(Fault::slow_call, holder_) > slack / 2)
@@ -133,8 +134,14 @@ void OverlapWatch::judge_overlap(const Cluster& cluster) {
   }
   has_overlapped_ = true;
   std::erase(suspects, holder_);
-  if (std::ranges::any_of(suspects, [&](ServerId i) { return has_excuse_of_time(cluster, i); }))
-    return;
+  // A write that a pause has delayed may make its sender the holder, and an innocent node a
+  // suspect.
+  const auto is_excused = [&](ServerId i) {
+    const ServerId rival = nodes_[at(i)].displaced_by;
+    return has_excuse_of_time(cluster, i) ||
+           (rival != no_server && has_excuse_of_time(cluster, rival));
+  };
+  if (std::ranges::any_of(suspects, is_excused)) return;
   if (terms_.goes_with_session &&
       std::ranges::any_of(suspects, [&](ServerId i) { return cluster.has_had_trouble(i); })) {
     session_overlap = std::max(session_overlap, now_ - *overlap_since_);

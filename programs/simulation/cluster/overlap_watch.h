@@ -50,6 +50,7 @@ class OverlapWatch {
     std::string release = {};  // The node has ended its last grant itself, with this call.
     Time without_grant{};      // This leaves out its pauses, and its waits for the store.
     bool is_waiting = false;
+    ServerId displaced_by = no_server;  // That node's write has ended this one's last grant.
   };
 
   void pass_time(const Cluster& cluster);
