@@ -34,6 +34,7 @@ bool is_due_for_a_look(std::uint64_t times, Harm harm) {
 
 // Most bugs show sooner, and their code needs no margins.
 constexpr std::uint64_t runs_before_figures = 100;
+constexpr std::uint64_t runs_of_doubts_max = 50;  // After these, each doubt gets one run.
 
 class ProgramSimulator final : public Simulator {
  public:
@@ -106,7 +107,7 @@ class ProgramSimulator final : public Simulator {
         count(record);
         const Context context = next_context();
         look_at(record, context);
-        if (is_in_doubt_ && found_.empty()) look_with_new_processes(context);
+        if (is_in_doubt_ && found_.empty()) look_with_new_processes(context, effort);
         is_in_doubt_ = false;
         if (tally_.runs >= std::min(runs_before_figures, effort.runs_max)) measure(workers, effort);
       }
@@ -397,7 +398,7 @@ class ProgramSimulator final : public Simulator {
                     ++sightings_[hash_of(one->property, one->signature, one->variety)],
                     harm_of(*one))
               : ++sightings_[hash_of(first.property, harm_of(*one), 0)] == 1;
-      if (is_due) examine(record.steps, first, *one, context);
+      if (is_due) examine(record, first, *one, context);
     }
     // A stale read does no damage, so it has no consequences. But it may be one.
     for (const Violation& one : record.violations) {
@@ -406,7 +407,7 @@ class ProgramSimulator final : public Simulator {
       if (!one.is_of_clients || is_consequence ||
           !is_due_for_a_look(++sightings_[hash_of(one.property, one.has_time_fault)], harm_of(one)))
         continue;
-      examine(record.steps, one, one, context);
+      examine(record, one, one, context);
     }
   }
 
@@ -419,17 +420,18 @@ class ProgramSimulator final : public Simulator {
 
   // An object that survives a start changes what a used process does. New ones then cannot follow
   // its steps, although they may have the same bug. So they take runs of their own, beginning with
-  // the seed of the doubtful one. These runs are slow, and the tally does not count them.
-  void look_with_new_processes(const Context& context) {
-    constexpr std::uint64_t runs_max = 50;
+  // the seed of the doubtful one. These runs are slow, and the tally does not count them. So all
+  // doubts share them, and the usual runs go on when the time is up.
+  void look_with_new_processes(const Context& context, const Effort& effort) {
     const std::size_t known = causes_.size();
     const auto recovery_so_far = std::pair(tally_.recovered, tally_.undecided);
     setup_.needs_new_processes = true;
     auto sightings = std::exchange(sightings_, {});
-    for (std::uint64_t k = 0; k < runs_max && causes_.size() == known; ++k) {
-      const std::uint64_t number = tally_.runs - 1 + k;
-      look_at(take_run(setup_, *baseline_, shared_, request_.seed, number, context.deadline),
+    for (std::uint64_t number = tally_.runs - 1;
+         causes_.size() == known && context.deadline.left() > Deadline::Seconds(); ++number) {
+      look_at(take_run(setup_, *baseline_, shared_, request_.seed, number, effort.of_finding),
               context);
+      if (++runs_of_doubts_ >= runs_of_doubts_max) break;
     }
     setup_.needs_new_processes = false;
     sightings_ = std::move(sightings);
@@ -445,12 +447,15 @@ class ProgramSimulator final : public Simulator {
   }
 
   // The blamed line of the whole run is cheap, and mostly spares the shrinking.
-  void examine(const Steps& steps, const Violation& first, const Violation& last,
+  void examine(const RunRecord& record, const Violation& first, const Violation& last,
                const Context& context) {
-    suspicion_ =
-        fmt::format("run {} has violated {}", tally_.runs, setup_.watched[last.property].name);
+    const Steps& steps = record.steps;
+    const std::string& property = setup_.watched[last.property].name;
+    suspicion_ = fmt::format("run {} has violated {}", tally_.runs, property);
+    // If the run does not repeat, its message is all that the user gets.
+    if (node::harm_of(property) == Harm::panic) suspicion_ += fmt::format(" ({})", record.panic);
     std::optional<Found> rough;
-    if (std::ranges::count(causes_, setup_.watched[last.property].name, &Cause::property) > 0)
+    if (std::ranges::count(causes_, property, &Cause::property) > 0)
       rough = trace_violation(context, steps, last.property, Use::explanation).found;
     // Most of a whole run's preemptions are harmless.
     if (rough && rough->cause.symptom == after_race &&
@@ -526,6 +531,7 @@ class ProgramSimulator final : public Simulator {
   std::deque<Found> found_;   // The caller has not got these yet.
   std::string suspicion_;     // It is set while a run is being examined, which a limit may end.
   bool is_in_doubt_ = false;  // New processes have not confirmed what the latest run has shown.
+  std::uint64_t runs_of_doubts_ = 0;
   std::set<std::string> client_properties_;  // These need evidence.
   node::Trials trials_;
   bool has_read_after_overwrite_ = false;

@@ -120,6 +120,21 @@ class Job(unittest.TestCase):
         expect(run("sweep", "--python", CASES / "job.py", *sets(mistake="wears_out"), calls="100k"),
                2, "new processes do not repeat that")
 
+    @only_with_all
+    def test_a_panic_that_does_not_repeat_is_quoted(self):
+        expect(run("sweep", "--python", CASES / "job.py", *sets(mistake="breaks_down"),
+                   calls="100k"), 2, "LookupError: too many starts")
+
+
+class LateWrites(unittest.TestCase):
+    def test_a_node_that_a_late_write_displaces_is_not_to_blame(self):
+        gate = folder_of(self) / "gate.toml"
+        for trust, status in (3, 0), (9, 3):
+            gate.write_text(f'[[run]]\npython = "{CASES / "heartbeat.py"}"\nsearch = "simulate"\n'
+                            f'runs = 100\nseed = 3\nallow_limits = true\ntrust = {trust}\n'
+                            'properties = ["single_leader"]\n')
+            expect(run("suite", gate), status)
+
 
 class FurtherCauses(unittest.TestCase):
     def test_two_leaders_for_ever_are_found_after_a_broken_rule(self):

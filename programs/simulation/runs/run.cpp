@@ -377,10 +377,13 @@ class Runner {
     result_.faults = cluster_.faults;
     result_.blocks = cluster_.processes.take_blocks();
     result_.void_reason = cluster_.void_reason;
-    // Until all nodes have started, there is no state that a property could judge.
-    if (cluster_.has_panic && cluster_.steps.size() < setup_.parties()) {
-      const ServerId i = cluster_.steps.back().node;
-      result_.void_reason = fmt::format("n{} panics at its first start: {}", i, cluster_[i].panic);
+    for (ServerId i = 1; i <= setup_.servers && cluster_.has_panic; ++i) {
+      if (cluster_[i].panic.empty()) continue;
+      result_.panic = fmt::format("n{}: {}", i, cluster_[i].panic);
+      // Until all nodes have started, there is no state that a property could judge.
+      if (cluster_.steps.size() < setup_.parties())
+        result_.void_reason =
+            fmt::format("n{} panics at its first start: {}", i, cluster_[i].panic);
     }
     if (cluster_.overlaps) result_.session_overlap = cluster_.overlaps->session_overlap;
     for (ServerId i = 1; i <= setup_.servers; ++i)

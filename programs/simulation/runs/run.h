@@ -19,6 +19,7 @@ struct RunRecord {
   node::BlockSets blocks;
   std::string void_reason;
   bool is_refused = false;  // See `Cluster::is_refused`.
+  std::string panic;        // It names the node, and has the first line of its message.
   std::vector<Violation> violations;
   std::vector<std::size_t> witnessed;
   Observations observations;

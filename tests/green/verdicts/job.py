@@ -7,7 +7,7 @@ import sim.redis
 import redis
 
 FREE = "if redis.call('get', KEYS[1]) == ARGV[1] then redis.call('del', KEYS[1]) end"
-MISTAKES = ["none", "frees_any", "works_long", "wears_out"]
+MISTAKES = ["none", "frees_any", "works_long", "wears_out", "breaks_down"]
 
 
 class Job:
@@ -29,6 +29,8 @@ class Job:
     def run(self):
         # No start resets this, and no real process would have it.
         sys.starts = getattr(sys, "starts", 0) + 1
+        if self.mistake == "breaks_down" and sys.starts == 60:
+            raise LookupError("too many starts")
         while True:
             try:
                 if self.mistake != "wears_out" or sys.starts < 40:
