@@ -53,6 +53,12 @@ struct Session final : Section {
            (!running || (tally().runs == 0 && tally().obstacle.empty()));
   }
 
+  // Estimates how long the runs will take that a pass still needs.
+  [[nodiscard]] Seconds time_to_pass() const {
+    const double share = static_cast<double>(tally().runs) / simulation::runs_of_pass;
+    return Seconds(running.value().attempt.outcome.seconds * (1 / share - 1));
+  }
+
   [[nodiscard]] Topic topic() const override { return Topic::sample; }
   [[nodiscard]] std::string text() const override { return lines(false); }
   [[nodiscard]] std::string full_text() const override { return lines(true); }
@@ -152,6 +158,11 @@ class Simulating final : public Strategy {
       } else if (was_interrupted || table.simulations.empty()) {
         go_on(scheduler, table, end, 1);
       }
+      // Code that is too slow for its sample by now seldom gets a proof, so the sample goes first.
+      const Deadline last = scheduler.within_share({}, schedule::most);
+      if (needs_sample(scheduler, table) &&
+          sessions_of(table)[0]->time_to_pass() < scheduler.left_until(last))
+        go_on(scheduler, table, last, 0);
     };
     const auto again = [this](Scheduler& scheduler, ResultTable& table, const Deadline& end) {
       const bool lacks_proof = !scheduler.has_finding() && table.has_partly_searched_bounds();

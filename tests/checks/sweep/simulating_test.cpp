@@ -131,6 +131,12 @@ TEST_CASE_FIXTURE(SimulatedSweep, "simulating: hopeless proofs give it most of t
   CHECK(static_cast<double>(tally.runs) * seconds_of_run > 50);
 }
 
+TEST_CASE_FIXTURE(SimulatedSweep, "simulating: proofs leave slow code the runs of a pass") {
+  fake.cost_of_proof = [](const Settings& one) { return one["max_term"] == 1 ? 1 : 1e6; };
+  seconds_of_run = 0.3;
+  CHECK(run().verdict == Verdict::sampled);
+}
+
 TEST_CASE_FIXTURE(SimulatedSweep, "simulating: a sample without evidence does not pass") {
   fake.cost_of_proof = [](const Settings&) { return 1e6; };
   std::string reason;
