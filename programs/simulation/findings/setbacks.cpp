@@ -41,10 +41,12 @@ Attempts attempt_recovery(const Context& context, const Script& script, int coun
 // fewer and shorter. The confirmation is the same for all programs.
 struct TrialSize {
   int runs, span;
-  std::uint64_t budget_min;  // It counts the requests of all trials.
+  // These count the requests of all trials. A busy service must have time left to confirm its run.
+  std::uint64_t budget_min, budget_max;
 };
 TrialSize trial_size(const Setup& setup) {
-  return setup.is_lease ? TrialSize{1, 5, 15'000} : TrialSize{2, Patience::short_span, 40'000};
+  return setup.is_lease ? TrialSize{1, 5, 15'000, 150'000}
+                        : TrialSize{2, Patience::short_span, 40'000, UINT64_MAX};
 }
 
 class SetbackShrinker {
@@ -158,7 +160,7 @@ SetbackResult examine_setback(const Context& context, const RunRecord& run,
     for (const int span : {size.span, Patience().span}) {
       if (!failure.has_failed()) break;
       SetbackShrinker shrinker(context, whole, failure, known);
-      shrinker.run(span, std::max(size.budget_min, budget_factor * first.cost));
+      shrinker.run(span, std::clamp(budget_factor * first.cost, size.budget_min, size.budget_max));
       if (shrinker.is_known) return {.is_known = true};
       if (SetbackResult small = confirm_setback(context, shrinker.script); small.found)
         return small;
