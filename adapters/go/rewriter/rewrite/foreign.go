@@ -55,6 +55,8 @@ var rules = []rule{
 	{"debug", noFiles, "", ""},
 	{"go", noFiles, "", ""},
 	{"net/rpc", noSockets, "", "ServerError.*"},
+	{"net/textproto", noSockets, "Dial", ""},
+	{"net/textproto", noWaits, "Pipeline.*", ""},
 	{"net/http/httptest", noSockets, "NewServer NewTLSServer NewUnstartedServer", ""},
 	{"net/http/httputil", noSockets, "ReverseProxy.ServeHTTP DumpRequestOut", ""},
 	{"net/http/pprof", noSystem, "", ""},

@@ -1,7 +1,13 @@
 // Package-level variables start in dependency order, and their initialisers may block.
 package main
 
-import "fmt"
+import (
+	"fmt"
+	"net/textproto"
+)
+
+// This needs no network, although its package lies below net.
+var header = textproto.CanonicalMIMEHeaderKey("x-leader")
 
 var (
 	last   = trace("last", first+second)
@@ -29,6 +35,6 @@ func trace(name string, value int) int {
 
 func main() {
 	for n := range numbers {
-		fmt.Println("main", n, last)
+		fmt.Println("main", n, last, header)
 	}
 }
