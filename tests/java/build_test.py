@@ -93,6 +93,15 @@ class Maven(Project):
         self.expect_holds_and_writes_nothing()
         self.expect_edit_is_noticed()
 
+    @only_with_all
+    def test_a_pom_that_names_the_module_only_in_a_comment_is_no_parent(self):
+        write(self.root, {"pom.xml": pom("all", modules=["node"])})
+        edit(self.root / "pom.xml", "<module>node</module>", "<!--\n<module>node</module> -->")
+        self.root /= "node"
+        self.adapter = self.root / self.adapter.name
+        self.lay_out_one_module()
+        self.expect_holds_and_writes_nothing()
+
     def lay_out_one_module(self):
         self.lay_out("src/main/java")
         write(self.root, {"pom.xml": pom("node")})

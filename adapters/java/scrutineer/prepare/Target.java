@@ -59,7 +59,8 @@ final class Target {
       Path pom = above.resolve("pom.xml");
       String name = Pattern.quote(above.relativize(top).toString());
       Pattern entry = Pattern.compile("<module>\\s*([.]/)?" + name + "(/|/pom.xml)?\\s*</module>");
-      if (Files.isRegularFile(pom) && entry.matcher(Sources.read(pom)).find()) {
+      if (Files.isRegularFile(pom)
+          && entry.matcher(Sources.read(pom).replaceAll("(?s)<!--.*?-->", "")).find()) {
         top = above;
       }
     }
