@@ -11,6 +11,7 @@ from wire import Json
 
 from ..base.places import line_of_function, outward, owner_of, stack_of_coroutine
 from ..clock.interface import Alarm, LongWait, duration_text
+from ..glue.processes import auntil_signal, until_signal
 from ..network import endpoints
 from ..network.store_sockets import StoreConnection
 from ..sched.scheduler import Scheduler, Strand
@@ -23,6 +24,7 @@ from ..stores import calls
 from .source_events import event_at, part_of, users_lines
 
 TEXTS_MAX = 6
+STANDINS_OF_MAIN = until_signal.__code__, auntil_signal.__code__  # They are not the user's waits.
 FOR_LOCK, FOR_CALL, FOR_OTHERS, FOR_TIMER = range(4)  # A report lists the waits in this order.
 Wait = tuple[int, str]
 Stack = list[FrameType]  # The innermost frame comes first.
@@ -30,7 +32,8 @@ Stack = list[FrameType]  # The innermost frame comes first.
 
 def answer() -> Json:
     """Answers the request `waits`. The tasks and timers of event loops count as threads."""
-    found = [one for strand in Scheduler.strands.values() for one in waits_in(strand)]
+    found = [one for strand in Scheduler.strands.values() for one in waits_in(strand)
+             if not any(frame.f_code in STANDINS_OF_MAIN for frame in one[2])]
     found.sort(key=lambda one: (one[1][0], f"{one[0]} {one[1][1]}"))
     texts = dict.fromkeys(f"{place} {what}" for place, (_, what), _ in found if place)
     notes = [event_at(lines, what, ["(waits)"]) for _, (_, what), stack in found
