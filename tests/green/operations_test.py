@@ -75,6 +75,11 @@ class Lease(unittest.TestCase):
 
 
 class Harms(unittest.TestCase):
+    def test_a_failed_stop_is_quoted(self):
+        expect(run("simulate", *LEASE, "--property", "recovers", "--seed", 1, "--walks", 60,
+                   *sets(by="operation", bug="stop_fails")), 1,
+               "Its stop has failed: OSError: the log is closed")
+
     def test_a_stop_that_leaves_its_lease_has_no_second_leader(self):
         result = result_of("sweep", *LEASE, *sets(bug="skips_release", by="signal"), calls="40k")
         self.assertEqual([one["harm"] for one in result["findings"]], ["broken rule"])

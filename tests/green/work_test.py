@@ -53,6 +53,10 @@ class Python(Jobs, unittest.TestCase):
     target = ["--python", WORK / "jobs.py"]
     idle = ["--python", WORK / "idle.py"]
 
+    def test_a_leader_must_neither_hang_in_its_work_nor_leave_it(self):
+        expect(self.recovery(hangs="true", max_crashes=0), 1, "it is stuck in its work")
+        expect(self.recovery(shape="stays", leaves="true"), 1, "it has left its work")
+
     def test_an_operation_may_pause_the_work(self):
         expect(self.recovery(may_rest="true"), 0, "SAMPLED")
 
@@ -87,6 +91,9 @@ class Python(Jobs, unittest.TestCase):
 class Go(Jobs, unittest.TestCase):
     target = ["--go", WORK / "go"]
     idle = ["--go", WORK / "idle"]
+
+    def test_a_failed_stop_is_quoted(self):
+        expect(self.recovery(stop_fails="true"), 1, "Its stop has failed: context canceled")
 
     def test_a_name_that_is_no_function_of_the_code_is_refused(self):
         folder = shutil.copytree(WORK / "go", folder_of(self) / "billing")

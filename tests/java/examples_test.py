@@ -36,6 +36,11 @@ class Operations(unittest.TestCase):
         expect(run(*words), 1, "always runs before its waker", "0 leaders took office")
         expect(run(*words, *sets(fixed="true")), 0, "SAMPLED")
 
+    def test_a_failed_stop_is_quoted(self):
+        expect(run("simulate", *self.CHAIN, "--property", "recovers", "--seed", 1, "--walks", 200,
+                   *sets(fixed="true", stop_fails="true")), 1,
+               "Its stop has failed: java.lang.IllegalStateException: the log is closed")
+
     def test_a_search_calls_an_operation(self):
         expect(run("check", *self.CHAIN, "--servers", 2, "--property", "term_monotonic",
                    *sets(resigns="true", max_operations=1)), 1, "an operator calls resign")

@@ -22,16 +22,17 @@ import (
 type incarnation struct {
 	Node
 	crash.Storage
-	start    *request
-	hash     uint64 // The hash covers all requests so far, including the present one.
-	hasBegun bool   // The clock's FirstEvent has come.
-	begunAt  time.Duration
-	starter  *sched.Goroutine // This goroutine runs the adapter's start, and is nil afterwards.
-	written  written
-	changes  nodeview.Changes
-	isTrial  bool           // The method stepWithTrial explains trials.
-	due      []*clock.Timer // These timers were due when the step began.
-	running  map[string]int // This counts the calls of each operation that have not returned.
+	start     *request
+	hash      uint64 // The hash covers all requests so far, including the present one.
+	hasBegun  bool   // The clock's FirstEvent has come.
+	begunAt   time.Duration
+	starter   *sched.Goroutine // This goroutine runs the adapter's start, and is nil afterwards.
+	written   written
+	changes   nodeview.Changes
+	isTrial   bool           // The method stepWithTrial explains trials.
+	due       []*clock.Timer // These timers were due when the step began.
+	running   map[string]int // This counts the calls of each operation that have not returned.
+	stopError string
 
 	hasEntered bool // The node leads until its next request; see work.go.
 	wasStandby bool // When the step began, the node did not lead, and nothing was preempted.

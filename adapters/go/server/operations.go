@@ -43,19 +43,19 @@ func (l *incarnation) operationNames() (names []string) {
 	return names
 }
 
-// withNode gives all operations one type, and drops their errors. It returns nil for a wrong type.
-func withNode(name string, function any) func(node int) {
-	var call func(int)
+// withNode gives all operations one type. It returns nil for a wrong type.
+func withNode(name string, function any) func(node int) error {
+	var call func(int) error
 	takesNode := false
 	switch f := function.(type) {
 	case func():
-		call = func(int) { f() }
+		call = func(int) error { f(); return nil }
 	case func() error:
-		call = func(int) { _ = f() }
+		call = func(int) error { return f() }
 	case func(int):
-		call, takesNode = f, true
+		call, takesNode = func(k int) error { f(k); return nil }, true
 	case func(int) error:
-		call, takesNode = func(k int) { _ = f(k) }, true
+		call, takesNode = f, true
 	}
 	if takesNode != (name == "add" || name == "remove") || name == "" || strings.Contains(name, " ") {
 		return nil
@@ -76,7 +76,9 @@ func (l *incarnation) callOperation(input string) {
 	number, _ := strconv.Atoi(other)
 	l.running[name]++
 	sched.Spawn(ofOperators, func() {
-		call(number - 1)
+		if err := call(number - 1); err != nil && name == "stop" {
+			l.stopError = fmt.Sprint(err)
+		}
 		l.running[name]--
 	})
 }

@@ -184,6 +184,9 @@ func (m *simulation) appendNode(text []byte, v nodeview.View) []byte {
 	}
 	text = appendNames(appendNames(text, "inputs", inputs), "due", due)
 	text = appendNames(text, "operations", live.operationNames())
+	if live.stopError != "" {
+		text, live.stopError = jsonbuf.Member(append(text, ','), "stop_error", live.stopError), ""
+	}
 	text = live.appendWork(appendNames(text, "running", live.runningOperations()))
 	return appendNames(appendClients(text), "signals", sched.AwaitedSignals())
 }

@@ -386,6 +386,7 @@ void Cluster::read_outlook(Step& step, Party& party, const Reply& reply) {
     std::ranges::move(node::inputs_of_operation(name, setup.servers),
                       std::back_inserter(party.operations));
   party.running = texts_in(reply.running);
+  if (!reply.stop_error.empty()) party.stop_error = first_line(text_in(reply.stop_error));
   if (reply.enters_work == "true") party.entered_work_at = party.worked_at = now;
   if (std::exchange(party.works, reply.works == "true") || party.works) party.worked_at = now;
   if (!reply.preempted.empty()) party.preempted[step.id] = number_in(reply.preempted, "preempted");
@@ -499,6 +500,7 @@ void Cluster::go_down(const Step& step, std::string_view disk, bool has_sent) {
   party.next_timer.reset();
   party.preempted.clear();
   party.running.clear();
+  party.stop_error.clear();
   party.spins = {};
   party.waiting.hang_up();
   calls().crash(party.pending);

@@ -43,7 +43,8 @@ struct Party {
   std::optional<Time> next_timer;  // This time is on the node's clock.
   std::uint32_t timer_key = 0;
   std::vector<std::string> inputs, due, signals, operations;
-  std::vector<std::string> running;                  // These operations have not returned.
+  std::vector<std::string> running;  // These operations have not returned.
+  std::string stop_error;
   std::uint64_t writes = 0;                          // Only a step with a failed write counts them.
   std::map<std::uint32_t, std::uint64_t> preempted;  // The id of a step maps to its thread.
   std::vector<std::size_t> open_calls;               // These messages are calls to peers.

@@ -120,6 +120,7 @@ Reply Reply::of(std::string_view line) {
                                                        {"sockets", &Reply::sockets},
                                                        {"operations", &Reply::operations},
                                                        {"running", &Reply::running},
+                                                       {"stop_error", &Reply::stop_error},
                                                        {"enters_work", &Reply::enters_work},
                                                        {"works", &Reply::works},
                                                        {"unsupported", &Reply::unsupported}});

@@ -42,6 +42,7 @@
 //   longest            the length of the longest timer
 //   gave_up            the ids of the calls that the node no longer waits for, as after a deadline
 //   running            the operations that have not returned, and "(exit)" while shutdown hooks run
+//   stop_error         the error that the operation `stop` has returned in this step
 //   enters_work, works a thread has entered the leader's work in this step, or is inside it now
 //   spins              each loop in which a thread neither waits nor reads the clock: its `file`
 //                      and `line`, and `blocks` if another thread waits for its lock (`spins.h`)
@@ -87,7 +88,7 @@ struct View {
 struct Reply {
   std::string_view view, send, inputs, due, signals, next, timer, longest, now, skipped, gave_up,
       preempted, faults, disk, crash_points, exit, panic, bound, unsupported, clients, replies,
-      spins, sockets, operations, running, enters_work, works;
+      spins, sockets, operations, running, stop_error, enters_work, works;
   std::string_view line;
 
   [[nodiscard]] static Reply of(std::string_view line);

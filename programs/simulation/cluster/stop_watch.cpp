@@ -137,8 +137,10 @@ bool StopWatch::has_ended(const Cluster& cluster, ServerId i) const {
 // A row of a table names its last holder for ever, so only a grant with an end or a session counts.
 Unfinished StopWatch::unfinished(Cluster& cluster, ServerId i) const {
   const auto with = [&](std::string_view symptom, std::string_view fact) {
-    return Unfinished{symptom, fmt::format("n{} is stopped at {}, and {}.", i,
-                                           cluster.setup.text_of(nodes_[at(i)].time), fact)};
+    const std::string& error = cluster[i].stop_error;
+    return Unfinished{symptom, fmt::format("n{} is stopped at {}, and {}.{}", i,
+                                           cluster.setup.text_of(nodes_[at(i)].time), fact,
+                                           error.empty() ? "" : " Its stop has failed: " + error)};
   };
   if (cluster.leads(i)) return with("a stopped node leads for ever", "still leads");
   if (cluster.connections) {

@@ -13,7 +13,7 @@ RENEW, FREE = IF_OWN.format("'expire', KEYS[1], 4"), IF_OWN.format("'del', KEYS[
 SHORTEN = IF_OWN.format("'expire', KEYS[1], 1")
 BUGS = ["none", "holds_after_stop", "leads_after_stop", "hangs_at_stop", "keeps_key",
         "skips_release", "slow_stop", "spins", "flaps", "names_old_leader", "trusts_its_key",
-        "leaves_thread"]
+        "leaves_thread", "stop_fails"]
 
 
 class Candidate:
@@ -34,6 +34,8 @@ class Candidate:
         self.stopping.set()
 
     def stop(self):
+        if self.bug == "stop_fails":
+            raise OSError("the log is closed")
         self.ask_to_stop()
         self.stopped.wait()
 

@@ -10,13 +10,20 @@ store = sim.keys.Store(lease="leader")
 class Service:
     def __init__(self, name, settings):
         self.name, self.shape, self.mistake = name, settings["shape"], settings["mistake"]
-        self.leads = self.has_led = self.rests = False
+        self.leads = self.has_led = self.has_lost = self.rests = False
+        self.hangs, self.leaves = settings["hangs"], settings["leaves"]
 
     def bill(self):
-        store.get("invoices")
+        try:
+            store.get("invoices")
+        except sim.CallFailed:
+            if self.hangs:
+                threading.Event().wait()
+            raise
 
     def serve(self):
-        while self.leads:
+        leaves = self.leaves and self.has_lost
+        while self.leads and not leaves:
             time.sleep(1)
 
     def load(self):
@@ -47,6 +54,7 @@ class Service:
             if is_new and self.shape != "repeats" and not (self.mistake and self.has_led):
                 threading.Thread(target=self.serve if self.shape == "stays" else self.load).start()
             self.has_led |= holds
+            self.has_lost |= self.has_led and not holds
             time.sleep(1)
 
 
@@ -58,4 +66,4 @@ def start(host):
 
 sim.main("idle", start, store=store, settings={
     "shape": {"default": "repeats", "choices": ["repeats", "stays", "once"]},
-    "mistake": False, "may_rest": False})
+    "mistake": False, "may_rest": False, "hangs": False, "leaves": False})

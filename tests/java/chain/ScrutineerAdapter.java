@@ -109,6 +109,7 @@ class ScrutineerAdapter {
   public static void main(String[] arguments) {
     fixed = Sim.setting("fixed", false, "only the timer starts a new round");
     resigns = Sim.setting("resigns", false, "an operator may call resign, which forgets the term");
+    var fails = Sim.setting("stop_fails", false, "an operator may call stop, which throws");
     Sim.main(
         "restart-chain",
         () -> {
@@ -116,6 +117,13 @@ class ScrutineerAdapter {
           Sim.onMessage(node::receive);
           if (resigns.get()) {
             Sim.operation("resign", node::resign);
+          }
+          if (fails.get()) {
+            Sim.operation(
+                "stop",
+                () -> {
+                  throw new IllegalStateException("the log is closed");
+                });
           }
           node.wakeLater();
           return () -> Sim.object("role", node.role, "term", node.term);

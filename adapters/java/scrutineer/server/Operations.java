@@ -10,6 +10,9 @@ import scrutineer.step.Ending;
 
 /** Runs the adapter's operations, which an operator may call at any time. */
 final class Operations {
+  /** Only the answer to its own step has it. */
+  private static String stopError;
+
   private Operations() {}
 
   static void addOffers(Map<String, Object> answer) {
@@ -19,6 +22,10 @@ final class Operations {
       running.add("(exit)");
     }
     Answers.addAny(answer, "running", running);
+    if (stopError != null) {
+      answer.put("stop_error", stopError);
+      stopError = null;
+    }
     if (!Machine.HOOKS.isEmpty() && !Machine.isShuttingDown) {
       answer.put("signals", List.of("SIGTERM"));
     }
@@ -48,6 +55,8 @@ final class Operations {
         // Any other exception is how an operation reports that it has failed.
         if (Failures.isSlip(failure)) {
           Failures.report("", failure);
+        } else if (name.equals("stop") && !Ending.isOver()) {
+          stopError = failure.toString();
         }
       }
       if (!Ending.isOver()) {

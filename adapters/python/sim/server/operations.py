@@ -13,6 +13,7 @@ from ..sched.scheduler import Scheduler
 
 # Any other exception is how an operation reports that it has failed.
 SLIPS = (AssertionError, AttributeError, LookupError, NameError, TypeError, ZeroDivisionError)
+STOP_ERRORS: list[str] = []  # Only the answer to their own step has them.
 
 
 def checked(operations: object) -> None:
@@ -27,7 +28,8 @@ def checked(operations: object) -> None:
 def offer(operations: Mapping[str, Callable[..., Any]]) -> Json:
     """A stopped node takes no further operations."""
     members = {"operations": [] if Incarnation.is_stopped else sorted(operations),
-               "running": sorted(Incarnation.operations)}
+               "running": sorted(Incarnation.operations),
+               "stop_error": STOP_ERRORS and STOP_ERRORS.pop()}
     return {name: one for name, one in members.items() if one}
 
 
@@ -48,7 +50,7 @@ def run_in_thread(name: str, function: Callable[..., Any], arguments: list[str])
         if inspect.isawaitable(function(*arguments)):
             refuse(f"the operation {name} is async", "let the node run an event loop")
     except Exception as error:
-        fail(error)
+        fail(name, error)
     end(name)
 
 
@@ -57,14 +59,18 @@ async def run_in_loop(name: str, function: Callable[..., Any], arguments: list[s
         if inspect.isawaitable(work := function(*arguments)):
             await work
     except Exception as error:
-        fail(error)
+        fail(name, error)
     finally:
         end(name)
 
 
-def fail(error: Exception) -> None:
-    if isinstance(error, SLIPS) and not Scheduler.is_dropping:
+def fail(name: str, error: Exception) -> None:
+    if Scheduler.is_dropping:
+        return
+    if isinstance(error, SLIPS):
         panic(error)
+    elif name == "stop":
+        STOP_ERRORS[:] = [f"{type(error).__name__}: {error}"]
 
 
 def end(name: str) -> None:

@@ -24,6 +24,7 @@ func scrutineer() {
 	store := sim.UseStore(sim.StoreOptions{})
 	shape := sim.Setting("shape", "repeats", "when the work runs", "repeats", "stays", "once")
 	mistake := sim.Setting("mistake", false, "only a first leadership has work")
+	stopFails := sim.Setting("stop_fails", false, "an operator may call stop, which fails")
 	sim.Main("idle", func(h sim.Host) sim.Node {
 		s, ctx, me := &service{}, context.Background(), sim.Address(h.Me)
 		go func() {
@@ -43,7 +44,11 @@ func scrutineer() {
 				}
 			}
 		}()
+		operations := map[string]any{}
+		if stopFails() {
+			operations["stop"] = func() error { return context.Canceled }
+		}
 		return sim.Node{View: func() sim.Object { return sim.Object{"role": s.leads} },
-			Work: []any{s.bill, s.serve}}
+			Work: []any{s.bill, s.serve}, Operations: operations}
 	})
 }
