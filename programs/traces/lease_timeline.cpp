@@ -148,8 +148,11 @@ class TimelineBuilder {
     for (std::size_t k = 1; k <= run_.last(); ++k) {
       const std::vector<std::string>& notes = run_.story.moments[k].shown;
       if (!notes.empty()) {
-        add(k, cut_to(fmt::format("in the store: {}", fmt::join(notes, "; ")), 2 * columns_max),
-            Need::cause);
+        std::string text = "in the store: " + notes[0];
+        // An indented line continues the one before it.
+        for (const std::string& one : std::span(notes).subspan(1))
+          text += one.starts_with("  ") ? one.substr(1) : "; " + one;
+        add(k, cut_to(text, 2 * columns_max), Need::cause);
       }
       if (!notes.empty() || !run_.changes_store(k)) continue;
       const StoryCall* const call = run_.call_behind(k);
