@@ -159,7 +159,7 @@ class RealServer(unittest.TestCase):
             change_to(version, OLD)
             command, passes = ["check"], (0, "HOLDS")
             if version < "0.18":
-                command, passes = ["simulate", "--seed", 1, "--walks", 100], (2, "no violation")
+                command, passes = ["simulate", "--seed", 1, "--walks", 600], (2, "no violation")
                 main = OLD.folder / "main.go"
                 main.write_text(re.sub(r"\(background(, )?", "(", main.read_text()))
             program = OLD.program("--servers", 2, *sets(max_delay=0, max_failures=0))
