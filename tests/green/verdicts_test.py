@@ -135,6 +135,14 @@ class LateWrites(unittest.TestCase):
                             'properties = ["single_leader"]\n')
             expect(run("suite", gate), status)
 
+    def test_a_pause_inside_a_short_job_counts_for_the_margin(self):
+        gate = folder_of(self) / "gate.toml"
+        for has_job, status, *words in ("false", 0), ("true", 3, "does not survive margins.pauses"):
+            gate.write_text(f'[[run]]\npython = "{CASES / "heartbeat.py"}"\nsearch = "simulate"\n'
+                            f'runs = 1\nallow_limits = true\nhas_job = {has_job}\n'
+                            'margins.pauses = "9s"\nproperties = ["single_leader"]\n')
+            expect(run("suite", gate), status, *words)
+
 
 class FurtherCauses(unittest.TestCase):
     def test_two_leaders_for_ever_are_found_after_a_broken_rule(self):

@@ -31,6 +31,8 @@ class WorstCase {
       run_for(chance_.up_to(election_), [] { return false; });
     }
     await_write();
+    if (cluster_[leader].worked_at != Time::min() && !cluster_[leader].works && chance_.percent(40))
+      await_job();
     strike();
   }
 
@@ -42,6 +44,13 @@ class WorstCase {
     const std::size_t known = cluster_.steps.size();
     run_for(election_ + delay_,
             [&] { return cluster_.steps.size() > known && cluster_.has_written(); });
+  }
+
+  // A job that takes milliseconds outlasts the lease if a fault begins inside it.
+  void await_job() {
+    run_for(election_, [&] { return cluster_[leader].works; });
+    if (cluster_[leader].works && lengths_[Fault::pause] > Time())
+      (void)driver_.cause(leader, {Form::pause, lengths_[Fault::pause]});
   }
 
   // Only one write is slow, and its leader then stops.

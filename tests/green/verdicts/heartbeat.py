@@ -17,12 +17,17 @@ class Candidate:
     def leads(self):
         return time.monotonic() < self.until
 
+    def bill(self):
+        self.store.get("invoices")
+
     def run(self):
         while True:
             until = time.monotonic() + self.trust
             try:
                 if self.store.eval(BEAT if self.leads() else TAKE, 2, "holder", "beat", self.name):
                     self.until = until
+                if self.leads():
+                    self.bill()
             except redis.RedisError:
                 pass
             time.sleep(1)
@@ -30,7 +35,8 @@ class Candidate:
 
 def start(host):
     one = Candidate(host.name, host.settings["trust"])
-    return sim.Node(run=one.run, leads=one.leads)
+    return sim.Node(run=one.run, leads=one.leads, work=[one.bill] * host.settings["has_job"])
 
 
-sim.main("heartbeat", start, store=sim.redis.Store(lease="holder"), settings={"trust": 3})
+sim.main("heartbeat", start, store=sim.redis.Store(lease="holder"),
+         settings={"trust": 3, "has_job": False})
