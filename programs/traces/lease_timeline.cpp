@@ -147,7 +147,8 @@ class TimelineBuilder {
     constexpr std::size_t columns_max = 60;
     for (std::size_t k = 1; k <= run_.last(); ++k) {
       const std::vector<std::string>& notes = run_.story.moments[k].shown;
-      if (!notes.empty()) {
+      // A pool tests its connection with the empty statement.
+      if (!notes.empty() && notes[0] != ";") {
         std::string text = "in the store: " + notes[0];
         // An indented line continues the one before it.
         for (const std::string& one : std::span(notes).subspan(1))
