@@ -19,7 +19,8 @@ const (
 	playedCalls = `.*/typed/coordination/v1\..*|k8s.*\.(New.*ForConfig.*|New|Events|RESTClient)`
 )
 
-var replacedWork = ofStart.guess("this work needs other systems; it never fails, and stops in time")
+var replacedWork = ofStart.guess("this work needs more than the lease, so it is left out; " +
+	"it never fails, and stops in time")
 
 // A division says which code a draft runs.
 type division struct {

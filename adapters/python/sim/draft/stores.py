@@ -133,7 +133,7 @@ def postgres_words(sheet: Sheet, candidate: Candidate) -> list[str]:
         return [schema]
     text = candidate.reach.text.lower()
     needs_none = candidate.is_probe or re.search("create table|advisory_(xact_)?lock", text)
-    return [] if needs_none else [fill_in("the SQL that creates the tables")]
+    return [] if needs_none else ["schema=" + fill_in("the SQL that creates the tables")]
 
 
 def write_store(sheet: Sheet, candidate: Candidate) -> None:
