@@ -11,7 +11,6 @@ from wire import Json
 
 from ..base.places import line_of_function, outward, owner_of, stack_of_coroutine
 from ..clock.interface import Alarm, LongWait, duration_text
-from ..glue.processes import auntil_signal, until_signal
 from ..network import endpoints
 from ..network.store_sockets import StoreConnection
 from ..sched.scheduler import Scheduler, Strand
@@ -24,7 +23,6 @@ from ..stores import calls
 from .source_events import event_at, part_of, users_lines
 
 TEXTS_MAX = 6
-STANDINS_OF_MAIN = until_signal.__code__, auntil_signal.__code__  # They are not the user's waits.
 FOR_LOCK, FOR_CALL, FOR_OTHERS, FOR_TIMER = range(4)  # A report lists the waits in this order.
 Wait = tuple[int, str]
 Stack = list[FrameType]  # The innermost frame comes first.
@@ -33,13 +31,18 @@ Stack = list[FrameType]  # The innermost frame comes first.
 def answer() -> Json:
     """Answers the request `waits`. The tasks and timers of event loops count as threads."""
     found = [one for strand in Scheduler.strands.values() for one in waits_in(strand)
-             if not any(frame.f_code in STANDINS_OF_MAIN for frame in one[2])]
+             if not any(map(stands_in_for_main, one[2]))]
     found.sort(key=lambda one: (one[1][0], f"{one[0]} {one[1][1]}"))
     texts = dict.fromkeys(f"{place} {what}" for place, (_, what), _ in found if place)
     notes = [event_at(lines, what, ["(waits)"]) for _, (_, what), stack in found
              if (lines := users_lines((one, one.f_lineno) for one in stack))
              and part_of(lines[0]["file"]) != "library"]
     return {"waits": list(texts)[:TEXTS_MAX], "threads": len(found), "note": notes[:TEXTS_MAX]}
+
+
+def stands_in_for_main(frame: FrameType) -> bool:
+    """The adapter's wait for a signal is none of the service's threads."""
+    return frame.f_code.co_name in ("until_signal", "auntil_signal") and not is_users(frame)
 
 
 def spins() -> list[Json]:
