@@ -7,6 +7,7 @@
 #include "checks/report/summary_lines.h"
 #include "model/user_text.h"
 #include "traces/formats/source.h"
+#include "traces/formats/text/line.h"
 #include "traces/text/amounts.h"
 
 namespace scrutineer {
@@ -182,7 +183,7 @@ std::string cause_text(const Cause& cause) {
                      cause.line ? " at " + place_text(*cause.line) : "",
                      cause.caller() ? ", called from " + place_text(*cause.caller()) : "",
                      cause.symptom.empty() ? "" : "; " + cause.symptom,
-                     has_message ? fmt::format("; \"{:.80}\"", cause.panic) : "");
+                     has_message ? fmt::format("; \"{}\"", cut_to(cause.panic, 80)) : "");
 }
 
 std::string findings_text(std::span<const std::string> findings) {
