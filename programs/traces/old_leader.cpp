@@ -83,6 +83,23 @@ void find_end_of_lease(const LeaseRun& run, const Grants& grants, OldLeader& old
   old.lease_end = old.from;
 }
 
+// While a node waits at one line and calls the store in vain from another, the wait is that of some
+// other thread. The election is where the calls are.
+Site site_that_holds_up(const LeaseRun& run, const OldLeader& old) {
+  const Site& wait = old.waits.front();
+  for (const StoryCall& one : run.calls) {
+    const std::size_t end = std::min(one.ended.value_or(old.from), old.from);
+    if (one.node != old.node || one.served > 0 || run.story.transits[one.request].sent > old.from ||
+        run.seconds_at(end) < run.seconds_at(wait.step) + at_once)
+      continue;
+    const std::optional<Site> sending = run.sending_of(one);
+    if (!sending) continue;
+    const auto is_there = [&](const Site& other) { return other.is_at(*sending); };
+    return std::ranges::any_of(old.waits, is_there) ? wait : *sending;
+  }
+  return wait;
+}
+
 std::optional<Site> blamed_site(const LeaseRun& run, const Grants& grants, const OldLeader& old) {
   if (const Change* const wrong = grants.first_wrong_call()) return run.sending_of(*wrong->call);
   const StoryCall* const ending = old.ending_call;
@@ -91,7 +108,8 @@ std::optional<Site> blamed_site(const LeaseRun& run, const Grants& grants, const
   if (ending != nullptr && ending->node == old.node && !is_lost) return run.sending_of(*ending);
   // A leader that asks its clock is wrong about the lease's end, wherever its threads are.
   const bool asks_clock = old.end <= run.last() && run.passes_time[old.end];
-  if (old.began < old.from && !asks_clock && !old.waits.empty()) return old.waits.front();
+  if (old.began < old.from && !asks_clock && !old.waits.empty())
+    return site_that_holds_up(run, old);
   const bool has_failed_call = std::ranges::any_of(run.calls, [&](const StoryCall& one) {
     return one.node == old.node && one.ended > old.began && !one.is_answered;
   });

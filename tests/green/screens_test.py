@@ -120,6 +120,9 @@ class Blame(ProjectCase):
         expect(screen, 1, "for 20 s after", "leads for 26 s")
         self.assertIn("time.sleep(26", line)
 
+    def test_a_call_that_hangs_is_blamed_before_the_timer_of_another_thread(self):
+        self.assertIn('self.store.get("invoices")', self.blamed("job.py", "hangs")[1])
+
     def test_a_leader_that_asks_its_clock_is_blamed_where_it_sets_the_end(self):
         screen, line = self.blamed("service.py", "outlasts")
         expect(screen, 1, "8 s n2 stops leading The store", "for 6 s after", "leads for 8 s")
