@@ -161,6 +161,7 @@ inline const std::string& new_go_folder() {
 
 /// The shell's line for a command of a document. A budget in calls replaces a sweep's time limit,
 /// except at full size. A first build of Go code could use up that limit, so a dry run comes first.
+/// It refuses code that can only be simulated, but has built it by then.
 inline std::string reader_line(const std::string& command, const std::string& fresh_folder) {
   static const std::regex swept(R"(^scrutineer sweep .*(--go \S+))");
   std::string line = "export XDG_CACHE_HOME='" + cache_for(command, fresh_folder) + "' && ";
@@ -168,7 +169,7 @@ inline std::string reader_line(const std::string& command, const std::string& fr
   const std::string calls = has(command, "--time-limit") ? "60k" : "600k";
   if (!runs_all()) return line + "SCRUTINEER_SWEEP_CALLS=" + calls + " timeout 1200 " + command;
   for (const std::string& package : matches_in(command, swept)) {
-    line += "scrutineer check --dry-run " + package + " >/dev/null && ";
+    line += "scrutineer check --dry-run " + package + " >/dev/null 2>&1; ";
   }
   return line + "timeout 1200 " + command;
 }
