@@ -2,6 +2,7 @@ package scrutineer.standin;
 
 import java.util.ArrayList;
 import java.util.List;
+import scrutineer.jvm.Mode;
 import scrutineer.jvm.Patch;
 import scrutineer.program.Declarations;
 import scrutineer.program.Place;
@@ -31,10 +32,16 @@ public final class Machine {
   /** The hook of a logger, or of another library's initialiser, belongs to no node. */
   @Patch.Instead("java.lang.Runtime.addShutdownHook")
   public static void addShutdownHook(Runtime runtime, Thread hook) {
-    if (Scheduler.isInThread()) {
+    if (Scheduler.isInThread() && !Mode.off(Machine::isInInitialiser)) {
       requireRunning();
       HOOKS.add(hook);
     }
+  }
+
+  /** The JDK's initialisers run in the thread that first needs them, and only once a process. */
+  private static boolean isInInitialiser() {
+    return StackWalker.getInstance()
+        .walk(frames -> frames.anyMatch(one -> one.getMethodName().equals("<clinit>")));
   }
 
   @Patch.Instead("java.lang.Runtime.removeShutdownHook")
