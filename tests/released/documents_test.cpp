@@ -32,6 +32,9 @@ const std::vector<Correction> corrections = {
     {"62484681",
      "scrutineer sweep --node 'python3 examples/nodes/lease/node.py' --set count_from_reply=true",
      0, "slow calls: proved safe up to 1 s"},
+    {"2210e3a5", "scrutineer sweep --go examples/go/kubernetes", 0, "two leaders at"},
+    {"2210e3a5", "scrutineer sweep --go controller", 0, "two leaders at"},
+    {"62484681", "scrutineer sweep --go ledger --set max_failures=0", 3, "fails each time"},
     // One term has no leader after a commit.
     {"a373ca1",
      "scrutineer check raft --set max_entries=1 --set pre_vote=true --set network=fifo --set "
@@ -153,15 +156,15 @@ class ReleasedReader {
   void judge(const std::string& commit, const ConsoleCommand& command,
              const ProgramResult& result) {
     const auto correction = std::ranges::find_if(corrections, [&](const Correction& one) {
-      return one.commit == commit && one.command == command.text;
+      // A document may give one command again, after an edit.
+      return one.commit == commit && one.command == command.text &&
+             has(result.out + result.err, one.reason);
     });
     const bool is_corrected = correction != corrections.end();
     CHECK_MESSAGE(
         result.exit_status == (is_corrected ? correction->exit_status : command.exit_status),
         result.out << result.err);
-    if (!is_corrected) return;
-    CHECK(has(result.out + result.err, correction->reason));
-    met_.insert(&*correction);
+    if (is_corrected) met_.insert(&*correction);
   }
 
   std::string start_;
