@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "programs/wire/sites.h"
+
 namespace scrutineer::node {
 namespace {
 
@@ -93,7 +95,7 @@ Site site_that_holds_up(const LeaseRun& run, const OldLeader& old) {
         run.seconds_at(end) < run.seconds_at(wait.step) + at_once)
       continue;
     const std::optional<Site> sending = run.sending_of(one);
-    if (!sending) continue;
+    if (!sending || is_in_library(*sending)) continue;
     const auto is_there = [&](const Site& other) { return other.is_at(*sending); };
     return std::ranges::any_of(old.waits, is_there) ? wait : *sending;
   }
