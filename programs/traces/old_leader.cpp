@@ -85,10 +85,11 @@ void find_end_of_lease(const LeaseRun& run, const Grants& grants, OldLeader& old
   old.lease_end = old.from;
 }
 
-// While a node waits at one line and calls the store in vain from another, the wait is that of some
+// While a node sleeps at one line and calls the store in vain from another, the sleeper is some
 // other thread. The election is where the calls are.
 Site site_that_holds_up(const LeaseRun& run, const OldLeader& old) {
   const Site& wait = old.waits.front();
+  if (!wait.source_event.starts_with("waits for its timer")) return wait;
   for (const StoryCall& one : run.calls) {
     const std::size_t end = std::min(one.ended.value_or(old.from), old.from);
     if (one.node != old.node || one.served > 0 || run.story.transits[one.request].sent > old.from ||
