@@ -39,7 +39,8 @@ list(APPEND only_with_all green/debug green/terminal traces/formats/browser_slow
 list(APPEND only_with_all go/service green/ballots green/events green/go_alarms green/limits
   green/python_deployed green/python_verdicts green/stores green/workflow java/halves
   scripts/go_obstacles_slow scripts/node_commands_slow scripts/node_corners_slow
-  scripts/node_searches_slow scripts/node_slips_slow scripts/raft_members)
+  scripts/node_searches_slow scripts/node_slips_slow scripts/raft_members
+  newest/kubernetes newest/postgres newest/redis)
 
 # The entries below take minutes, so only `test --all` runs them whole. The long tier has the entry
 # NAME/small instead, which runs the named classes and cases, or a script's cases with these words
