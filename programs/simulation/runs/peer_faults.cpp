@@ -346,7 +346,7 @@ class PeerFaults final : PeerDriver {
       for (ServerId i = 1; i <= setup.servers; ++i) (void)take({Kind::start, i});
       heal();
     } else {
-      cause(may(Fault::clock_jump) ? Strike::early_timeout : Strike::isolation, any_node());
+      inflict(may(Fault::clock_jump) ? Strike::early_timeout : Strike::isolation, any_node());
     }
     idle_steps_ = 0;
   }
@@ -395,10 +395,10 @@ class PeerFaults final : PeerDriver {
   }
 
   void strike(ServerId i) {
-    if (!profile_.strikes.empty()) cause(chance.one_of(profile_.strikes), i);
+    if (!profile_.strikes.empty()) inflict(chance.one_of(profile_.strikes), i);
   }
 
-  void cause(Strike kind, ServerId i) {
+  void inflict(Strike kind, ServerId i) {
     const Cut cut{cluster.now + some_time(50, 500),
                   setup.bounds.has_queues() || chance.percent(30)};
     Armed& armed = armed_[at(i)];
@@ -427,7 +427,7 @@ class PeerFaults final : PeerDriver {
     armed.preemption = {chance.seed(), static_cast<std::uint32_t>(chance.one_of({2, 4, 12, 30}))};
     // Another fault has to end the term in which the thread has stopped.
     if (const Strike next = chance.one_of(profile_.strikes); next != Strike::preemption)
-      after(some_time(2, 100), [this, next, i] { cause(next, i); });
+      after(some_time(2, 100), [this, next, i] { inflict(next, i); });
   }
 
   // A queue would get its kept messages after newer ones.
