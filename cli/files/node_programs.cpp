@@ -228,7 +228,8 @@ const node::ProgramSubject& program_on_trial(const node::Code& code) {
   const node::Command command = command_on_runtime(code);
   const auto pool = programs().pools[command] = std::make_shared<node::ProcessPool>(command);
   limit(*pool);
-  const node::ProgramSubject& subject = subject_of(node::CheckedProgram::started(pool, {}));
+  const std::shared_ptr<node::CheckedProgram> program = node::CheckedProgram::started(pool, {});
+  const node::ProgramSubject& subject = subject_of(program);
   builds_whole_clients(subject, *pool);
   return subject;
 }
