@@ -130,11 +130,10 @@ TracedViolation trace_violation(const Context& context, const Steps& steps, std:
                     cluster.late_writer, cluster.leaders()[0]));
   }
   const bool is_judged = cluster.overlaps && property == context.setup.overlap_property;
-  for (const ServerId i : cluster.leaders()) {
-    // Only a job can outlast the role. Work in which leaders stay is the role.
-    const Party& node = cluster[i];
-    if (is_judged && node.works && node.entered_work_at < cluster.now &&
-        context.setup.habits.work && !context.setup.habits.work->stays) {
+  // Only a job can outlast the role. Work in which leaders stay is the role.
+  if (const auto& work = context.setup.habits.work; is_judged && work && !work->stays) {
+    for (const ServerId i : cluster.leaders()) {
+      if (!cluster[i].works || cluster[i].entered_work_at >= cluster.now) continue;
       conclusions.push_back(fmt::format(
           "n{} counts as a leader until it leaves the leader's work, whatever its role says.", i));
     }
