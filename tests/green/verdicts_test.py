@@ -1,4 +1,5 @@
 """Without options, a sweep is red for a bug and green for its fix. Its gate keeps the figures."""
+import json
 import pathlib
 import tempfile
 import unittest
@@ -20,6 +21,14 @@ def gate_with(gate, mistake):
     lines = [one for one in gate.read_text().splitlines() if not one.startswith("mistake")]
     changed.write_text("\n".join([*lines, f'mistake = "{mistake}"']))
     return run("suite", changed, "--strict")
+
+
+def simulated_gate(test, program, **keys):
+    gate = folder_of(test) / "gate.toml"
+    keys = {"python": str(CASES / program), "search": "simulate", "allow_limits": True, **keys}
+    gate.write_text("[[run]]\n" + "".join(f"{key} = {json.dumps(one)}\n"
+                                          for key, one in keys.items()))
+    return run("suite", gate)
 
 
 def causes_of(*words):
@@ -105,10 +114,7 @@ if __name__ == "__main__":
 
 class Job(unittest.TestCase):
     def first_runs(self, mistake, seed):
-        gate = folder_of(self) / "gate.toml"
-        gate.write_text(f'[[run]]\npython = "{CASES / "job.py"}"\nsearch = "simulate"\nruns = 8\n'
-                        f'seed = {seed}\nallow_limits = true\nmistake = "{mistake}"\n')
-        return run("suite", gate)
+        return simulated_gate(self, "job.py", runs=8, seed=seed, mistake=mistake)
 
     def test_a_late_release_is_found_in_the_first_runs(self):
         for seed in sample(3, range(1, 7)):
@@ -127,21 +133,17 @@ class Job(unittest.TestCase):
 
 
 class LateWrites(unittest.TestCase):
+    def gate(self, **keys):
+        return simulated_gate(self, "heartbeat.py", properties=["single_leader"], **keys)
+
     def test_a_node_that_a_late_write_displaces_is_not_to_blame(self):
-        gate = folder_of(self) / "gate.toml"
         for trust, status in (3, 0), (9, 3):
-            gate.write_text(f'[[run]]\npython = "{CASES / "heartbeat.py"}"\nsearch = "simulate"\n'
-                            f'runs = 100\nseed = 3\nallow_limits = true\ntrust = {trust}\n'
-                            'properties = ["single_leader"]\n')
-            expect(run("suite", gate), status)
+            expect(self.gate(runs=100, seed=3, trust=trust), status)
 
     def test_a_pause_inside_a_short_job_counts_for_the_margin(self):
-        gate = folder_of(self) / "gate.toml"
-        for has_job, status, *words in ("false", 0), ("true", 3, "does not survive margins.pauses"):
-            gate.write_text(f'[[run]]\npython = "{CASES / "heartbeat.py"}"\nsearch = "simulate"\n'
-                            f'runs = 1\nallow_limits = true\nhas_job = {has_job}\n'
-                            'margins.pauses = "9s"\nproperties = ["single_leader"]\n')
-            expect(run("suite", gate), status, *words)
+        margin = {"margins.pauses": "9s"}
+        expect(self.gate(runs=1, has_job=False, **margin), 0)
+        expect(self.gate(runs=1, has_job=True, **margin), 3, "does not survive margins.pauses")
 
 
 class FurtherCauses(unittest.TestCase):
