@@ -12,7 +12,7 @@ namespace {
 
 // `programs_slow_test.cpp` replays these.
 const std::set<std::string> needs_more_tools = {"redis.json", "python-peers.json", "java.json",
-                                                "go-ledger.json"};
+                                                "go-ledger.json", "go-register.json"};
 
 std::vector<std::string> traces_in(const ReleasedCopy& copy) {
   std::vector<std::string> names;

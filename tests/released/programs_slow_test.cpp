@@ -130,6 +130,17 @@ TEST_CASE("released: the traces of Java and of PostgreSQL replay on their code")
                 "scrutineer replay go-ledger.json --go ledger");
 }
 
+// Go 1.19 does not seed math/rand, so there the same code has other timeouts.
+TEST_CASE("released: a simulated run of Go replays with a Go that seeds its random numbers") {
+  if (!has_tool("go")) return;
+  if (new_go_folder().empty()) return report_skipped("no new Go can be had");
+  const ProgramResult result =
+      ReleasedCopy("62484681")
+          .run("PATH=\"" + new_go_folder() +
+               ":$PATH\" scrutineer replay go-register.json --go register");
+  CHECK_MESSAGE(result.exit_status == 0, result.out << result.err);
+}
+
 TEST_CASE("released: a sampled gate passes, and the kept finding of a lease fails until its fix") {
   if (!has_tool("go") || !has_tool("redis-server") || !has_python_modules({"greenlet", "redis"}))
     return;
