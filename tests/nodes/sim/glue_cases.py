@@ -1,5 +1,6 @@
 """Nodes that use sim.keys and the tools for adapters. Each shows its results in the view."""
 import asyncio
+import asyncio
 import collections
 import dataclasses
 import datetime
@@ -74,7 +75,8 @@ def frames():
 CASES = {"keys": keys, "bodies": bodies, "flags": flags, "frames": frames,
          "names": lambda: [sim.node_name(one, [0, 1]) for one in (
              0, "1", "n2", ("n2", 7000), "http://n1:7000/", None, -1)],
-         "stranger": lambda: sim.node_name("n9"),
+         "signal": sim.until_signal, "async_signal": lambda: asyncio.run(sim.auntil_signal()),
+         "nap": lambda: nap(2), "stranger": lambda: sim.node_name("n9"),
          "no_ttl": lambda: store.set("a", 1, 0), "short_ttl": lambda: store.set("a", 1, 0.5),
          "no_await": lambda: sim.Flag().put(store.aio.get("a")),
          "misspelled": lambda: sim.Flag().follows(Lock, "tkae"),

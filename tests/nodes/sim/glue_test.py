@@ -45,6 +45,11 @@ class Glue(unittest.TestCase):
         self.assertEqual(self.results("names"), ["n1", "n2", "n2", "n2", "n1", None, None])
         self.assertIn("which node 'n9' is", self.node.begin("stranger")["unsupported"])
 
+    def test_the_wait_for_a_signal_is_no_thread_of_the_service(self):
+        for case, threads in ("signal", 0), ("async_signal", 0), ("nap", 1):
+            self.node.begin(case)
+            self.assertEqual(self.node.ask("waits")["threads"], threads, case)
+
     def test_mistakes_are_refused(self):
         for case, text in {"no_ttl": "the ttl 0", "short_ttl": "no whole number of ticks",
                            "no_await": "gets a coroutine", "misspelled": "has no function tkae",
