@@ -103,6 +103,14 @@ Site site_that_holds_up(const LeaseRun& run, const OldLeader& old) {
   return wait;
 }
 
+// The mere passing of time ends the role of such a leader. A search stops before that, but shows
+// that a node has become leader by storing a later time.
+bool asks_clock(const LeaseRun& run, const OldLeader& old) {
+  if (old.end <= run.last()) return run.passes_time[old.end];
+  const std::optional<Site> site = run.site_at(old.began, old.node, "role");
+  return site && site->source_event.find(" = now + ") != std::string::npos;
+}
+
 std::optional<Site> blamed_site(const LeaseRun& run, const Grants& grants, const OldLeader& old) {
   if (const Change* const wrong = grants.first_wrong_call()) return run.sending_of(*wrong->call);
   const StoryCall* const ending = old.ending_call;
@@ -110,8 +118,7 @@ std::optional<Site> blamed_site(const LeaseRun& run, const Grants& grants, const
       ending != nullptr && run.story.transits[ending->request].label == end_of_connection;
   if (ending != nullptr && ending->node == old.node && !is_lost) return run.sending_of(*ending);
   // A leader that asks its clock is wrong about the lease's end, wherever its threads are.
-  const bool asks_clock = old.end <= run.last() && run.passes_time[old.end];
-  if (old.began < old.from && !asks_clock && !old.waits.empty())
+  if (old.began < old.from && !old.waits.empty() && !asks_clock(run, old))
     return site_that_holds_up(run, old);
   const bool has_failed_call = std::ranges::any_of(run.calls, [&](const StoryCall& one) {
     return one.node == old.node && one.ended > old.began && !one.is_answered;

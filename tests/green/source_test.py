@@ -23,7 +23,7 @@ BUGS = [
     (GO, "node.go", "true\n\t\tn.save(n.Durable)", "true", "RequestVote",
      [*SAFETY, "--max-term", 1, *sets(max_crashes=1)]),
     (INCIDENT / "lease", "node.go", "asked.Add(leaseTime)) //", "asked.Add(2 * leaseTime)) //",
-     "Run", []),
+     "trustUntil", []),
     (PEERS, "election.py", " and self.voted_for in (None, src)", "", "receive", SAFETY),
     (PEERS, "election.py", 'message["term"] < self.term', "False", "receive", SAFETY),
     (PEERS, "election.py", "self.save((self.term, self.voted_for))\n                for", "for",
