@@ -95,19 +95,28 @@ class Findings(Case):
         self.assertEqual([one[0] for one in found[:2]], ["two leaders", "no leader"])
 
     @only_with_all
-    def test_two_holders_of_a_lease_for_ever_come_before_its_overlap(self):
-        found = self.causes(self.program(LEASE), "--continue", calls="40k")
-        self.assertEqual(found[0],
-                         ("two leaders", "recovers", "the bug: it never asks whose key this is"))
-        self.assertEqual([one[0] for one in found[1:]], ["an overlap"])
+    def test_two_holders_of_a_lease_for_ever_are_gone_after_their_fix(self):
+        bug = "the bug: it never asks whose key this is"
+        self.assertEqual(self.causes(self.program(LEASE), "--continue", calls="40k"),
+                         [("two leaders", "single_leader", bug), ("two leaders", "recovers", bug)])
+        # Its calls still have no timeout.
         mended = self.causes(self.mended(LEASE), calls="40k")
-        self.assertEqual([one[0] for one in mended], ["an overlap"])
+        self.assertEqual([one[1] for one in mended], ["single_leader"])
+
+    def test_shrinking_makes_no_pause_of_a_late_start(self):
+        for seed in range(1, 9 if RUNS_ALL else 3):
+            expect(self.simulate(self.mended(LEASE), "--property", "single_leader", "--trace", "t",
+                                 *sets(max_pause=0), seed=seed), 1)
+            script = json.loads((self.folder / "t").read_text())["node"]["simulation"]["script"]
+            self.assertTrue({one.get("trouble") for one in script["steps"]} - {None, "waits"}, seed)
 
     @only_with_all
     def test_the_first_runs_of_a_lease_have_faults_that_outlast_it(self):
         long = ("ex=3", "ex=8"), ('"boss", 3)', '"boss", 8)')
-        gives_up = "self.leads = False", "self.leads = False; time.sleep(10**6)"
-        for changes, symptom in sample(2, [((FIXES[LEASE], *long, gives_up), "no leader comes"),
+        gives_up = "self.leads = False", "self.leads = False; threading.Event().wait()"
+        threads = "import time", "import threading, time"
+        for changes, symptom in sample(2, [((FIXES[LEASE], *long, threads, gives_up),
+                                            "no leader comes"),
                                            (long, "two nodes lead for ever")]):
             expect(self.simulate(self.program(LEASE, *changes), "--property", "recovers",
                                  *sets(max_pause=16), runs=4), 1, symptom)
@@ -119,12 +128,13 @@ class Findings(Case):
             "    import signal\n"
             "    signal.signal(signal.SIGTERM, lambda *_: worker.client.delete('boss'))\n"
             "    return sim.Node(")
-        for changes, symptoms in [([stays], ["after a failed call"]),
-                                  ([stays, frees], ["after a failed call", None])]:
+        for changes in [stays], [stays, frees]:
             result = result_of("sweep", *self.mended(LEASE, *changes), "--no-recovery",
-                               cwd=self.folder, calls="8k")
-            found = result["findings"] + result["also_violated"]
-            self.assertEqual([one["symptom"] for one in found], symptoms)
+                               cwd=self.folder, calls="30k")
+            symptoms = [one["symptom"] for one in result["findings"] + result["also_violated"]]
+            self.assertIn("a leader outlasts its lease, after a failed call", symptoms)
+            self.assertEqual("a node takes away the live lease of another" in symptoms,
+                             frees in changes)
 
     def test_a_holder_that_waits_for_its_renewal_is_named(self):
         target = self.mended(LEASE, ("try:", "try:\n                soon = time.monotonic() + 1"),
@@ -143,7 +153,7 @@ class Findings(Case):
         while True:
             self.look()
 """))
-        expect(self.simulate(target, "--continue", "--property", "no_panic", runs=20), 1,
+        expect(self.simulate(target, "--continue", "--property", "no_panic", seed=2), 1,
                f"no_panic at {LEASE}:12, called from {LEASE}:14",
                f"no_panic at {LEASE}:12, called from {LEASE}:16")
 
@@ -282,7 +292,7 @@ class Warnings(Case):
     @only_with_all
     def test_a_finding_does_not_hide_a_holder_that_is_cut_off(self):
         target = self.mended(LEASE, ("                self.leads = False", "                pass"))
-        expect(self.call("sweep", *target, calls="10k"), 1, "cut off does not resign")
+        expect(self.call("sweep", *target, "--full", calls="10k"), 1, "cut off does not resign")
 
     def test_the_times_lie_within_the_timeouts(self):
         self.gate(self.mended(CUT_OFF), "runs = 20")

@@ -81,7 +81,8 @@ void Cluster::shorten_pause(ServerId i) {
 bool Cluster::allows_trouble(const Step& step) const {
   const Party& party = (*this)[step.node];
   const Form form = step.trouble.form;
-  if (form == Form::waits) return true;
+  // Once a node has begun, its wait would be a pause that no bound counts.
+  if (form == Form::waits) return party.automatic_steps == 0 || step.trouble.length == Time();
   if (form == Form::jump) return leads(step.node) && now >= jump_ends_at;
   if (form != Form::pause && form != Form::drift)
     return connections->allows(step.trouble, step.node);
