@@ -55,7 +55,7 @@ class Lease(unittest.TestCase):
     @only_with_all
     def test_a_leader_must_notice_that_its_key_is_gone(self):
         expect(run("sweep", *LEASE, *sets(bug="trusts_its_key"), calls="60k"), 1,
-               "two nodes lead for ever", "a change of the store from outside")
+               "two nodes lead for ever", "somebody else deletes the lease")
 
     def test_a_gate_keeps_the_absence_of_each_warning(self):
         for bug, words in sample(4, (("spins", "a busy loop"),

@@ -75,7 +75,7 @@ class Page(ProjectCase):
 
     def test_an_incomplete_sweep_keeps_its_samples_apart_from_its_proofs(self):
         result, seen = self.sweep(2, *self.take(INCIDENT / "correct"), "--servers", 5,
-                                  "--max-term", 4, calls="100k")
+                                  "--max-term", 4, calls="40k")
         self.assertEqual(seen["green"], 0)
         self.assertRegex(seen["text"]["verdict"], "(?s)^INCOMPLETE.*not a pass")
         self.assertRegex(seen["text"]["proved"], "Nothing was proved|not enough")

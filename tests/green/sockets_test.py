@@ -12,7 +12,7 @@ CLEAN = "60 runs met no violation"
 # The mistake, the bounds, and what the report says.
 CASES = [
     (NONE, {"max_pause": "any"}, [CLEAN]),
-    (NO_TIMEOUT, {}, [TWO, "n1 is cut off|n2 is cut off", "If that fault lasts, both still lead"]),
+    (NO_TIMEOUT, {}, [TWO, "n1 is cut off|n2 is cut off", "the run ends, and both still lead"]),
     (NO_TIMEOUT, {"max_delay": 1}, [CLEAN]),
     (FROM_REPLY, {"max_delay": 2}, [TWO, "which takes "]),
     (FROM_REPLY, {"max_delay": 1}, [CLEAN]),
@@ -21,12 +21,12 @@ CASES = [
     (NONE, {"max_delay": 0, "max_pause": 3, "max_drift": 2}, [TWO, "stands still for"]),
     (NONE, {"max_delay": 0, "max_pause": 3, "max_drift": 1}, [CLEAN]),
     (DIALS_ONCE, {"max_delay": 0}, [STUCK]),
-    (DIAL_KEEPS_FLAG, {"max_delay": 0}, [TWO, "a refusal of its dial"]),
+    (DIAL_KEEPS_FLAG, {"max_delay": 0}, [TWO, "each call and dial of n. fails"]),
     (DIAL_KEEPS_FLAG, {"max_delay": 0, "max_failures": 1}, [CLEAN]),
     (LOADS_ONCE, {"max_delay": 0},
      [STUCK, "store restarts, and is down", "keeps sending EVALSHA.*NOSCRIPT"]),
     (LOADS_ONCE, {"max_delay": 0, "max_failures": 9}, [CLEAN]),
-    (ERROR_IS_YES, {"max_delay": 0}, [TWO, "READONLY"]),
+    (ERROR_IS_YES, {"max_delay": 0}, [TWO, "the store rejects the calls of"]),
     (ERROR_IS_YES, {"max_delay": 0, "store_errors": "false"}, [CLEAN]),
 ]
 
