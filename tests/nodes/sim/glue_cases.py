@@ -1,6 +1,5 @@
 """Nodes that use sim.keys and the tools for adapters. Each shows its results in the view."""
 import asyncio
-import asyncio
 import collections
 import dataclasses
 import datetime
