@@ -67,7 +67,7 @@ def whole_cases(version=""):
 
 
 def check(case, *words, **settings):
-    return run("check", "--node", f"'{cases()}'", *words, *sets(case=case, **settings))
+    return run("check", "--go", PROJECT.folder, *words, *sets(case=case, **settings))
 
 
 class Example(unittest.TestCase):
@@ -126,8 +126,8 @@ class Example(unittest.TestCase):
     def test_the_gate_that_accepts_the_overlap_fails_for_each_other_one(self):
         gate = PROJECT.folder / "gate.toml"
         done = run("sweep", "--go", PROJECT.folder, *ONLY_OVERLAP, "--write-suite", gate,
-                   calls="1M")
-        expect(done, 2, "checks these bounds")
+                   calls="300k")
+        expect(done, 0, "checks these bounds")
         expect(run("suite", gate, "--strict"), 0)
         for name in MISTAKES:
             with self.subTest(name):
@@ -153,6 +153,9 @@ class Example(unittest.TestCase):
 
 @only_with_all
 class Cases(unittest.TestCase):
+    def setUp(self):
+        take_cases("")
+
     def test_each_election_holds_and_its_mistake_does_not(self):
         for case, step, settings in (
                 ("resign", "Txn", {"max_failures": 0}),
@@ -164,7 +167,8 @@ class Cases(unittest.TestCase):
             with self.subTest(case):
                 settings = {"max_delay": 0, "max_failures": 1, **settings}
                 expect(check(case, **settings), 0, "HOLDS")
-                expect(check(case, errs="true", **settings), 1, "VIOLATED: single_leader", step)
+                expect(check(case, "--full", errs="true", **settings), 1,
+                       "VIOLATED: single_leader", step)
 
     def test_a_read_may_hear_that_the_leader_has_changed(self):
         failing = functools.partial(check, "leader_changed", "--full", max_delay=0, max_failures=1)
@@ -232,7 +236,7 @@ class RealServer(unittest.TestCase):
                     if version == "3.3":
                         real = [CLOSED_BY_CHANCE.get(line, line) for line in real]
                     self.assertEqual(real, etcd_calls.played(program, seed))
-                words = "check", "--node", f"'{program}'", *sets(max_delay=0, max_failures=0)
+                words = "check", "--go", PROJECT.folder, *sets(max_delay=0, max_failures=0)
                 expect(run(*words, *sets(case="resign")), 0, "HOLDS")
                 expect(run(*words, *sets(case="resign", errs="true")), 1, "single_leader")
                 expect(run(*words, *sets(case="members")), 65, "MemberList is not supported")
