@@ -191,6 +191,9 @@ class TimelineBuilder {
       if (one.request.kind == Request::Kind::input && input.find('(') <= 1)
         add(one.step, fmt::format("n{}{} {}", i, event.starts_with("gets") ? "" : ":", event),
             Need::fault);
+      // The failed call may be a renewal inside the client, which has no row of its own.
+      if (one.request.kind == Request::Kind::input && input.starts_with("etcd_"))
+        add(one.step, fmt::format("n{} {}", i, event), Need::fault);
       if (one.answer->panic) add(one.step, fmt::format("n{} panics", i), Need::cause);
     }
     for (std::size_t k = 1; k <= run_.last(); ++k) {

@@ -167,8 +167,7 @@ class Cases(unittest.TestCase):
             with self.subTest(case):
                 settings = {"max_delay": 0, "max_failures": 1, **settings}
                 expect(check(case, **settings), 0, "HOLDS")
-                expect(check(case, "--full", errs="true", **settings), 1,
-                       "VIOLATED: single_leader", step)
+                expect(check(case, errs="true", **settings), 1, "VIOLATED: single_leader", step)
 
     def test_a_read_may_hear_that_the_leader_has_changed(self):
         failing = functools.partial(check, "leader_changed", "--full", max_delay=0, max_failures=1)
