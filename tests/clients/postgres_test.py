@@ -29,9 +29,11 @@ class Example(unittest.TestCase):
 
     def test_an_old_leader_writes_once_the_statement_is_mended(self):
         change("fencing.go", "NOW() + 30", "NOW() + interval '30 s'")
-        command = "sweep" if RUNS_ALL else "check"
-        expect(run(command, "--go", PROJECT.folder, *sets(max_failures=0)), 1, "VIOLATED: fencing",
-               "fencing_tokens gains ('n", "in ledger, (2) becomes (1)")
+        words = "--go", PROJECT.folder, *sets(max_failures=0)
+        expect(run("check", *words), 1, "VIOLATED: fencing", "fencing_tokens gains ('n",
+               "in ledger, (2) becomes (1)")
+        if RUNS_ALL:
+            expect(run("sweep", *words), 1, "--accept fencing/writeWithRandomToken")
 
     def test_the_draft_finds_the_schema_and_elects_a_leader(self):
         change("elector.go", ", growingTokens bool", "")
@@ -87,7 +89,7 @@ class Mistakes(unittest.TestCase):
     def test_a_sweep_reaches_the_hour_after_which_a_pool_retires_the_lock(self):
         PROJECT.take(FAULTS / "old-connection")
         words = "sweep", "--go", PROJECT.folder
-        expect(run(*words, calls="100k"), 1, "VIOLATED: single_leader", "at 3600")
+        expect(run(*words, calls="100k"), 1, "VIOLATED: single_leader", "from 3600 s on")
         expect(run(*words, *sets(fixed="true"), calls="300k"), 0)
 
     def test_a_pool_hides_that_the_lock_is_gone(self):
@@ -109,7 +111,7 @@ class Mistakes(unittest.TestCase):
     @only_with_all
     def test_now_is_the_time_of_begin(self):
         expect(self.ask("sweep", "frozen-now", "--prove", max_delay="1s"), 1,
-               "at 1 s, single_leader is violated in 16 steps")
+               "single_leader/a-leader-outlasts-its-lease-after-a-slow-call")
         for fixed, status in ("false", 1), ("true", 2):
             expect(self.ask("hunt", "frozen-now", fixed=fixed, max_delay=1, max_failures=0,
                             memory=6, directed_runs=300), status)
