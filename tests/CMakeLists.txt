@@ -202,8 +202,12 @@ function(add_entry name)
   elseif(name MATCHES "^(oracle|go|java|green|clients|newest|nodes|released)/|_slow$|package")
     set(cost 100)
   endif()
+  set(timeout 2400)
+  if(labels STREQUAL "all")
+    set(timeout 7200)
+  endif()
   # A filter that matches no case fails: doctest itself would call that a success.
-  set_tests_properties(${name} PROPERTIES LABELS "${labels}" COST ${cost} TIMEOUT 2400
+  set_tests_properties(${name} PROPERTIES LABELS "${labels}" COST ${cost} TIMEOUT ${timeout}
     SKIP_RETURN_CODE 77 FAIL_REGULAR_EXPRESSION "test cases: +0 ")
   set_property(TEST ${name} APPEND PROPERTY
     ENVIRONMENT SCRUTINEER_STORE_PROGRAM=${CMAKE_CURRENT_BINARY_DIR}/scrutineer_store)
@@ -299,7 +303,7 @@ foreach(name ${files})
     $<TARGET_FILE:scrutineer_program> ${artefacts}/java-cache ${name})
 endforeach()
 # This takes thirty default sweeps, and those of Spring need both cores for their pass.
-set_tests_properties(java/sweeps PROPERTIES TIMEOUT 7200 RUN_SERIAL ON)
+set_tests_properties(java/sweeps PROPERTIES RUN_SERIAL ON)
 foreach(name redis kubernetes postgres python)
   add_entry(newest/${name} ${here}/newest/run.sh
     $<TARGET_FILE:scrutineer_program> ${artefacts}/go-cache ${name})
