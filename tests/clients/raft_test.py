@@ -94,7 +94,7 @@ class Example(unittest.TestCase):
     def test_the_gate_of_the_barrier_fails_for_other_reads(self):
         gate = folder_of(self) / "gate.toml"
         expect(run("sweep", "--go", PROJECT.folder, *sets(reads="barrier"), "--write-suite", gate,
-                   "--time-limit", "120s"), 2)
+                   "--time-limit", "120s"), 0)
         expect(run("suite", gate), 0)
         text = gate.read_text()
         for reads in "state", "verify":
@@ -156,7 +156,7 @@ class Mistakes(unittest.TestCase):
                line_of("main.go", "r.Barrier(0)") + " waits for", "inside raft",
                line_of("main.go", "warming = true") + ": step")
         if RUNS_ALL:
-            expect(simulate(300, "--property", "recovers", room=8), 2, "met no violation")
+            expect(simulate(300, "--property", "recovers", room=8), 0, "met no violation")
 
     @only_with_all
     def test_a_run_takes_a_snapshot_by_itself(self):

@@ -32,6 +32,10 @@ type File struct {
 
 	content Content `state:"-"` // This is the parsed form of `text`.
 	text    string  `state:"-"`
+
+	// If the write after a cut of its log's end fails, raft forgets that cut and never catches up. No
+	// service can mend that, so this write succeeds.
+	hasCutLog bool
 }
 
 // Open makes the file if it is missing. The list has the files that the node has opened before.
@@ -105,9 +109,13 @@ func (f *File) Update(change func(*Content) error) error {
 	content = content.clone()
 	if err := change(&content); err != nil {
 		return err
-	} else if err := disk.Fails("write", f.options.Path, syscall.ENOSPC); err != nil {
-		return &fs.PathError{Op: "write", Path: f.options.Path, Err: err}
 	}
+	if !f.hasCutLog {
+		if err := disk.Fails("write", f.options.Path, syscall.ENOSPC); err != nil {
+			return &fs.PathError{Op: "write", Path: f.options.Path, Err: err}
+		}
+	}
+	f.hasCutLog = content.lastIndex() < f.content.lastIndex()
 	text := content.text()
 	if text == f.text && (f.options.NoSync || !disk.LosesPower) {
 		return nil // Each start stores its term again, which needs no crash point.
@@ -117,6 +125,13 @@ func (f *File) Update(change func(*Content) error) error {
 	}
 	disk.Changed("writes", f.options.Path)
 	return nil
+}
+
+func (c *Content) lastIndex() uint64 {
+	if len(c.Log) == 0 {
+		return 0
+	}
+	return c.Log[len(c.Log)-1].Index
 }
 
 // Sync makes the transactions of a store with NoSync durable.

@@ -65,6 +65,7 @@ func init() {
 		logFuture.dispatch`) { // Only metrics read these.
 		state.LeaveOut(program.Library.Path + "." + field)
 	}
+	program.Assume("raft's write after it has cut off its log's end does not fail")
 	program.Assume("raft's TCP transport does not pipeline, its log stays below 1,000 entries, and " +
 		"in a search its backoff does not grow, and a SnapshotThreshold of 1,000 is never reached")
 }
