@@ -110,3 +110,11 @@ func (c *Content) Delete(first, last uint64) {
 	}
 	c.Log = append(c.Log[:begin], c.Log[end:]...)
 }
+
+// LastIndex returns 0 for an empty log.
+func (c *Content) LastIndex() uint64 {
+	if len(c.Log) == 0 {
+		return 0
+	}
+	return c.Log[len(c.Log)-1].Index
+}

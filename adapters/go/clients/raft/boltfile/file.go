@@ -115,7 +115,7 @@ func (f *File) Update(change func(*Content) error) error {
 			return &fs.PathError{Op: "write", Path: f.options.Path, Err: err}
 		}
 	}
-	f.hasCutLog = content.lastIndex() < f.content.lastIndex()
+	f.hasCutLog = content.LastIndex() < f.content.LastIndex()
 	text := content.text()
 	if text == f.text && (f.options.NoSync || !disk.LosesPower) {
 		return nil // Each start stores its term again, which needs no crash point.
@@ -125,13 +125,6 @@ func (f *File) Update(change func(*Content) error) error {
 	}
 	disk.Changed("writes", f.options.Path)
 	return nil
-}
-
-func (c *Content) lastIndex() uint64 {
-	if len(c.Log) == 0 {
-		return 0
-	}
-	return c.Log[len(c.Log)-1].Index
 }
 
 // Sync makes the transactions of a store with NoSync durable.

@@ -45,10 +45,7 @@ func (b *BoltStore) FirstIndex() (uint64, error) {
 
 func (b *BoltStore) LastIndex() (uint64, error) {
 	content, err := b.file.Read()
-	if len(content.Log) == 0 {
-		return 0, err
-	}
-	return content.Log[len(content.Log)-1].Index, nil
+	return content.LastIndex(), err
 }
 
 func (b *BoltStore) GetLog(index uint64, into *raft.Log) error {
